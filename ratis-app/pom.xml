@@ -25,10 +25,10 @@
     <module>api</module>
     <module>tls</module>
     <module>protocol</module>
-    <module>log</module>
-    <module>etcd</module>
+    <module>consensus</module>
     <module>server</module>
     <module>client</module>
+    <module>tools</module>
     <module>cli</module>
     <module>embedded</module>
     <module>junit</module>
@@ -37,6 +37,7 @@
     <module>bom</module>
     <module>testing/testkit</module>
     <module>testing/chaos</module>
+    <module>testing/system</module>
     <module>testing/explorer</module>
     <module>testing/conformance</module>
   </modules>

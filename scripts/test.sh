@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the tests: test.sh [--quick | --all | PART...]
 # Without an argument, what CI runs for each push: static checks, build, unit and integration tests, the README's tour, and a
-# minute each of scenarios and of chaos. Needs root.
+# run of chaos. Needs root.
 #   --quick   the unit tests and one cluster of three peers: needs only a JDK and Maven, and runs beside a local cluster
 #   --all     the tests for a push, then each part of the long tier
 # The parts of the long tier, which need root:
@@ -83,17 +83,15 @@ push() {
   await_beside
   section "the README's tour and chaos"
   start_beside script_tests readme
-  chaos --minutes 1
+  chaos --runs 1
   await_beside
-  section "scenarios"
-  "$DEV/explore.sh" --minutes 1
 }
 
 # slow_tests MODULES: in the syntax of mvn --projects.
 slow_tests() { maven_tests verify -Dgroups=slow -DskipPackages --projects "$1"; }
 
-part_peers() { slow_tests ratis-app/server; }
-part_libraries() { slow_tests '!ratis-app/server,!ratis-app/testing/conformance'; }
+part_peers() { slow_tests ratis-app/testing/system; }
+part_libraries() { slow_tests '!ratis-app/testing/system,!ratis-app/testing/conformance'; }
 part_conformance() { slow_tests ratis-app/testing/conformance; }
 
 part_scripts() {

@@ -1,5 +1,7 @@
 # Alert rules for Prometheus. The peers of a cluster share the label job, and on Kubernetes also namespace.
 # "and cairn_ready" keeps a rule with etcd's metric names away from an etcd that the same Prometheus scrapes.
+# Each peer judges its own health, as `cairn doctor` and the page show it, and exports the result as cairn_finding. What is overdue
+# counts only if all peers find so: one that lags may not know of the latest backup or check.
 groups:
   - name: cairn
     rules:
@@ -28,20 +30,20 @@ groups:
           runbook: docs/operations.md#cairnnofailuretolerated
 
       - alert: CairnPeerLagging
-        expr: cairn_lag_entries > 1000
+        expr: max without (rule) (cairn_finding{rule="lagging"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is far behind the leader."
           runbook: docs/operations.md#cairnpeerlagging
 
-      - alert: CairnLogAlmostFull
-        expr: cairn_log_bytes / cairn_log_max_bytes > 0.75
+      - alert: CairnRaftLogAlmostFull
+        expr: max without (rule) (cairn_finding{rule="raft_log_almost_full"}) == 1
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "The log of {{ $labels.instance }} is close to its size limit."
-          runbook: docs/operations.md#cairnlogalmostfull
+          runbook: docs/operations.md#cairnraftlogalmostfull
 
       - alert: CairnSnapshotOverdue
         expr: (cairn_snapshot_age_seconds > 7200 or cairn_snapshot_age_seconds < 0) and delta(etcd_debugging_mvcc_current_revision[2h]) > 0
@@ -52,15 +54,24 @@ groups:
           runbook: docs/operations.md#cairnsnapshotoverdue
 
       - alert: CairnDiskLow
-        expr: cairn_disk_level > 0
+        expr: max without (rule) (cairn_finding{rule="disk_low"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} is filling up."
           runbook: docs/operations.md#cairndisklow
 
+      - alert: CairnClockSkewed
+        expr: max without (rule) (cairn_finding{rule="clock_skewed"}) == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the cluster's time."
+          runbook: docs/operations.md#cairnclockskewed
+
       - alert: CairnQuotaAlmostUsed
-        expr: etcd_mvcc_db_total_size_in_use_in_bytes / etcd_server_quota_backend_bytes > 0.8 and cairn_ready
+        expr: max without (rule) (cairn_finding{rule="quota_almost_used"}) == 1
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -68,23 +79,23 @@ groups:
           runbook: docs/operations.md#cairnquotaalmostused
 
       - alert: CairnBackupOverdue
-        expr: min by (namespace, job) (cairn_backup_age_seconds) > 2 * max by (namespace, job) (cairn_backup_interval_seconds > 0)
+        expr: min by (namespace, job) (cairn_finding{rule="backup_overdue"}) == 1
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "Two backups of {{ $labels.job }} were missed."
           runbook: docs/operations.md#cairnbackupoverdue
 
-      - alert: CairnShippedLogBehind
-        expr: min by (namespace, job) (cairn_backup_log_age_seconds >= 0) > 60
+      - alert: CairnArchiveBehind
+        expr: min by (namespace, job) (cairn_finding{rule="archive_behind"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The shipped log of {{ $labels.job }} is more than a minute behind."
-          runbook: docs/operations.md#cairnshippedlogbehind
+          summary: "The archive of {{ $labels.job }} is more than a minute behind."
+          runbook: docs/operations.md#cairnarchivebehind
 
       - alert: CairnPeerRepaired
-        expr: cairn_repair_age_seconds >= 0 and cairn_repair_age_seconds < 86400
+        expr: max without (rule) (cairn_finding{rule="repaired"}) == 1
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -92,7 +103,7 @@ groups:
           runbook: docs/operations.md#cairnpeerrepaired
 
       - alert: CairnStoreDamaged
-        expr: cairn_store_damaged > 0
+        expr: max without (rule) (cairn_finding{rule="damaged"}) == 1
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -100,7 +111,7 @@ groups:
           runbook: docs/operations.md#cairnstoredamaged
 
       - alert: CairnCheckOverdue
-        expr: min by (namespace, job) (cairn_check_age_seconds) > 2 * max by (namespace, job) (cairn_check_interval_seconds > 0)
+        expr: min by (namespace, job) (cairn_finding{rule="check_overdue"}) == 1
         for: 3h
         labels: {severity: warning}
         annotations:
@@ -116,7 +127,7 @@ groups:
           runbook: docs/operations.md#cairndatadisputed
 
       - alert: CairnCertificateExpiring
-        expr: cairn_certificate_days_left < 14
+        expr: max without (rule) (cairn_finding{rule="certificate_expiring"}) == 1
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -51,17 +51,22 @@
       </dependency>
       <dependency>
         <groupId>io.cairn</groupId>
-        <artifactId>cairn-log</artifactId>
+        <artifactId>cairn-consensus</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.cairn</groupId>
-        <artifactId>cairn-etcd</artifactId>
+        <artifactId>cairn-store</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.cairn</groupId>
         <artifactId>cairn-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-tools</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

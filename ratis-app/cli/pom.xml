@@ -21,6 +21,8 @@
     <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
     <!-- Whole clusters mostly compute. -->
     <test.forks.integration>3</test.forks.integration>
+    <!-- As scripts/cairn runs it. -->
+    <test.jvm.module>-Dio.netty.transport.noNative=true</test.jvm.module>
   </properties>
 
   <dependencies>
@@ -33,6 +35,16 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-client</artifactId>
       <classifier>unshaded</classifier>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-tools</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-tools</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>

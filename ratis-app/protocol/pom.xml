@@ -11,13 +11,13 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <!-- Not part of cairn-log: the protobuf plugin resolves test dependencies, so "mvn compile" would need the test jars. -->
+  <!-- Not part of cairn-consensus: the protobuf plugin resolves test dependencies, so "mvn compile" would need the test jars. -->
   <artifactId>cairn-protocol</artifactId>
   <name>Cairn peer protocol</name>
   <description>The messages that peers exchange beside Raft's own</description>
 
   <properties>
-    <java.module.name>io.cairn.log.proto</java.module.name>
+    <java.module.name>io.cairn.protocol</java.module.name>
   </properties>
 
   <dependencies>

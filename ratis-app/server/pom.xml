@@ -13,29 +13,60 @@
 
   <artifactId>cairn-server</artifactId>
   <name>Cairn server</name>
-  <description>One peer: reads its settings, and assembles the log and the APIs that it serves</description>
+  <description>One peer: its settings, and the services for logs, the state machine, etcd's API and administration</description>
 
   <properties>
     <java.module.name>io.cairn.server</java.module.name>
-    <!-- So that no fork runs alone at the end: WipedPeerIT takes longest. -->
-    <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
-    <!-- Whole clusters mostly compute. -->
-    <test.forks.integration>3</test.forks.integration>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.cairn</groupId>
-      <artifactId>cairn-log</artifactId>
+      <artifactId>cairn-consensus</artifactId>
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
-      <artifactId>cairn-etcd</artifactId>
+      <artifactId>cairn-api</artifactId>
     </dependency>
-    <!-- etcd's configuration file. -->
     <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+    </dependency>
+    <!-- HTTP/1 on the client port and on the HTTP port. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
+    <!-- BoringSSL, for TLS on the client port. Other systems have the JDK's. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <classifier>linux-aarch_64</classifier>
+      <scope>runtime</scope>
+    </dependency>
+    <!-- The JSON gateway calls the peer's gRPC services in the same process. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-inprocess</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java-util</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>at.favre.lib</groupId>
+      <artifactId>bcrypt</artifactId>
+    </dependency>
+    <!-- JSON Web Tokens. -->
+    <dependency>
+      <groupId>org.bitbucket.b_c</groupId>
+      <artifactId>jose4j</artifactId>
     </dependency>
     <!-- Traces. The distribution has them; a program that embeds peers may have an OpenTelemetry of its own. -->
     <dependency>
@@ -47,6 +78,15 @@
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-sender-grpc-managed-channel</artifactId>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
+    <!-- etcd's configuration file. -->
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -70,13 +110,7 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
-      <artifactId>cairn-log</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-etcd</artifactId>
+      <artifactId>cairn-consensus</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
@@ -86,18 +120,18 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-chaos</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.opentelemetry.proto</groupId>
-      <artifactId>opentelemetry-proto</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -105,22 +139,22 @@
       <artifactId>cairn-client</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-chaos</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-cli</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <!-- Only s3:// needs it, and every peer of a test would have it on its class path. -->
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- Test fixtures, for the modules that build on this one. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -11,7 +11,7 @@
 #   api        watches, leases and other calls; runs only if it is named
 # Without a GROUP it takes about 17 minutes. --short only shows that everything runs. Exits with 1 if a turn or a group failed.
 # Needs curl, Maven and Go, which builds etcd, its load generator and Toxiproxy. Stop your local cluster first: the peers use its ports.
-# Other benchmarks, each with its own --help: bench.sh logs | quiet | recovery | secure | shipping | zookeeper
+# Other benchmarks, each with its own --help: bench.sh logs | quiet | recovery | secure | archiving | zookeeper
 set -euo pipefail
 export LC_ALL=C
 # shellcheck source=../lib/common.sh
@@ -19,7 +19,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
 readonly BENCH=$CAIRN_HOME/scripts/dev/bench
 case ${1:-} in
-  logs | quiet | recovery | secure | shipping | zookeeper) exec "$BENCH/$1.sh" "${@:2}" ;;
+  logs | quiet | recovery | secure | archiving | zookeeper) exec "$BENCH/$1.sh" "${@:2}" ;;
 esac
 
 # shellcheck source=bench/clusters.sh

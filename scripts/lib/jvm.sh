@@ -94,20 +94,19 @@ peer_jvm() {
 # cli_jvm HOME ARCHIVE ARGUMENT...: sets CLI_JVM for a command with these arguments, all flags but the class path.
 # A command is too short-lived for the optimizing compiler. With CAIRN_SAVE_CLASSES it writes a class archive,
 # which saves most of the startup time; an incompatible one is ignored.
-# No native libraries: one request does not pay for loading them, and the JVM's default class archive cannot be used
-# with native access enabled.
+# Only the benchmark and the commands that open a store may load native libraries: one request does not pay for loading them, and
+# the JVM's default class archive cannot be used with native access enabled.
 cli_jvm() {
   local home=$1 archive=$2 more
   shift 2
   CLI_JVM=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xshare:auto -Xlog:disable "$NO_LEAK_DETECTION" -Dio.netty.transport.noNative=true)
   quiet_jvm_flags
-  if [[ " $* " == *" bench "* ]]; then
-    # Many requests do: without the optimizing compiler, the JDK's TLS is far slower than a native one.
+  if [[ " $* " =~ \ (bench|backup|import|recover|doctor|revert|undo)\  ]]; then
     peer_jvm_flags
     QUIET_FLAGS=("${PEER_FLAGS[@]}")
-  else
-    CLI_JVM+=(-Dio.netty.handler.ssl.noOpenSsl=true)
   fi
+  # Without the optimizing compiler, the JDK's TLS is far slower than a native one.
+  [[ " $* " == *" bench "* ]] || CLI_JVM+=(-Dio.netty.handler.ssl.noOpenSsl=true)
   if [[ -n ${CAIRN_SAVE_CLASSES:-} ]]; then
     CLI_JVM+=(-XX:ArchiveClassesAtExit="$archive")
   elif [[ -r $archive ]]; then

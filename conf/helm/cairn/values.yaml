@@ -57,7 +57,7 @@ backup:
   # s3://BUCKET/PREFIX, or this directory on the volume of that pod.
   target: /var/lib/cairn/backups
   every: 6h
-  # Also ship the log, so that losing every peer loses at most 5 s of writes, and any moment can be restored.
+  # Also archive the Raft log, so that losing every peer loses at most 5 s of writes, and any moment can be restored.
   continuous: false
   keep: {hourly: 24, daily: 7, weekly: 4}
   # A secret whose keys become variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, and AWS_REGION or AWS_ENDPOINT_URL.

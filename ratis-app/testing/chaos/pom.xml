@@ -43,7 +43,7 @@
     <dependency>
       <!-- For the names of crash points, and the state machine that peers load. -->
       <groupId>io.cairn</groupId>
-      <artifactId>cairn-statemachine</artifactId>
+      <artifactId>cairn-store</artifactId>
       <exclusions>
         <exclusion>
           <groupId>org.rocksdb</groupId>

@@ -29,7 +29,7 @@ step "the chart is well-formed, and what it renders is valid"
 helm lint --strict "$CHART" >/dev/null
 expect "by default" 'valid: 5 objects' check StatefulSet
 expect "with a secret" 'valid: 5 objects' check StatefulSet tls.secret=mine replicas=5 antiAffinity=required storage.className=fast \
-  'image.pullSecrets[0].name=mine' 'env[0].name=CAIRN_LOG_MAX_BYTES' 'env[0].value=256MiB'
+  'image.pullSecrets[0].name=mine' 'env[0].name=CAIRN_RAFT_LOG_MAX_BYTES' 'env[0].value=256MiB'
 expect "with a certificate" 'valid: 6 objects' check Certificate tls.issuer.name=ca tls.issuer.kind=ClusterIssuer
 expect "with metrics" 'valid: 6 objects' check ServiceMonitor metrics.serviceMonitor=true
 expect "with backups" 'valid: 6 objects' check StatefulSet backup.enabled=true backup.target=s3://backups/shop backup.secret=s3 \

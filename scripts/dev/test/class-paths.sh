@@ -181,7 +181,7 @@ say "$table"
 ! grep -vxFf "$CAIRN_HOME/docs/embedded.md" <<<"$table" || die "docs/embedded.md lacks these rows"
 
 step "the store uses only what the oldest RocksDB has"
-find "$CAIRN_HOME/statemachine/src/main/java" -name '*.java' -exec \
+find "$CAIRN_HOME/statemachine/store/src/main/java" -name '*.java' -exec \
   "$JAVA_HOME/bin/javac" -proc:none -nowarn -d "$work/store" -cp "$(<"$work/kafka-3-embedded/path")" {} +
 
 step "an old RocksDB refuses the tables of a newer one"

@@ -181,15 +181,15 @@ expect "backup verify" . cairn backup verify "$CAIRN_DATA/backups"
 step "a continuous backup has a write that no backup has; continuous-backup.sh does this with faults and S3"
 "$SCRIPTS/cairn" backup schedule "$CAIRN_DATA/backups" --continuous >"$CAIRN_DATA/schedule.out" 2>&1 &
 schedule=$!
-revision=$(cairn put shipped yes -w json | grep -oE '"revision":[0-9]+' | cut -d: -f2)
-has_shipped() { compgen -G "$CAIRN_DATA/backups/log/*/*_${revision}_*_????????.log" >/dev/null; }
-eventually has_shipped
+revision=$(cairn put archived yes -w json | grep -oE '"revision":[0-9]+' | cut -d: -f2)
+has_archived() { compgen -G "$CAIRN_DATA/backups/log/*/*_${revision}_*_????????.log" >/dev/null; }
+eventually has_archived
 kill "$schedule"
 wait "$schedule" || true
 schedule=
 expect "the range" " $revision\$" cairn backup list "$CAIRN_DATA/backups"
 printf x | tee -a "$CAIRN_DATA"/backups/log/*/*.log >/dev/null
-expect_failure "a damaged file of the log" 'the shipped log is corrupt' cairn backup verify "$CAIRN_DATA/backups"
+expect_failure "a damaged file of the log" 'the archive is corrupt' cairn backup verify "$CAIRN_DATA/backups"
 rm -r "$CAIRN_DATA/backups/log"
 cairn backup unschedule
 

@@ -66,16 +66,16 @@ tick() {
   done
 }
 
-# ages PEER...: prints the age of the shipped log and the name of each that knows it, the lowest first.
+# ages PEER...: prints the age of the archive and the name of each that knows it, the lowest first.
 ages() {
   local name
   for name; do
-    say "$(metric "$name" cairn_backup_log_age_seconds) $name"
+    say "$(metric "$name" cairn_backup_archive_age_seconds) $name"
   done | grep '^[0-9]' | sort -g
 }
 
-# is_shipping PEER...: one of them reports less than 5 s.
-is_shipping() { [[ $(ages "$@") =~ ^[0-4][.\ ] ]]; }
+# is_archiving PEER...: one of them reports less than 5 s.
+is_archiving() { [[ $(ages "$@") =~ ^[0-4][.\ ] ]]; }
 
 ranges() { cairn backup list "$TARGET" | sed '1,/^$/d' | tail -n +2; }
 
@@ -88,7 +88,7 @@ start_schedule
 clients+=($!)
 tick >"$work/ticks" &
 clients+=($!)
-eventually is_shipping n1 n2 n3
+eventually is_archiving n1 n2 n3
 
 step "the peer that it reads from hangs, and it turns to another"
 reader=$(ages n1 n2 n3 | sed -n '1s/.* //p')
@@ -96,22 +96,22 @@ mapfile -t others < <(printf '%s\n' n1 n2 n3 | grep -vx "$reader")
 kill -STOP "$(peer_pid "$reader")"
 # What the others were told before must not count.
 sleep $((LOST_MS_MAX / 1000))
-eventually is_shipping "${others[@]}"
+eventually is_archiving "${others[@]}"
 kill -CONT "$(peer_pid "$reader")"
 
 step "a restarted schedule continues without a gap"
 end "$schedule"
 start_schedule
-eventually grep -q '^shipping the log' "$work/schedule.log"
+eventually grep -q '^archiving the Raft log' "$work/schedule.log"
 sleep $((LOST_MS_MAX / 1000))
-eventually is_shipping n1 n2 n3
+eventually is_archiving n1 n2 n3
 (($(ranges | wc -l) == 1)) || die "there should be one range: $(ranges)"
 
 step "peers purge while the schedule hangs: it reports the gap, and saves a backup"
 kill -STOP "$schedule"
 cairn snapshot create --cluster >/dev/null
 kill -CONT "$schedule"
-eventually grep -q 'were purged before they were shipped' "$work/schedule.log"
+eventually grep -q 'were purged before they were archived' "$work/schedule.log"
 eventually grep -q '^saved ' "$work/schedule.log"
 # So that the log, and not this backup, has the last writes.
 sleep $((2 * LOST_MS_MAX / 1000)).$((RANDOM % 10))

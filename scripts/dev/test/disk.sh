@@ -76,7 +76,7 @@ large_delete() (
 
 step "a supervised peer starts on a small disk"
 # A process that a script starts with & ignores SIGINT unless the default handler is restored.
-CAIRN_PID_FILE=$work/pid env --default-signal=INT "$SCRIPTS/start-peer.sh" --supervise --name=n1 --data-dir="$disk" --log-max-bytes=64MiB \
+CAIRN_PID_FILE=$work/pid env --default-signal=INT "$SCRIPTS/start-peer.sh" --supervise --name=n1 --data-dir="$disk" --raft-log-max-bytes=64MiB \
   --listen-client-urls="http://$ENDPOINT" --listen-peer-urls=http://127.0.0.1:24380 --listen-metrics-urls="http://$HTTP_HOST:$HTTP_PORT" \
   --disk-warn-bytes=48MiB --disk-purge-bytes=40MiB --disk-refuse-bytes=32MiB --disk-reserve-bytes=16MiB >"$peer_output" 2>&1 &
 peer=$!

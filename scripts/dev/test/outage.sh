@@ -135,7 +135,7 @@ eventually grep -q 'no leader; this peer cannot reach .*127.0.1.1:2380' n2.log
 expect_failure "status" '^n2 .* (follower|candidate) ' cairn status
 expect_failure "endpoint status" '^http://127.0.1.2:2379, .*no leader' cairn endpoint status --cluster
 expect_failure "member list" ', started, n3, ' "$SCRIPTS/cairn" member list
-expect "log explain" '^n2 ' cairn log explain
+expect "snapshot explain" '^n2 ' cairn snapshot explain
 expect "a backup from the last peer" '^verified' cairn backup save backups
 if [[ -x ${CAIRN_ETCD_BIN:-}/etcdctl ]]; then
   expect "a snapshot from the last peer" '^Snapshot saved' \

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Races requests and timeouts inside one peer, and checks Raft's rules: races.sh [COUNT [FIRST_SEED]]
-# Fray schedules the threads of the real log. Race.java, among the tests of ratis-app/log, draws each race from a seed.
+# Fray schedules the threads of the real log. Race.java, among the tests of ratis-app/consensus, draws each race from a seed.
 # The default is 1000 races from a fresh seed. A seed repeats the steps but not the exact schedule, so a failure prints
 # what the peer sent and where its threads were stalled. Needs JDK 25 on x86-64, and Maven.
 set -euo pipefail
@@ -52,7 +52,7 @@ build_if_needed
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 class_path="$work/classes:$CAIRN_DIST/lib/*:$FRAY/lib/*"
-tests=$CAIRN_HOME/ratis-app/log/src/test/java
+tests=$CAIRN_HOME/ratis-app/consensus/src/test/java
 "$jdk/bin/javac" -proc:none -d "$work/classes" -cp "$class_path" \
   -sourcepath "$tests:$CAIRN_HOME/ratis-app/testing/testkit/src/main/java" "$SOURCES"/*.java
 

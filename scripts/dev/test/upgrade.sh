@@ -38,7 +38,7 @@ build_next() {
   mkdir next
   cp -r "$CAIRN_DIST"/{conf,lib,scripts} next
   "$JAVA_HOME/bin/javac" -proc:none -d classes -cp "next/lib/*" "$PROGRAMS/ClusterVersion.java"
-  "$JAVA_HOME/bin/jar" --update --file next/lib/cairn-statemachine-*.jar -C classes io
+  "$JAVA_HOME/bin/jar" --update --file next/lib/cairn-store-*.jar -C classes io
 }
 
 # start BUILD NAME
@@ -92,7 +92,7 @@ restart() {
 # True once no log begins with the first entry.
 are_purged() {
   cairn snapshot create --cluster >/dev/null
-  [[ $(cairn status -w json | grep -oE '"log_start_index":([2-9]|[0-9]{2,})' | wc -l) == 3 ]]
+  [[ $(cairn status -w json | grep -oE '"raft_log_start_index":([2-9]|[0-9]{2,})' | wc -l) == 3 ]]
 }
 
 # replace BUILD: n1 loses its disk, and gets a snapshot from the other two.

@@ -2,7 +2,7 @@ import java.util.Objects;
 
 /** A program's use of its own libraries, which Cairn must not break. */
 interface Host {
-    /** @param endpoint of a running peer */
+    /** @param endpoint the endpoint of a running peer */
     void run(String endpoint) throws Exception;
 
     static Host named(String name) throws ReflectiveOperationException {

@@ -51,8 +51,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'cairn_lag_entries{job="bad",instance="a"}', values: 1001+0x60}
-      - {series: 'cairn_lag_entries{job="good",instance="a"}', values: 1000+0x60}
+      - {series: 'cairn_finding{rule="lagging",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="lagging",job="good",instance="a"}', values: 0+0x200}
     alert_rule_test:
       - {alertname: CairnPeerLagging, eval_time: 4m, exp_alerts: []}
       - alertname: CairnPeerLagging
@@ -65,19 +65,17 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'cairn_log_bytes{job="bad",instance="a"}', values: 76+0x60}
-      - {series: 'cairn_log_max_bytes{job="bad",instance="a"}', values: 100+0x60}
-      - {series: 'cairn_log_bytes{job="good",instance="a"}', values: 75+0x60}
-      - {series: 'cairn_log_max_bytes{job="good",instance="a"}', values: 100+0x60}
+      - {series: 'cairn_finding{rule="raft_log_almost_full",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="raft_log_almost_full",job="good",instance="a"}', values: 0+0x200}
     alert_rule_test:
-      - {alertname: CairnLogAlmostFull, eval_time: 9m, exp_alerts: []}
-      - alertname: CairnLogAlmostFull
+      - {alertname: CairnRaftLogAlmostFull, eval_time: 9m, exp_alerts: []}
+      - alertname: CairnRaftLogAlmostFull
         eval_time: 12m
         exp_alerts:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
               summary: The log of a is close to its size limit.
-              runbook: docs/operations.md#cairnlogalmostfull
+              runbook: docs/operations.md#cairnraftlogalmostfull
 
   - interval: 1m
     input_series:
@@ -97,8 +95,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'cairn_disk_level{job="bad",instance="a"}', values: 1+0x60}
-      - {series: 'cairn_disk_level{job="good",instance="a"}', values: 0+0x60}
+      - {series: 'cairn_finding{rule="disk_low",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="disk_low",job="good",instance="a"}', values: 0+0x200}
     alert_rule_test:
       - {alertname: CairnDiskLow, eval_time: 4m, exp_alerts: []}
       - alertname: CairnDiskLow
@@ -111,12 +109,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="bad",instance="a"}', values: 81+0x60}
-      - {series: 'etcd_server_quota_backend_bytes{job="bad",instance="a"}', values: 100+0x60}
-      - {series: 'cairn_ready{job="bad",instance="a"}', values: 1+0x60}
-      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="good",instance="a"}', values: 80+0x60}
-      - {series: 'etcd_server_quota_backend_bytes{job="good",instance="a"}', values: 100+0x60}
-      - {series: 'cairn_ready{job="good",instance="a"}', values: 1+0x60}
+      - {series: 'cairn_finding{rule="quota_almost_used",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="quota_almost_used",job="good",instance="a"}', values: 0+0x200}
     alert_rule_test:
       - {alertname: CairnQuotaAlmostUsed, eval_time: 9m, exp_alerts: []}
       - alertname: CairnQuotaAlmostUsed
@@ -129,10 +123,9 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'cairn_backup_age_seconds{job="bad",instance="a"}', values: 7201+0x60}
-      - {series: 'cairn_backup_interval_seconds{job="bad",instance="a"}', values: 3600+0x60}
-      - {series: 'cairn_backup_age_seconds{job="good",instance="a"}', values: 7201+0x60}
-      - {series: 'cairn_backup_interval_seconds{job="good",instance="a"}', values: 0+0x60}
+      - {series: 'cairn_finding{rule="backup_overdue",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="backup_overdue",job="good",instance="a"}', values: 0+0x200}
+      - {series: 'cairn_finding{rule="backup_overdue",job="good",instance="lagging"}', values: 1+0x200}
     alert_rule_test:
       - {alertname: CairnBackupOverdue, eval_time: 9m, exp_alerts: []}
       - alertname: CairnBackupOverdue
@@ -145,27 +138,24 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'cairn_backup_log_age_seconds{job="bad",instance="a"}', values: 61+60x60}
-      - {series: 'cairn_backup_log_age_seconds{job="bad",instance="lagging"}', values: -1+0x60}
-      - {series: 'cairn_backup_log_age_seconds{job="good",instance="a"}', values: 2+0x60}
-      - {series: 'cairn_backup_log_age_seconds{job="good",instance="b"}', values: 61+60x60}
-      - {series: 'cairn_backup_log_age_seconds{job="off",instance="a"}', values: -1+0x60}
+      - {series: 'cairn_finding{rule="archive_behind",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="archive_behind",job="good",instance="a"}', values: 0+0x200}
+      - {series: 'cairn_finding{rule="archive_behind",job="good",instance="lagging"}', values: 1+0x200}
     alert_rule_test:
-      - {alertname: CairnShippedLogBehind, eval_time: 4m, exp_alerts: []}
-      - alertname: CairnShippedLogBehind
+      - {alertname: CairnArchiveBehind, eval_time: 4m, exp_alerts: []}
+      - alertname: CairnArchiveBehind
         eval_time: 7m
         exp_alerts:
           - exp_labels: {job: bad, severity: warning}
             exp_annotations:
-              summary: The shipped log of bad is more than a minute behind.
-              runbook: docs/operations.md#cairnshippedlogbehind
+              summary: The archive of bad is more than a minute behind.
+              runbook: docs/operations.md#cairnarchivebehind
 
   - interval: 1m
     input_series:
-      - {series: 'cairn_check_age_seconds{job="bad",instance="a"}', values: 172801+0x200}
-      - {series: 'cairn_check_interval_seconds{job="bad",instance="a"}', values: 86400+0x200}
-      - {series: 'cairn_check_age_seconds{job="good",instance="a"}', values: 172801+0x200}
-      - {series: 'cairn_check_interval_seconds{job="good",instance="a"}', values: 0+0x200}
+      - {series: 'cairn_finding{rule="check_overdue",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="check_overdue",job="good",instance="a"}', values: 0+0x200}
+      - {series: 'cairn_finding{rule="check_overdue",job="good",instance="lagging"}', values: 1+0x200}
     alert_rule_test:
       - {alertname: CairnCheckOverdue, eval_time: 179m, exp_alerts: []}
       - alertname: CairnCheckOverdue
@@ -178,8 +168,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'cairn_store_damaged{job="bad",instance="a"}', values: 1+0x10}
-      - {series: 'cairn_store_damaged{job="good",instance="a"}', values: 0+0x10}
+      - {series: 'cairn_finding{rule="damaged",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="damaged",job="good",instance="a"}', values: 0+0x200}
     alert_rule_test:
       - alertname: CairnStoreDamaged
         eval_time: 2m
@@ -205,8 +195,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'cairn_certificate_days_left{job="bad",instance="a"}', values: 13+0x60}
-      - {series: 'cairn_certificate_days_left{job="good",instance="a"}', values: 14+0x60}
+      - {series: 'cairn_finding{rule="certificate_expiring",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="certificate_expiring",job="good",instance="a"}', values: 0+0x200}
     alert_rule_test:
       - {alertname: CairnCertificateExpiring, eval_time: 9m, exp_alerts: []}
       - alertname: CairnCertificateExpiring
@@ -219,9 +209,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'cairn_repair_age_seconds{job="bad",instance="a"}', values: 0+60x60}
-      - {series: 'cairn_repair_age_seconds{job="good",instance="never"}', values: -1+0x60}
-      - {series: 'cairn_repair_age_seconds{job="good",instance="yesterday"}', values: 86400+60x60}
+      - {series: 'cairn_finding{rule="repaired",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="repaired",job="good",instance="a"}', values: 0+0x200}
     alert_rule_test:
       - alertname: CairnPeerRepaired
         eval_time: 3m
@@ -230,3 +219,17 @@ tests:
             exp_annotations:
               summary: a has repaired damaged data; check its disk and memory.
               runbook: docs/operations.md#cairnpeerrepaired
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="clock_skewed",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="clock_skewed",job="good",instance="a"}', values: 0+0x200}
+    alert_rule_test:
+      - {alertname: CairnClockSkewed, eval_time: 9m, exp_alerts: []}
+      - alertname: CairnClockSkewed
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: The clock of a differs from the cluster's time.
+              runbook: docs/operations.md#cairnclockskewed

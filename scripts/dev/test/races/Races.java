@@ -1,5 +1,5 @@
 import io.cairn.common.DurableFiles;
-import io.cairn.log.ratis.Race;
+import io.cairn.consensus.ratis.Race;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

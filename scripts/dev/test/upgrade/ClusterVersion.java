@@ -1,7 +1,4 @@
-package io.cairn.statemachine;
-
-import io.cairn.statemachine.command.Command;
-import io.cairn.statemachine.command.Operation;
+package io.cairn.store.command;
 
 /** Replaces the real class in the build that upgrade.sh upgrades to. It pretends that appends are new in the next version. */
 public final class ClusterVersion {

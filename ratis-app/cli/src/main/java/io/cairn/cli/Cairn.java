@@ -38,7 +38,6 @@ import io.cairn.cli.status.StatusCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
-import io.cairn.cli.text.Moment;
 import io.cairn.cli.traffic.HistoryCommand;
 import io.cairn.cli.traffic.RequestsCommand;
 import io.cairn.cli.traffic.TopCommand;
@@ -47,6 +46,7 @@ import io.cairn.cli.undo.RevertCommand;
 import io.cairn.cli.undo.UndoCommand;
 import io.cairn.common.GoDuration;
 import io.cairn.common.Version;
+import io.cairn.tools.Moment;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.PrintWriter;
@@ -148,6 +148,8 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
     public static void main(String[] args) {
         shortenNameCache();
         quiet();
+        // The console has its own streams. What a state machine prints during a replay must not mix with the result.
+        System.setOut(System.err);
         int exitCode = run(Console.ofProcess(), args);
         System.exit(exitCode);
     }

@@ -4,6 +4,7 @@ import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnException;
+import io.cairn.tools.ToolException;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
@@ -27,8 +28,12 @@ record ErrorHandler(Console console) implements IParameterExceptionHandler, IExe
             console.error("Error: " + known.getMessage());
             return known.exitCode();
         }
+        if (failure instanceof ToolException refused) {
+            console.error("Error: " + refused.getMessage());
+            return refused.hasBadArguments() ? ExitCode.BAD_ARGS : ExitCode.ERROR;
+        }
         if (failure instanceof CairnException call) {
-            console.error("Error: " + CliException.describe(call));
+            console.error("Error: " + ToolException.describe(call));
             return switch (call.kind()) {
                 case WRONG_POSITION -> ExitCode.WRONG_POSITION;
                 case TRIMMED -> ExitCode.TRIMMED;

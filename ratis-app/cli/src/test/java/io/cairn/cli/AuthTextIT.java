@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
         named = "cairn.etcd.bin",
         matches = ".+",
         disabledReason = "SKIPPED: users and roles were NOT compared with etcdctl; pass -Dcairn.etcd.bin=<directory>")
+@Tag("slow")
 class AuthTextIT {
     private static final List<String> STEPS = List.of(
             "user add USER:pw",

@@ -49,10 +49,10 @@ class ClusterCommandsIT {
         cluster.noteBackup(Duration.ofHours(13), Duration.ofHours(6));
         String line = "the last good backup is 13h0m0s old, and one is scheduled every 6h0m0s";
         assertTrue(at(0, "doctor").out().contains("\n" + line + "\n"), line);
-        cluster.noteShippedLog(Duration.ofSeconds(2));
-        assertFalse(at(0, "doctor").out().contains("shipped"), "one peer knows that it is recent");
-        cluster.noteShippedLog(Duration.ofSeconds(90));
-        assertTrue(at(0, "doctor").out().contains("\nthe shipped log is 1m30s behind\n"));
+        cluster.noteArchive(Duration.ofSeconds(2));
+        assertFalse(at(0, "doctor").out().contains("archived"), "one peer knows that it is recent");
+        cluster.noteArchive(Duration.ofSeconds(90));
+        assertTrue(at(0, "doctor").out().contains("\nthe archive is 1m30s behind\n"));
         assertEquals(0, at(0, "backup", "unschedule").exitCode());
         assertFalse(at(0, "doctor").out().contains("backup"));
     }
@@ -94,6 +94,7 @@ class ClusterCommandsIT {
                         "REVISION",
                         "SNAPSHOT",
                         "AGE",
+                        "RAFT",
                         "LOG",
                         "DISK",
                         "VERSION",
@@ -202,7 +203,8 @@ class ClusterCommandsIT {
         assertEquals(
                 "[{\"up_to_micros\":100,\"count\":7},{\"count\":1}]",
                 first.getAsJsonArray("apply_gaps").toString());
-        assertEquals(41, first.getAsJsonObject("log_after").get("first_index").getAsLong());
+        assertEquals(
+                41, first.getAsJsonObject("raft_log_after").get("first_index").getAsLong());
     }
 
     @Test
@@ -214,7 +216,7 @@ class ClusterCommandsIT {
 
     @Test
     void shouldExplainTheLog() {
-        CommandLineRun run = at(0, "log", "explain", "-w", "table");
+        CommandLineRun run = at(0, "snapshot", "explain", "-w", "table");
         assertTrue(run.out().contains("│   41-50 │ 8.4 MB │    open │ it is being written │"), run.out());
     }
 

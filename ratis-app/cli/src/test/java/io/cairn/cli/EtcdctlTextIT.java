@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
         named = "cairn.etcd.bin",
         matches = ".+",
         disabledReason = "SKIPPED: texts were NOT compared with etcdctl; pass -Dcairn.etcd.bin=<directory>")
+@Tag("slow")
 class EtcdctlTextIT {
     /** How long to let a watch print past events. Slow machines fall back to the longer durations. */
     private static final List<Duration> WATCHED_FOR =

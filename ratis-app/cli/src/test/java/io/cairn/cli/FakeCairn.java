@@ -1,5 +1,6 @@
 package io.cairn.cli;
 
+import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.AdminGrpc;
 import io.cairn.api.admin.BeginCheckRequest;
 import io.cairn.api.admin.BeginCheckResponse;
@@ -9,15 +10,13 @@ import io.cairn.api.admin.CreateSnapshotResponse;
 import io.cairn.api.admin.DescribeCheckRequest;
 import io.cairn.api.admin.DescribeCheckResponse;
 import io.cairn.api.admin.Disk;
-import io.cairn.api.admin.ExplainLogRequest;
-import io.cairn.api.admin.ExplainLogResponse;
+import io.cairn.api.admin.ExplainRaftLogRequest;
+import io.cairn.api.admin.ExplainRaftLogResponse;
 import io.cairn.api.admin.GapCount;
 import io.cairn.api.admin.ListSnapshotsRequest;
 import io.cairn.api.admin.ListSnapshotsResponse;
 import io.cairn.api.admin.ListStandingsRequest;
 import io.cairn.api.admin.ListStandingsResponse;
-import io.cairn.api.admin.LogExtent;
-import io.cairn.api.admin.LogPart;
 import io.cairn.api.admin.NoteBackupRequest;
 import io.cairn.api.admin.NoteBackupResponse;
 import io.cairn.api.admin.PeerProbe;
@@ -25,6 +24,8 @@ import io.cairn.api.admin.PeerStatusRequest;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.ProbePeersRequest;
 import io.cairn.api.admin.ProbePeersResponse;
+import io.cairn.api.admin.RaftLogExtent;
+import io.cairn.api.admin.RaftLogPart;
 import io.cairn.api.admin.Role;
 import io.cairn.api.admin.Snapshot;
 import io.cairn.api.admin.Standing;
@@ -44,6 +45,7 @@ import io.cairn.api.etcd.MoveLeaderResponse;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
+import io.cairn.server.health.HealthRules;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Ports;
@@ -90,7 +92,7 @@ final class FakeCairn implements AutoCloseable {
     private volatile int upgraded;
     private volatile long skewMillis;
     private volatile NoteBackupRequest backups = NoteBackupRequest.getDefaultInstance();
-    private volatile Duration shippedLogAge = Duration.ZERO;
+    private volatile Duration archiveAge = Duration.ZERO;
 
     FakeCairn(long[] revisions, int... hashes) throws IOException {
         this.revisions = revisions;
@@ -135,10 +137,10 @@ final class FakeCairn implements AutoCloseable {
                 .build();
     }
 
-    /** Simulates a schedule that ships the log, and reads it from the first peer. */
-    void noteShippedLog(Duration age) {
+    /** Simulates a schedule that archives the Raft log, and reads it from the first peer. */
+    void noteArchive(Duration age) {
         backups = backups.toBuilder().setContinuous(true).build();
-        shippedLogAge = age;
+        archiveAge = age;
     }
 
     /** The first peers run a build of cluster version 6; the others, and the cluster, are at version 5. */
@@ -218,38 +220,40 @@ final class FakeCairn implements AutoCloseable {
             boolean leader = led && FIRST_ID + peer == LEADER;
             response(
                     reply,
-                    PeerStatusResponse.newBuilder()
-                            .setName(name(peer))
-                            .setId(FIRST_ID + peer)
-                            .setRole(leader ? Role.LEADER : Role.FOLLOWER)
-                            .setClusterId(clusterId)
-                            .setLeaderId(led ? LEADER : 0)
-                            .setTerm(3)
-                            .setIndex(50)
-                            .setApplied(18 + revisions[peer])
-                            .setLag(1)
-                            .setRevision(revisions[peer])
-                            .setSnapshotIndex(40)
-                            .setSnapshotAgeMs(90_000)
-                            .setLogBytes(8_388_608)
-                            .setToleratedFailures(leader ? 1 : -1)
-                            .setReady(true)
-                            .setActiveVersions(VersionSet.newBuilder().setCluster(5))
-                            .setSupportedVersions(VersionSet.newBuilder().setCluster(peer < upgraded ? 6 : 5))
-                            .setClockSkewMs(peer == 0 ? skewMillis : 0)
-                            .setDisk(Disk.newBuilder()
-                                    .setFreeBytes(30_000_000)
-                                    .setTotalBytes(4_000_000_000L)
-                                    .setReserveBytes(32_000_000)
-                                    .setLevel(leader ? "refusing" : "ok"))
-                            .setChecks(checks)
-                            .setBackupAgeMs(System.currentTimeMillis() - backups.getGoodMs())
-                            .setBackupContinuous(backups.getContinuous())
-                            .setBackupLogAgeMs(peer == 0 ? shippedLogAge.toMillis() : -1)
-                            .setBackupIntervalMs(backups.getIntervalMs())
-                            .addAllTransfers(leader ? List.of(TO_N3) : List.of())
-                            .mergeFrom(extraStatus)
-                            .build());
+                    new HealthRules(new MetricRegistry())
+                            .judge(PeerStatusResponse.newBuilder()
+                                    .setName(name(peer))
+                                    .setId(FIRST_ID + peer)
+                                    .setRole(leader ? Role.LEADER : Role.FOLLOWER)
+                                    .setClusterId(clusterId)
+                                    .setLeaderId(led ? LEADER : 0)
+                                    .setTerm(3)
+                                    .setIndex(50)
+                                    .setApplied(18 + revisions[peer])
+                                    .setLag(1)
+                                    .setRevision(revisions[peer])
+                                    .setSnapshotIndex(40)
+                                    .setSnapshotAgeMs(90_000)
+                                    .setRaftLogBytes(8_388_608)
+                                    .setToleratedFailures(leader ? 1 : -1)
+                                    .setReady(true)
+                                    .setActiveVersions(VersionSet.newBuilder().setCluster(5))
+                                    .setSupportedVersions(
+                                            VersionSet.newBuilder().setCluster(peer < upgraded ? 6 : 5))
+                                    .setClockSkewMs(peer == 0 ? skewMillis : 0)
+                                    .setDisk(Disk.newBuilder()
+                                            .setFreeBytes(30_000_000)
+                                            .setTotalBytes(4_000_000_000L)
+                                            .setReserveBytes(32_000_000)
+                                            .setLevel(leader ? "refusing" : "ok"))
+                                    .setChecks(checks)
+                                    .setBackupAgeMs(System.currentTimeMillis() - backups.getGoodMs())
+                                    .setBackupContinuous(backups.getContinuous())
+                                    .setBackupArchiveAgeMs(peer == 0 ? archiveAge.toMillis() : -1)
+                                    .setBackupIntervalMs(backups.getIntervalMs())
+                                    .addAllTransfers(leader ? List.of(TO_N3) : List.of())
+                                    .mergeFrom(extraStatus)
+                                    .build()));
         }
 
         @Override
@@ -293,8 +297,8 @@ final class FakeCairn implements AutoCloseable {
                             .addApplyGaps(
                                     GapCount.newBuilder().setUpToMicros(100).setCount(7))
                             .addApplyGaps(GapCount.newBuilder().setCount(1))
-                            .setLogBefore(extent(1, 50, 16_777_216))
-                            .setLogAfter(extent(41, 50, 8_388_608))
+                            .setRaftLogBefore(extent(1, 50, 16_777_216))
+                            .setRaftLogAfter(extent(41, 50, 8_388_608))
                             .build());
         }
 
@@ -320,22 +324,22 @@ final class FakeCairn implements AutoCloseable {
         }
 
         @Override
-        public void explainLog(ExplainLogRequest request, StreamObserver<ExplainLogResponse> reply) {
-            LogPart open = LogPart.newBuilder()
+        public void explainRaftLog(ExplainRaftLogRequest request, StreamObserver<ExplainRaftLogResponse> reply) {
+            RaftLogPart open = RaftLogPart.newBuilder()
                     .setExtent(extent(41, 50, 8_388_608))
                     .setHeldBy("open")
                     .setWhy("it is being written")
                     .build();
             response(
                     reply,
-                    ExplainLogResponse.newBuilder()
+                    ExplainRaftLogResponse.newBuilder()
                             .setMaxBytes(134_217_728)
                             .addParts(open)
                             .build());
         }
 
-        private static LogExtent extent(long first, long last, long bytes) {
-            return LogExtent.newBuilder()
+        private static RaftLogExtent extent(long first, long last, long bytes) {
+            return RaftLogExtent.newBuilder()
                     .setFirstIndex(first)
                     .setLastIndex(last)
                     .setBytes(bytes)

@@ -1,10 +1,16 @@
 package io.cairn.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.cli.text.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,11 +37,29 @@ class RecoverCommandTest {
         assertEquals("", run.out());
     }
 
-    /** The command line alone has no server on its class path. */
     @Test
-    void shouldRelayTheErrorOfTheStoreProcess() {
-        CommandLineRun run = CommandLineRun.of("recover", "inspect", "d");
-        assertTrue(run.err().contains("OfflineMain"), run.err());
+    void shouldPrintTheRefusalOfATool(@TempDir Path directory) {
+        CommandLineRun run = CommandLineRun.of("recover", "inspect", directory.toString());
+
+        assertTrue(run.err().contains("is not the data directory of a peer"), run.err());
         assertEquals(ExitCode.ERROR, run.exitCode());
+    }
+
+    @Test
+    void shouldRefuseTheFutureAndAMomentOfASnapshotFile(@TempDir Path directory) throws IOException {
+        Path file = Files.createFile(directory.resolve("etcd.db"));
+        for (List<String> args : List.of(
+                List.of(directory.toString(), "--at=2999-01-01T00:00:00Z", "is in the future"),
+                List.of(file.toString(), "--at=5", "--at needs a location with backups"))) {
+            CommandLineRun run = CommandLineRun.of(
+                    "backup",
+                    "restore",
+                    "--initial-cluster=n1=http://h:1",
+                    args.get(0),
+                    args.get(1),
+                    "--all=" + directory.resolve("new"));
+            assertNotEquals(ExitCode.OK, run.exitCode(), run.err());
+            assertTrue(run.err().contains(args.get(2)), run.err());
+        }
     }
 }

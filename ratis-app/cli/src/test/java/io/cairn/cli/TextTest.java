@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.cli.Cairn.BooleanFlags;
 import io.cairn.cli.kv.TxnParser;
-import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.GoQuoted;
+import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
 import java.time.Duration;
 import java.util.List;

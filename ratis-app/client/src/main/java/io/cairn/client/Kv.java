@@ -105,15 +105,15 @@ public final class Kv {
     /**
      * An applied {@link Op#append}.
      *
-     * @param header that of the transaction
-     * @param position of the first record
+     * @param header the header of the transaction
+     * @param position the position of the first record
      */
     public record AppendResult(Header header, long position) implements OpResult {}
 
     /**
      * An applied {@link Op#trim}.
      *
-     * @param header that of the transaction
+     * @param header the header of the transaction
      * @param log after the trim
      */
     public record TrimResult(Header header, Log.Info log) implements OpResult {}
@@ -121,7 +121,7 @@ public final class Kv {
     /**
      * An applied command of the state machine.
      *
-     * @param header that of the transaction
+     * @param header the header of the transaction
      * @param result what the machine returned
      */
     public record SubmitResult(Header header, Bytes result) implements OpResult {}

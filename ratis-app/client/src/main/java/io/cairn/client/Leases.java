@@ -49,7 +49,7 @@ public final class Leases {
     /**
      * All leases.
      *
-     * @param ids in no particular order
+     * @param ids the ids in no particular order
      */
     public record LeaseList(Header header, List<Long> ids) {
         public LeaseList {

@@ -1,13 +1,10 @@
 package io.cairn.client;
 
-import io.cairn.api.log.LogRecord;
 import io.cairn.api.log.LogRetention;
 import io.cairn.api.log.LogSummary;
 import io.cairn.client.internal.Calls;
-import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,18 +41,6 @@ public final class Log {
     Log(String name, LogCalls calls) {
         this.name = Objects.requireNonNull(name, "name");
         this.calls = calls;
-    }
-
-    /**
-     * A record and its place in the log.
-     *
-     * @param time the leader's time when it was appended, in whole milliseconds; never earlier than that of the record before
-     */
-    public record Entry(long position, Instant time, Bytes value) {
-        static Entry of(LogRecord wire) {
-            return new Entry(
-                    wire.getPosition(), Instant.ofEpochMilli(wire.getTimeMs()), Wire.fromWire(wire.getValue()));
-        }
     }
 
     /**
@@ -125,10 +110,10 @@ public final class Log {
      */
     public sealed interface Follower extends AutoCloseable permits LogFollower {
         /** Waits for the next record. An interrupt loses none. */
-        Entry next() throws InterruptedException;
+        LogRecord next() throws InterruptedException;
 
         /** Waits for the next record; empty if none arrives in time. */
-        Optional<Entry> poll(Duration timeout) throws InterruptedException;
+        Optional<LogRecord> poll(Duration timeout) throws InterruptedException;
 
         @Override
         void close();
@@ -180,7 +165,7 @@ public final class Log {
      *
      * @param from {@link #OLDEST}, or a position; beyond the log's next position the call fails with WRONG_POSITION
      */
-    public Stream<Entry> read(long from) {
+    public Stream<LogRecord> read(long from) {
         return LogPages.of(calls, name, from);
     }
 

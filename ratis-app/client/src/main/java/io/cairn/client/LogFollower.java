@@ -1,7 +1,7 @@
 package io.cairn.client;
 
-import io.cairn.api.log.LogRecord;
 import io.cairn.api.log.ReadResponse;
+import io.cairn.api.log.StoredRecord;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.internal.Errors;
@@ -29,8 +29,8 @@ final class LogFollower implements Log.Follower {
 
     private final LogCalls calls;
     private final String log;
-    private Iterator<LogRecord> page = Collections.emptyIterator();
-    private volatile CompletableFuture<List<LogRecord>> nextPage;
+    private Iterator<StoredRecord> page = Collections.emptyIterator();
+    private volatile CompletableFuture<List<StoredRecord>> nextPage;
     private volatile boolean closed;
 
     /** Of the first response; 0 until then. */
@@ -43,12 +43,12 @@ final class LogFollower implements Log.Follower {
     }
 
     @Override
-    public Log.Entry next() throws InterruptedException {
+    public LogRecord next() throws InterruptedException {
         return poll(ChronoUnit.FOREVER.getDuration()).orElseThrow();
     }
 
     @Override
-    public Optional<Log.Entry> poll(Duration timeout) throws InterruptedException {
+    public Optional<LogRecord> poll(Duration timeout) throws InterruptedException {
         if (closed) {
             throw closed();
         }
@@ -64,10 +64,10 @@ final class LogFollower implements Log.Follower {
                         e.getCause() instanceof CairnException failure ? failure : Errors.closed(e.getCause()));
             }
         }
-        return Optional.of(Log.Entry.of(page.next()));
+        return Optional.of(LogRecord.of(page.next()));
     }
 
-    private void turnTo(List<LogRecord> records) {
+    private void turnTo(List<StoredRecord> records) {
         page = records.iterator();
         nextPage = fetch(records.get(records.size() - 1).getPosition() + 1);
         if (closed) {
@@ -76,8 +76,8 @@ final class LogFollower implements Log.Follower {
     }
 
     /** Completes with at least one record, however long that takes. */
-    private CompletableFuture<List<LogRecord>> fetch(long from) {
-        CompletableFuture<List<LogRecord>> records = new CompletableFuture<>();
+    private CompletableFuture<List<StoredRecord>> fetch(long from) {
+        CompletableFuture<List<StoredRecord>> records = new CompletableFuture<>();
         AtomicReference<@Nullable CompletableFuture<?>> running = new AtomicReference<>();
         records.whenComplete((done, failure) -> cancel(running.get()));
         fetch(from, records, running);
@@ -86,7 +86,7 @@ final class LogFollower implements Log.Follower {
 
     private void fetch(
             long from,
-            CompletableFuture<List<LogRecord>> records,
+            CompletableFuture<List<StoredRecord>> records,
             AtomicReference<@Nullable CompletableFuture<?>> running) {
         CompletableFuture<ReadResponse> poll = calls.poll(log, from);
         running.set(poll);

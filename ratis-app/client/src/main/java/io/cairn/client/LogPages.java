@@ -1,7 +1,7 @@
 package io.cairn.client;
 
-import io.cairn.api.log.LogRecord;
 import io.cairn.api.log.ReadResponse;
+import io.cairn.api.log.StoredRecord;
 import io.cairn.client.internal.Calls;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
@@ -11,11 +11,11 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** The records of a log up to its end at the first read; holds one page of them. */
-final class LogPages implements Iterator<Log.Entry> {
+final class LogPages implements Iterator<LogRecord> {
     private final LogCalls calls;
     private final String log;
     private final long end;
-    private Iterator<LogRecord> page;
+    private Iterator<StoredRecord> page;
     private long position;
 
     private LogPages(LogCalls calls, String log, long from) {
@@ -27,7 +27,7 @@ final class LogPages implements Iterator<Log.Entry> {
         this.position = Math.max(from, first.getLog().getFirst());
     }
 
-    static Stream<Log.Entry> of(LogCalls calls, String log, long from) {
+    static Stream<LogRecord> of(LogCalls calls, String log, long from) {
         LogPages pages = new LogPages(calls, log, from);
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(pages, Spliterator.ORDERED), false);
     }
@@ -38,7 +38,7 @@ final class LogPages implements Iterator<Log.Entry> {
     }
 
     @Override
-    public Log.Entry next() {
+    public LogRecord next() {
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
@@ -48,6 +48,6 @@ final class LogPages implements Iterator<Log.Entry> {
                     .iterator();
         }
         position++;
-        return Log.Entry.of(page.next());
+        return LogRecord.of(page.next());
     }
 }

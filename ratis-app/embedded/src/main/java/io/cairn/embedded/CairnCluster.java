@@ -263,8 +263,8 @@ public final class CairnCluster implements AutoCloseable {
                         .map(one -> one.getKey() + "=" + one.getValue().get(LoopbackPorts.PEER))
                         .collect(Collectors.joining(",")));
         builder.settings.forEach(peer::setting);
-        if (builder.application != null) {
-            peer.stateMachine(builder.application.get());
+        if (builder.userData != null) {
+            peer.stateMachine(builder.userData.get());
         }
         CairnPeer started = peer.start();
         started.faults().refuse(sender -> isolated.contains(sender) || isolated.contains(started.id()));
@@ -312,7 +312,7 @@ public final class CairnCluster implements AutoCloseable {
 
         private int peers = 1;
         private @Nullable Path directory;
-        private @Nullable Supplier<? extends StateMachine> application;
+        private @Nullable Supplier<? extends StateMachine> userData;
 
         private Builder() {}
 
@@ -347,7 +347,7 @@ public final class CairnCluster implements AutoCloseable {
 
         /** Gives each peer a new state machine at each start, as separate processes would have. */
         public Builder stateMachine(Supplier<? extends StateMachine> machines) {
-            this.application = machines;
+            this.userData = machines;
             return this;
         }
 

@@ -4,10 +4,10 @@ import com.codahale.metrics.MetricRegistry;
 import io.cairn.client.CairnException;
 import io.cairn.common.Bytes;
 import io.cairn.common.HostPort;
-import io.cairn.log.MemoryPlan;
-import io.cairn.log.StartRefusedException;
-import io.cairn.log.UnavailableException;
-import io.cairn.log.bootstrap.DataDirectory;
+import io.cairn.consensus.MemoryPlan;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.bootstrap.DataDirectory;
 import io.cairn.server.Peer;
 import io.cairn.server.PeerFaults;
 import io.cairn.server.config.ConfigException;
@@ -73,12 +73,12 @@ public final class CairnPeer implements AutoCloseable {
 
     /** This peer's member name. */
     public String name() {
-        return config.log().name();
+        return config.consensus().name();
     }
 
     /** This peer's client endpoints, as {@code host:port}; empty unless {@code listen-client-urls} is set. */
     public List<String> endpoints() {
-        return config.etcd().clients().listen().stream().map(HostPort::hostPort).toList();
+        return config.api().clients().listen().stream().map(HostPort::hostPort).toList();
     }
 
     /** The registry with this peer's metrics: the one passed to {@link Builder#metrics}, or else one of its own. They leave it when the peer closes. */
@@ -205,7 +205,7 @@ public final class CairnPeer implements AutoCloseable {
     /** Configures a peer. */
     public static final class Builder {
         private final Map<String, String> settings = new LinkedHashMap<>();
-        private @Nullable StateMachine application;
+        private @Nullable StateMachine stateMachine;
         private @Nullable MetricRegistry registry;
         private Consumer<Boolean> onLeadership = leads -> {};
         private Consumer<String> onStop = why -> {};
@@ -229,7 +229,7 @@ public final class CairnPeer implements AutoCloseable {
 
         /** Sets the state machine for commands and queries. It must be the same on all peers of a cluster. */
         public Builder stateMachine(StateMachine machine) {
-            this.application = machine;
+            this.stateMachine = machine;
             return this;
         }
 
@@ -289,10 +289,10 @@ public final class CairnPeer implements AutoCloseable {
         private CairnPeer start(PeerConfig config) throws StartRefusedException {
             var metrics = new MirroredRegistry(
                     Objects.requireNonNullElseGet(registry, MetricRegistry::new),
-                    config.log().name());
-            var lifetime = new Lifetime(config.log().name(), onLeadership, onStop);
+                    config.consensus().name());
+            var lifetime = new Lifetime(config.consensus().name(), onLeadership, onStop);
             try {
-                Peer peer = Peer.start(config, application, metrics, lifetime);
+                Peer peer = Peer.start(config, stateMachine, metrics, lifetime);
                 CairnPeer started = new CairnPeer(config, peer, metrics, lifetime);
                 lifetime.begin(peer::leadingTerm, started::halt);
                 return started;

@@ -1,7 +1,7 @@
 package io.cairn.embedded;
 
 import io.cairn.common.concurrent.DaemonThreads;
-import io.cairn.log.FailStop;
+import io.cairn.consensus.FailStop;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

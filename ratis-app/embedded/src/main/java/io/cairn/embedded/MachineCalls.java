@@ -6,13 +6,13 @@ import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.common.Bytes;
-import io.cairn.log.Reads;
-import io.cairn.log.UnavailableException;
-import io.cairn.log.application.NoStateMachineException;
-import io.cairn.log.metrics.BucketTimer;
-import io.cairn.log.metrics.MetricName;
+import io.cairn.consensus.TooStaleException;
+import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.metrics.BucketTimer;
+import io.cairn.consensus.metrics.MetricName;
+import io.cairn.server.rpc.NoStateMachineException;
 import io.cairn.statemachine.Rejection;
-import io.cairn.statemachine.command.Outcome;
+import io.cairn.store.command.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -42,7 +42,7 @@ final class MachineCalls {
         CompletableFuture<Bytes> result = new CompletableFuture<>();
         CompletableFuture.completedFuture(call).thenCompose(Supplier::get).whenComplete((outcome, failure) -> {
             timing.stop();
-            if (outcome instanceof Outcome.ApplicationResult applied) {
+            if (outcome instanceof Outcome.MachineResult applied) {
                 result.complete(applied.result());
             } else {
                 result.completeExceptionally(failure == null ? refused(outcome) : failed(failure));
@@ -81,7 +81,7 @@ final class MachineCalls {
         if (failure instanceof NoStateMachineException) {
             return new CairnException(Kind.FAILED_PRECONDITION, Applied.NO, message, null);
         }
-        if (failure instanceof Reads.TooStaleException) {
+        if (failure instanceof TooStaleException) {
             return new CairnException(Kind.UNAVAILABLE, Applied.NO, message, null);
         }
         return new CairnException(Kind.INTERNAL, writes ? Applied.UNKNOWN : Applied.NO, failure.toString(), failure);

@@ -7,18 +7,20 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
-import io.cairn.etcd.EtcdServer;
-import io.cairn.log.node.RaftNode;
+import io.cairn.consensus.node.RaftNode;
+import io.cairn.server.ApiServer;
 import io.cairn.testkit.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /** A program may try again after a start that failed with an {@link Error}, such as a missing class. */
+@Tag("slow")
 class FailedStartIT {
     /** Throws from the first log call of this thread that is made below a method, given with its class. */
     private static final class FailIn extends TurboFilter {
@@ -58,7 +60,7 @@ class FailedStartIT {
 
             for (String method : List.of(
                     RaftNode.class.getName() + ".open",
-                    EtcdServer.class.getName() + ".open",
+                    ApiServer.class.getName() + ".open",
                     RaftNode.class.getName() + ".start")) {
                 FailIn failure = new FailIn(method);
                 logging.addTurboFilter(failure);

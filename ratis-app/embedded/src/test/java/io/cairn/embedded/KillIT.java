@@ -8,8 +8,10 @@ import io.cairn.statemachine.StateMachine;
 import io.cairn.testkit.Await;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class KillIT {
     private static final Bytes ONE = Bytes.utf8("1");
 

@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Deletes that return 30 MB: more than the entry limit of the smallest peer, and less than that of a larger one. */
+@Tag("slow")
 class LargeDeleteIT {
     private static final List<String> KEYS =
             IntStream.range(10, 40).mapToObj(n -> "large/" + n).toList();

@@ -13,6 +13,7 @@ import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Codec;
 import io.cairn.client.Kv;
 import io.cairn.client.Log;
+import io.cairn.client.LogRecord;
 import io.cairn.client.Op;
 import io.cairn.client.PutOptions;
 import io.cairn.client.Txn;
@@ -145,7 +146,7 @@ class LogClusterIT {
             try (Log.Follower orders = client.log("work/orders").follow(from)) {
                 Txn bill;
                 do {
-                    Log.Entry order = orders.next();
+                    LogRecord order = orders.next();
                     if (order.position() == losesLockAt) {
                         client.kv().delete(lock.key().text());
                     }
@@ -199,7 +200,7 @@ class LogClusterIT {
                         assertThrows(ExecutionException.class, append::get).getCause();
                 assertEquals(List.of(Kind.TOO_LARGE, Applied.NO), List.of(failure.kind(), failure.applied()));
             }
-            Stream<Log.Entry> upToNow = log.read(1);
+            Stream<LogRecord> upToNow = log.read(1);
             log.append("later");
             assertEquals(small, upToNow.map(entry -> entry.value().text()).toList());
         }
@@ -217,7 +218,7 @@ class LogClusterIT {
         assertFails(Kind.TRIMMED, 3, follower::next);
 
         Log.Follower idle = log.follow(4);
-        FutureTask<Log.Entry> waiting = new FutureTask<>(idle::next);
+        FutureTask<LogRecord> waiting = new FutureTask<>(idle::next);
         new Thread(waiting).start();
         idle.close();
         assertEquals(

@@ -16,6 +16,7 @@ import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
+import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -93,11 +94,17 @@ class MachineCallsIT {
 
     @Test
     void shouldSurviveBadCallsAndRefuseThoseWithoutPermission() throws Exception {
-        try (CairnCluster cluster =
-                CairnCluster.builder().peers(1).stateMachine(new Awkward()).start()) {
-            CairnClient client = cluster.client();
+        try (CairnCluster cluster = CairnCluster.builder()
+                        .peers(1)
+                        .stateMachine(new Awkward())
+                        .start();
+                // Each command writes many keys, which takes seconds in a cold JVM on a busy machine.
+                CairnClient client = CairnClient.builder(cluster.endpoints())
+                        .requestTimeout(Await.LONG)
+                        .build()) {
             Machine machine = client.machine();
             machine.submit("a");
+
             assertFails(Kind.REJECTED, REASON, () -> machine.submit("reject"));
             assertFails(
                     Kind.REJECTED,

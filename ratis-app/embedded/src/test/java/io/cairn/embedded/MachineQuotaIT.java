@@ -15,10 +15,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A state machine whose commands are much smaller than what they write. */
+@Tag("slow")
 class MachineQuotaIT {
     private static final int QUOTA = 32 << 20;
     private static final int VALUE_BYTES = 100_000;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.JRE;
 
 /** Client behavior during and after a cluster outage. */
+@Tag("slow")
 class OutageIT {
     /** Without a session, a write is retried only if the peer reports that it never forwarded it. */
     @Test
@@ -75,7 +76,6 @@ class OutageIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldRecoverAfterAMinuteWithoutServers() throws Exception {
         Values seen = new Values(new CopyOnWriteArrayList<>());
         try (CairnCluster cluster = CairnCluster.start(1);

@@ -1,6 +1,7 @@
 package io.cairn.embedded;
 
 import static io.cairn.embedded.SubmitAndQueryIT.assertFails;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,8 +75,28 @@ class PeerLifeIT {
     }
 
     @Test
-    void shouldTellALeaderThatItIsCutOffAndRefuseAMemberWithoutAPeerPort() throws Exception {
+    void shouldTellALeaderThatItIsCutOff() throws Exception {
         BlockingQueue<Boolean> leads = new LinkedBlockingQueue<>();
+        withTwoPeers(leads, (first, second) -> {
+            first.faults().refuse(sender -> true);
+            second.faults().refuse(sender -> true);
+
+            assertEquals(false, assertDoesNotThrow(() -> next(leads)));
+        });
+    }
+
+    @Test
+    void shouldRefuseAMemberOfALargerClusterWithoutAPeerPort() throws Exception {
+        withTwoPeers(new LinkedBlockingQueue<>(), (first, second) -> {});
+
+        String refusal =
+                assertThrows(IllegalStateException.class, alone("n2")::start).getMessage();
+
+        assertTrue(refusal.endsWith("set listen-peer-urls"), refusal);
+    }
+
+    /** Founds a cluster of two, runs the step once it has a leader, and halts both peers. */
+    private void withTwoPeers(BlockingQueue<Boolean> leads, BiConsumer<CairnPeer, CairnPeer> step) throws Exception {
         try (LoopbackPorts ports = new LoopbackPorts()) {
             var addresses = ports.addresses(List.of("n1", "n2"));
             Function<String, String> url = name -> addresses.get(name).get(LoopbackPorts.PEER);
@@ -87,17 +109,11 @@ class PeerLifeIT {
                     CairnPeer second = start.apply("n2")) {
                 assertEquals(true, next(leads));
                 assertEquals(ONE, Await.result(second.submit(ONE)));
-                first.faults().refuse(sender -> true);
-                second.faults().refuse(sender -> true);
-                assertEquals(false, next(leads));
+                step.accept(first, second);
                 first.halt();
                 second.halt();
             }
         }
-
-        String refusal =
-                assertThrows(IllegalStateException.class, alone("n2")::start).getMessage();
-        assertTrue(refusal.endsWith("set listen-peer-urls"), refusal);
     }
 
     private static Boolean next(BlockingQueue<Boolean> events) throws InterruptedException {

@@ -21,10 +21,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No command of an application stops a peer, or keeps the application from freeing space. */
+@Tag("slow")
 class PoisonIT {
     private static final Bytes ONE = Bytes.utf8("1");
 

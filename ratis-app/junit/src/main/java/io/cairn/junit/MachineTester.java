@@ -2,18 +2,18 @@ package io.cairn.junit;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
-import io.cairn.statemachine.ClusterVersion;
 import io.cairn.statemachine.KeyRange;
-import io.cairn.statemachine.KeyValue;
-import io.cairn.statemachine.Principal;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
-import io.cairn.statemachine.Versions;
-import io.cairn.statemachine.command.Command;
-import io.cairn.statemachine.command.Operation;
-import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.View;
+import io.cairn.store.View;
+import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Operation;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Versions;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.Principal;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.time.Instant;
@@ -205,7 +205,7 @@ public final class MachineTester implements AutoCloseable {
     }
 
     private static Bytes result(Outcome outcome) {
-        if (outcome instanceof Outcome.ApplicationResult applied) {
+        if (outcome instanceof Outcome.MachineResult applied) {
             return applied.result();
         }
         if (outcome instanceof Outcome.Failed failed) {

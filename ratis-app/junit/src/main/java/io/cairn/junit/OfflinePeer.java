@@ -3,20 +3,20 @@ package io.cairn.junit;
 import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
 import io.cairn.common.DurableFiles;
-import io.cairn.statemachine.ClusterVersion;
-import io.cairn.statemachine.Configuration;
-import io.cairn.statemachine.Configuration.Participant;
-import io.cairn.statemachine.Position;
 import io.cairn.statemachine.StateMachine;
-import io.cairn.statemachine.Versions;
-import io.cairn.statemachine.command.Batch;
-import io.cairn.statemachine.command.Command;
-import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.BatchResult;
-import io.cairn.statemachine.store.EntryLimit;
-import io.cairn.statemachine.store.Store;
-import io.cairn.statemachine.store.StoreOptions;
-import io.cairn.statemachine.store.View;
+import io.cairn.store.Store;
+import io.cairn.store.View;
+import io.cairn.store.command.Batch;
+import io.cairn.store.command.BatchResult;
+import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Versions;
+import io.cairn.store.entry.EntryLimit;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.rocksdb.StoreOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ final class OfflinePeer implements AutoCloseable {
         store = open(resources);
         store.use(machine);
         var members = new Configuration(List.of(new Participant(ID, "", true)), List.of());
-        store.applyConfiguration(new Position(1, ++index), members);
+        store.applyConfiguration(new EntryId(1, ++index), members);
         apply(new Command.Upgrade(ClusterVersion.latest(), active));
         apply(new Command.PublishEntryLimit(ID, EntryLimit.BYTES_MIN));
     }
@@ -68,14 +68,14 @@ final class OfflinePeer implements AutoCloseable {
         index++;
         Batch batch = new Batch(ID, 1, 1, index, List.of(command));
         var executed = (BatchResult.Executed)
-                store.apply(new Position(1, index), nowMillis, List.of(batch)).get(0);
+                store.apply(new EntryId(1, index), nowMillis, List.of(batch)).get(0);
         return executed.outcomes().get(0);
     }
 
     /** Returns what a command with the same result or exception would. */
     Outcome query(Bytes query) {
         try (View view = store.view()) {
-            return new Outcome.ApplicationResult(0, machine.query(query, view.machineKeys()));
+            return new Outcome.MachineResult(0, machine.query(query, view.machineKeys()));
         } catch (RuntimeException | Error thrown) {
             return new Outcome.Failed(0, thrown);
         }

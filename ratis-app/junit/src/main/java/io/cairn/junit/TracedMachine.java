@@ -1,7 +1,7 @@
 package io.cairn.junit;
 
 import io.cairn.common.Bytes;
-import io.cairn.log.application.RecordingTransaction;
+import io.cairn.server.machine.RecordingTransaction;
 import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;

@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Client elections on a cluster that loses its Raft leader. */
 @CairnTest(peers = 3)
+@Tag("slow")
 class ElectionsIT {
     private static final long TIMEOUT_SECONDS = 120;
 

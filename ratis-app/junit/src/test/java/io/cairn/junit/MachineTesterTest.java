@@ -10,7 +10,7 @@ import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
-import io.cairn.statemachine.store.EntryLimit;
+import io.cairn.store.entry.EntryLimit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -6,34 +6,35 @@ import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.SharedScheduler;
-import io.cairn.etcd.EtcdServer;
-import io.cairn.etcd.port.ClientConnections;
-import io.cairn.etcd.rpc.ClientAddresses;
-import io.cairn.etcd.rpc.PeerInfo;
-import io.cairn.log.ClientId;
-import io.cairn.log.FailStop;
-import io.cairn.log.LocalMachine;
-import io.cairn.log.LogOptions;
-import io.cairn.log.Reads;
-import io.cairn.log.StartRefusedException;
-import io.cairn.log.UnavailableException;
-import io.cairn.log.application.Application;
-import io.cairn.log.application.MachineFile;
-import io.cairn.log.bootstrap.DataDirectory;
-import io.cairn.log.bootstrap.FirstStart;
-import io.cairn.log.bootstrap.RepairEvidence;
-import io.cairn.log.bootstrap.StopReason;
-import io.cairn.log.integrity.DivergenceCheck;
-import io.cairn.log.node.RaftNode;
-import io.cairn.log.raft.LogState;
-import io.cairn.log.ratis.repair.RatisInternals;
-import io.cairn.log.transport.EventLoops;
+import io.cairn.consensus.ClientId;
+import io.cairn.consensus.ConsensusOptions;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.LocalMachine;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.bootstrap.DataDirectory;
+import io.cairn.consensus.bootstrap.FirstStart;
+import io.cairn.consensus.bootstrap.RepairEvidence;
+import io.cairn.consensus.bootstrap.StopReason;
+import io.cairn.consensus.node.RaftNode;
+import io.cairn.consensus.raft.RaftState;
+import io.cairn.consensus.ratis.repair.RatisInternals;
+import io.cairn.consensus.transport.EventLoops;
 import io.cairn.server.config.PeerConfig;
-import io.cairn.statemachine.FaultException;
+import io.cairn.server.integrity.DivergenceCheck;
+import io.cairn.server.integrity.Witnesses;
+import io.cairn.server.machine.MachineFile;
+import io.cairn.server.machine.MachineHost;
+import io.cairn.server.port.ClientConnections;
+import io.cairn.server.rpc.ClientAddresses;
+import io.cairn.server.rpc.PeerInfo;
+import io.cairn.server.rpc.Reads;
+import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.statemachine.StateMachine;
-import io.cairn.statemachine.command.Outcome;
-import io.cairn.statemachine.store.RocksVersion;
-import io.cairn.statemachine.store.View;
+import io.cairn.store.View;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.model.FaultException;
+import io.cairn.store.rocksdb.RocksVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,9 +56,10 @@ public final class Peer implements AutoCloseable {
     private final PeerConfig config;
     private final CloseStack resources;
     private final FailStop failStop;
-    private final RaftNode log;
-    private final EtcdServer etcd;
-    private final Application application;
+    private final RaftNode node;
+    private final ReplicatedStore replicated;
+    private final ApiServer api;
+    private final MachineHost machineHost;
     private final Thread startup = DaemonThreads.of("startup", this::joinAndServe);
     private final AtomicBoolean stopped = new AtomicBoolean();
 
@@ -70,7 +72,7 @@ public final class Peer implements AutoCloseable {
      * Opens the data directory, the peer port and the HTTP port. The peer joins its cluster as soon as it can and opens
      * the client port once it has caught up.
      *
-     * @param machine of an embedding program; null to use the one that the settings name, if any
+     * @param machine the machine of an embedding program; null to use the one that the settings name, if any
      * @param failStop called on a fatal error; must not let the peer keep running
      * @throws StartRefusedException with a one-line message for the operator; everything is released again
      */
@@ -78,14 +80,14 @@ public final class Peer implements AutoCloseable {
             PeerConfig config, @Nullable StateMachine machine, MetricRegistry metrics, FailStop failStop)
             throws StartRefusedException {
         RatisInternals.resolve();
-        FirstStart.check(config.log());
+        FirstStart.check(config.consensus());
         PortCheck.require(config);
         LocalMachine local = localMachine(config, machine);
         CloseStack resources = new CloseStack();
         try {
             RocksVersion.loaded().requireSupported();
             Peer peer = new Peer(config, local, metrics, failStop, resources);
-            peer.log.start();
+            peer.node.start();
             peer.startup.start();
             return peer;
         } catch (IOException | RuntimeException e) {
@@ -119,7 +121,7 @@ public final class Peer implements AutoCloseable {
             throws IOException, StartRefusedException {
         this.config = config;
         this.resources = resources;
-        LogOptions options = config.log();
+        ConsensusOptions options = config.consensus();
 
         // Lock the directory first: another peer that uses it also owns the certificate in it.
         DataDirectory directory = resources.push(DataDirectory.open(
@@ -135,49 +137,54 @@ public final class Peer implements AutoCloseable {
         tls.register(metrics);
         EventLoops loops = resources.push(new EventLoops());
 
-        var logHost = new RaftNode.Host(directory, loops, tls.peerTls(), metrics, machine, failStop);
-        log = resources.push(RaftNode.open(options, logHost));
-        application = resources.push(new Application(
+        LiveStore store = new LiveStore(options.memory());
+        var nodeHost = new RaftNode.Host(directory, store, loops, tls.peerTls(), metrics, machine, failStop);
+        node = resources.push(RaftNode.open(options, nodeHost));
+        replicated = new ReplicatedStore(node, store.get());
+        machineHost = resources.push(new MachineHost(
                 options.name(),
                 machine,
                 config.skipped(),
-                log,
-                log.features(),
-                config.etcd().limits().bytes(),
+                replicated,
+                node.features(),
+                config.api().limits().bytes(),
                 failStop));
+        Witnesses witnesses =
+                new Witnesses(node.replica().provenance(), node.replica().network());
         resources
                 .push(new DivergenceCheck(
-                        log.store(),
-                        log.replica().network(),
-                        log.replica().witnesses(),
-                        log,
-                        application::isDisputed,
+                        replicated.store(),
+                        node.replica().network(),
+                        witnesses,
+                        node,
+                        machineHost.results(),
                         failStop,
                         SharedScheduler.newScheduler()))
                 .start();
-        var etcdHost = new EtcdServer.Host(
-                options, application, loops, tls.client(), config.tlsProtocols(), metrics, failStop);
-        etcd = resources.push(EtcdServer.open(log, config.etcd(), etcdHost));
+        var etcdHost = new ApiServer.Host(
+                options, machineHost, witnesses, loops, tls.client(), config.tlsProtocols(), metrics, failStop);
+        api = resources.push(ApiServer.open(replicated, config.api(), etcdHost));
     }
 
     private void joinAndServe() {
         try {
-            log.join();
-            etcd.start();
-            if (log.catchUp()) {
-                application.start();
+            node.join();
+            api.start();
+            if (node.catchUp()) {
+                machineHost.start();
             } else {
                 LOG.warn("no majority reachable: serving this peer's own last state");
             }
-            etcd.serve();
-            ClientAddresses clients = config.etcd().clients();
+            api.serve();
+            ClientAddresses clients = config.api().clients();
             if (clients.listenUrls().isEmpty()) {
-                LOG.info("{} is ready, without a client port", config.log().name());
+                LOG.info(
+                        "{} is ready, without a client port", config.consensus().name());
             } else {
-                LOG.info("{} serves clients on {}", config.log().name(), String.join(", ", clients.listenUrls()));
+                LOG.info("{} serves clients on {}", config.consensus().name(), String.join(", ", clients.listenUrls()));
             }
-            application.start();
-            log.publish(clients.advertisedUrls());
+            machineHost.start();
+            node.publish(clients.advertisedUrls());
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
         } catch (IOException | StartRefusedException | RuntimeException | Error e) {
@@ -189,33 +196,33 @@ public final class Peer implements AutoCloseable {
 
     /** Whether its client port is open. */
     boolean serves() {
-        return etcd.serves();
+        return api.serves();
     }
 
     public PeerInfo info() {
-        return etcd.info();
+        return api.info();
     }
 
     /** The term in which this peer leads, once it has applied the entries of earlier terms; otherwise 0. */
     public long leadingTerm() {
-        LogState raft = log.replica().raft();
+        RaftState raft = node.replica().raft();
         // In this order, so that a leader who just learned of a newer term does not claim it.
         long term = raft.term();
         return raft.leadsReady() ? term : 0;
     }
 
     public PeerFaults faults() {
-        return new PeerFaults(log, etcd);
+        return new PeerFaults(node, replicated, api);
     }
 
-    /** See {@link Application#submit}. */
+    /** See {@link MachineHost#submit}. */
     public CompletableFuture<Outcome> submit(Bytes command) {
-        return application.submit(command, etcd.proposals());
+        return machineHost.submit(command, api.proposals());
     }
 
-    /** A linearizable query; see {@link Application#query}. */
+    /** A linearizable query; see {@link MachineHost#query}. */
     public CompletableFuture<Outcome> query(Bytes query) {
-        return query(query, log.linearizable());
+        return query(query, replicated.linearizable());
     }
 
     /**
@@ -224,17 +231,17 @@ public final class Peer implements AutoCloseable {
      * @param maxStaleness as in {@link Reads#fresh}; null for no bound
      */
     public CompletableFuture<Outcome> querySerializable(Bytes query, @Nullable Duration maxStaleness) {
-        return query(query, maxStaleness == null ? local() : log.fresh(maxStaleness));
+        return query(query, maxStaleness == null ? local() : replicated.fresh(maxStaleness));
     }
 
     private CompletableFuture<View> local() {
-        return log.hasReplayed()
-                ? CompletableFuture.completedFuture(log.local())
+        return node.hasReplayed()
+                ? CompletableFuture.completedFuture(replicated.local())
                 : CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NOT_READY));
     }
 
     private CompletableFuture<Outcome> query(Bytes query, CompletableFuture<View> after) {
-        return application.query(query, after, ClientId.LOCAL, view -> {}).whenComplete((outcome, failure) -> {
+        return machineHost.query(query, after, ClientId.LOCAL, view -> {}).whenComplete((outcome, failure) -> {
             if (failure != null && failure.getCause() instanceof FaultException fault) {
                 failStop.stop("running a query", fault);
             }
@@ -248,7 +255,7 @@ public final class Peer implements AutoCloseable {
     public void stop() {
         if (stopped.compareAndSet(false, true)) {
             startup.interrupt();
-            CloseStack.inOrder(() -> log.leave(true), () -> etcd.stop(DRAIN_TIMEOUT), log::stop);
+            CloseStack.inOrder(() -> node.leave(true), () -> api.stop(DRAIN_TIMEOUT), node::stop);
         }
     }
 
@@ -256,15 +263,15 @@ public final class Peer implements AutoCloseable {
     public void halt() {
         if (stopped.compareAndSet(false, true)) {
             startup.interrupt();
-            etcd.connections().set(ClientConnections.State.CLOSED);
-            CloseStack.inOrder(() -> log.leave(false), log.store()::skipLastFlush);
+            api.connections().set(ClientConnections.State.CLOSED);
+            CloseStack.inOrder(() -> node.leave(false), replicated.store()::skipLastFlush);
         }
         close();
     }
 
     /** Call after {@link #close}. Whether nothing touches the files of its store any more. */
     boolean isReleased() {
-        return log.store().isReleased();
+        return replicated.store().isReleased();
     }
 
     /** Stops the peer and releases its resources. */

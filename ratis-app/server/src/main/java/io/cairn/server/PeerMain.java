@@ -2,11 +2,11 @@ package io.cairn.server;
 
 import io.cairn.common.HostPort;
 import io.cairn.common.concurrent.Clock;
-import io.cairn.log.FailStop;
-import io.cairn.log.FailStop.RemovedException;
-import io.cairn.log.StartRefusedException;
-import io.cairn.log.bootstrap.DataDirectory;
-import io.cairn.log.disk.StartSpace;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.FailStop.RemovedException;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.bootstrap.DataDirectory;
+import io.cairn.consensus.disk.StartSpace;
 import io.cairn.server.config.ConfigException;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
@@ -89,7 +89,10 @@ public final class PeerMain {
             throws StartRefusedException {
         Peer peer = start(config, failStop);
         RUNNING.set(peer);
-        LOG.info("{} started, data in {}", config.log().name(), config.log().dataDir());
+        LOG.info(
+                "{} started, data in {}",
+                config.consensus().name(),
+                config.consensus().dataDir());
         SystemdNotifier.sendWhen(peer::serves, isDamaged);
         return new RepairLoop.Running(() -> halt(peer), peer::isReleased);
     }
@@ -113,7 +116,7 @@ public final class PeerMain {
     }
 
     private static void requireFreeSpace(PeerConfig config) {
-        String lacking = StartSpace.lacking(config.log().dataDir());
+        String lacking = StartSpace.lacking(config.consensus().dataDir());
         if (lacking != null) {
             exit(lacking, EXIT_NO_SPACE);
         }

@@ -2,7 +2,7 @@ package io.cairn.server;
 
 import io.cairn.common.CloseStack;
 import io.cairn.common.HostPort;
-import io.cairn.log.StartRefusedException;
+import io.cairn.consensus.StartRefusedException;
 import io.cairn.server.config.PeerConfig;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -25,19 +25,19 @@ final class PortCheck {
     private PortCheck() {}
 
     static void require(PeerConfig config) throws StartRefusedException {
-        for (Path file : config.etcd().clients().sockets()) {
+        for (Path file : config.api().clients().sockets()) {
             requireSocket(file);
         }
         // Keep all sockets bound until the end, to detect duplicate addresses and overlaps with a wildcard address.
         try (CloseStack held = new CloseStack()) {
-            for (HostPort endpoint : config.etcd().clients().listen()) {
+            for (HostPort endpoint : config.api().clients().listen()) {
                 listen("--listen-client-urls", endpoint, held);
             }
-            if (config.log().address().open()) {
-                listen("--listen-peer-urls", config.log().address().listen(), held);
+            if (config.consensus().address().open()) {
+                listen("--listen-peer-urls", config.consensus().address().listen(), held);
             }
-            if (config.etcd().http().explicit()) {
-                for (HostPort endpoint : config.etcd().http().listen()) {
+            if (config.api().http().explicit()) {
+                for (HostPort endpoint : config.api().http().listen()) {
                     listen("--listen-metrics-urls", endpoint, held);
                 }
             }

@@ -2,7 +2,7 @@ package io.cairn.server;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.cairn.log.metrics.MetricName;
+import io.cairn.consensus.metrics.MetricName;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.tls.endpoint.AutoTls;
 import io.cairn.tls.endpoint.LiveCredentials;
@@ -28,7 +28,7 @@ public record PortCredentials(
     public static PortCredentials open(PeerConfig config) throws IOException {
         TlsFiles files = config.clientTls();
         if (files != null && files.automatic()) {
-            AutoTls.provide(files, config.etcd().clients().hosts());
+            AutoTls.provide(files, config.api().clients().hosts());
         }
         LiveCredentials client = open("client", files);
         try {

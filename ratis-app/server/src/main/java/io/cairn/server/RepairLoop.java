@@ -2,9 +2,9 @@ package io.cairn.server;
 
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
-import io.cairn.log.FailStop;
-import io.cairn.log.FailStop.RepairableException;
-import io.cairn.log.StartRefusedException;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.FailStop.RepairableException;
+import io.cairn.consensus.StartRefusedException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs a peer, and starts it again when its store is found damaged, which repairs it. One thread runs it. */
-final class RepairLoop {
+public final class RepairLoop {
     private static final Logger LOG = LoggerFactory.getLogger(RepairLoop.class);
 
     /** A store that fails again and again, yet is intact when it is verified, must not keep the peer restarting. */
@@ -23,13 +23,13 @@ final class RepairLoop {
 
     private static final Duration HALT_POLL_INTERVAL = Duration.ofMillis(10);
 
-    interface Starter {
+    public interface Starter {
         /** @param isDamaged whether this run has already failed, so that there is no use in waiting for it */
         Running start(FailStop failStop, BooleanSupplier isDamaged) throws StartRefusedException;
     }
 
     /** One run of the peer; see {@link Peer#halt} and {@link Peer#isReleased}. */
-    record Running(Runnable halt, BooleanSupplier released) {}
+    public record Running(Runnable halt, BooleanSupplier released) {}
 
     private record Damage(String what, Throwable cause) {}
 
@@ -38,14 +38,14 @@ final class RepairLoop {
     private final Clock clock;
 
     /** @param exit ends the process, for the faults that a restart does not repair */
-    RepairLoop(Starter starter, FailStop exit, Clock clock) {
+    public RepairLoop(Starter starter, FailStop exit, Clock clock) {
         this.starter = starter;
         this.exit = exit;
         this.clock = clock;
     }
 
     /** Blocks until it has called {@code exit}. */
-    void run() throws StartRefusedException, InterruptedException {
+    public void run() throws StartRefusedException, InterruptedException {
         long restartedAt = clock.nanoTime() - RESTART_INTERVAL_MIN.toNanos();
         while (true) {
             CompletableFuture<Damage> found = new CompletableFuture<>();

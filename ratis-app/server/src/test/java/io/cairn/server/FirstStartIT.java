@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.log.StartRefusedException;
-import io.cairn.log.bootstrap.DataDirectory;
-import io.cairn.log.bootstrap.DirectoryReset;
-import io.cairn.log.bootstrap.FirstStart;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.bootstrap.DataDirectory;
+import io.cairn.consensus.bootstrap.DirectoryReset;
+import io.cairn.consensus.bootstrap.FirstStart;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
 import io.cairn.testkit.ServerAddress;
@@ -59,6 +59,6 @@ class FirstStartIT {
         DirectoryReset.run(data, 1);
 
         assertTrue(refusal(config("")).contains("would found a new, empty cluster"));
-        FirstStart.check(config(",n2=http://127.0.0.1:1").log());
+        FirstStart.check(config(",n2=http://127.0.0.1:1").consensus());
     }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.log.StartRefusedException;
+import io.cairn.consensus.StartRefusedException;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
 import io.cairn.testkit.Ports;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.concurrent.Clock;
-import io.cairn.log.FailStop;
+import io.cairn.consensus.FailStop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

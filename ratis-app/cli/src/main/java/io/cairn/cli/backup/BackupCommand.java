@@ -4,19 +4,16 @@ import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.command.Peers;
-import io.cairn.cli.command.StoreProcess;
-import io.cairn.cli.command.StoreReport;
-import io.cairn.cli.text.ByteSize;
+import io.cairn.cli.text.ConsoleListener;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
-import io.cairn.common.DurableFiles;
+import io.cairn.common.ByteSize;
+import io.cairn.tools.backup.BackupSaver;
+import io.cairn.tools.restore.BackupVerifier;
+import io.cairn.tools.restore.VerifiedBackup;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,7 +52,7 @@ public final class BackupCommand extends CommandGroup {
         private Duration timeout = Duration.ofHours(1);
 
         @Mixin
-        private final BackupStaging staging = new BackupStaging();
+        private final StagingOption staging = new StagingOption();
 
         @Override
         protected CairnClient connect() {
@@ -64,16 +61,13 @@ public final class BackupCommand extends CommandGroup {
 
         @Override
         protected int run(CairnClient client) throws IOException {
-            try (BackupTarget opened = staging.open(target)) {
-                // Fail early if the target is unusable.
-                opened.store().list();
-                BackupSaver.Result result =
-                        new BackupSaver(client, console(), timeout).save(Peers.connected(client), opened);
-                // It may have repaired files of backups that are recorded as corrupt.
-                Scrub.recordIntact(opened.store(), result.name());
-                output(result::json, () -> result.describe(console()::line));
-                return ExitCode.OK;
+            SavedBackupText saved;
+            try (ConsoleListener listener = new ConsoleListener(console())) {
+                saved = new SavedBackupText(new BackupSaver(client, timeout, staging.value(), listener)
+                        .save(Peers.connected(client).endpoint(), target));
             }
+            output(saved::json, () -> saved.lines().forEach(console()::line));
+            return ExitCode.OK;
         }
     }
 
@@ -93,61 +87,36 @@ public final class BackupCommand extends CommandGroup {
             description = {
                 "Verifies a backup",
                 "Reads all files, opens a scratch copy and compares its hash with that of the source peer.",
-                "Also reads the shipped log up to the next backup."
+                "Also reads the archive up to the next backup."
             })
     static final class Verify extends CliCommand {
         @Parameters(paramLabel = "BACKUP", description = SOURCE)
         private String source = "";
 
         @Mixin
-        private final BackupStaging staging = new BackupStaging();
+        private final StagingOption staging = new StagingOption();
 
         @Override
         protected int run() throws IOException {
-            StoreReport report = staging.local(source, found -> StoreProcess.verify(console(), found.path()));
-            String path = BackupStaging.named(source, report);
-            BackupStaging.recordIntact(source, Path.of(report.text("path")));
-            verifyLog(Path.of(report.text("path")));
-            boolean compared = report.flag("compared");
+            VerifiedBackup backup;
+            try (ConsoleListener listener = new ConsoleListener(console())) {
+                backup = new BackupVerifier(staging.value(), listener).verify(source);
+            }
             output(
                     new Json()
-                            .put("path", path)
-                            .put("revision", report.number("revision"))
-                            .put("hash", report.text("hash"))
-                            .put("compared", compared)
-                            .put("files", report.number("files"))
-                            .put("bytes", report.number("bytes"))
-                            .put("verified", report.time("verified")),
-                    path + " is intact: revision " + report.text("revision") + ", "
-                            + report.text("files") + " files, "
-                            + ByteSize.format(report.number("bytes")) + ", hash "
-                            + report.text("hash")
-                            + (compared ? " as on the peer" : " (a snapshot file does not record the peer's hash)"));
+                            .put("path", backup.path())
+                            .put("revision", backup.revision())
+                            .put("hash", backup.hexHash())
+                            .put("compared", backup.compared())
+                            .put("files", backup.files())
+                            .put("bytes", backup.bytes())
+                            .put("verified", backup.time().toString()),
+                    backup.path() + " is intact: revision " + backup.revision() + ", " + backup.files() + " files, "
+                            + ByteSize.format(backup.bytes()) + ", hash " + backup.hexHash()
+                            + (backup.compared()
+                                    ? " as on the peer"
+                                    : " (a snapshot file does not record the peer's hash)"));
             return ExitCode.OK;
-        }
-
-        /** @param backup where it was verified */
-        private void verifyLog(Path backup) throws IOException {
-            Path root = DurableFiles.parent(backup.toAbsolutePath().normalize());
-            if (!S3Address.is(source) && !Files.isDirectory(root.resolve(LogFolder.ROOT))) {
-                return;
-            }
-            List<String> problems = new ArrayList<>();
-            try (BackupStore store = BackupStore.open(S3Address.is(source) ? source : root.toString())) {
-                List<StoredBackup> all = store.list();
-                Optional<StoredBackup> verified = BackupStore.named(all, DirectoryBackups.name(backup));
-                Optional<Long> clusterId = verified.flatMap(StoredBackup::clusterId);
-                if (clusterId.isPresent()) {
-                    long next = new BackupInventory(source, clusterId.get(), all)
-                            .indexAfter(verified.get())
-                            .orElse(Long.MAX_VALUE);
-                    store.log(clusterId.get()).verify(verified.get().index(), next, () -> false, problems::add);
-                }
-            }
-            if (!problems.isEmpty()) {
-                throw new IOException(problems.get(0)
-                        + "; the backup itself is intact. `cairn backup list` shows what can" + " still be restored");
-            }
         }
     }
 }

@@ -1,11 +1,15 @@
 package io.cairn.cli.backup;
 
 import io.cairn.cli.command.CliCommand;
-import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
+import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
+import io.cairn.tools.storage.BackupStore;
+import io.cairn.tools.storage.Lineage;
+import io.cairn.tools.storage.RestorableRange;
+import io.cairn.tools.storage.StoredBackup;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -105,8 +109,18 @@ final class BackupListCommand extends CliCommand {
                 .put(
                         "lineage",
                         Lineage.of(backup).restores().stream()
-                                .map(Lineage.Restore::json)
+                                .map(BackupListCommand::json)
                                 .toList())
                 .putUnlessEmpty("problem", backup.problem().orElse(""));
+    }
+
+    private static Json json(Lineage.Restore restore) {
+        return new Json()
+                .putUnlessEmpty(
+                        "source_cluster_id",
+                        restore.sourceCluster() == 0 ? "" : Long.toHexString(restore.sourceCluster()))
+                .put("source_revision", restore.sourceRevision())
+                .put("first_revision", restore.firstRevision())
+                .put("time", restore.time().toString());
     }
 }

@@ -3,23 +3,15 @@ package io.cairn.cli.backup;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.ClientCommand;
-import io.cairn.cli.command.Peers.Peer;
+import io.cairn.cli.text.ConsoleListener;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
-import io.cairn.client.CairnException;
-import io.cairn.client.admin.PeerStatus;
-import io.cairn.common.concurrent.Clock;
-import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.tools.backup.BackupSaver;
+import io.cairn.tools.backup.BackupSchedule;
+import io.cairn.tools.backup.BackupScheduler;
+import io.cairn.tools.backup.RetentionRule;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletionService;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,14 +54,15 @@ final class BackupScheduleCommand extends ClientCommand {
 
     @Option(
             names = "--continuous",
-            description = "also ship the log every 2s, so that any moment since the oldest backup can be restored")
+            description =
+                    "also archive the Raft log every 2s, so that any moment since the oldest backup can be restored")
     private boolean continuous;
 
     @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for each transfer; default: 1h")
     private Duration timeout = Duration.ofHours(1);
 
     @Mixin
-    private final BackupStaging staging = new BackupStaging();
+    private final StagingOption staging = new StagingOption();
 
     @Override
     protected void check() {
@@ -94,104 +87,33 @@ final class BackupScheduleCommand extends ClientCommand {
 
     @Override
     protected int run(CairnClient client) throws IOException, InterruptedException {
-        try (BackupTarget opened = staging.open(target)) {
-            if (continuous) {
-                runWithShipper(client, opened);
-            } else if (once) {
-                loop(client, opened, BackupLoop.Shipping.NONE).once();
-            } else {
-                loop(client, opened, BackupLoop.Shipping.NONE).run();
-            }
+        // With JSON, standard output has nothing but the backups that were made.
+        try (ConsoleListener listener =
+                new ConsoleListener(console(), wantsJson() ? console()::error : console()::line)) {
+            BackupSaver saver = new BackupSaver(client, timeout, staging.value(), listener);
+            run(new BackupScheduler(saver, target, schedule(), result -> show(new SavedBackupText(result), listener)));
             return ExitCode.OK;
         }
     }
 
-    private BackupLoop loop(CairnClient client, BackupTarget opened, BackupLoop.Shipping shipping) {
-        return new BackupLoop(schedule(), opened, new LiveCluster(client), shipping, Clock.SYSTEM, this::log);
-    }
-
-    /** The log is shipped while a backup is saved. If either thread ends, so does the command. */
-    private void runWithShipper(CairnClient client, BackupTarget opened) throws IOException, InterruptedException {
-        ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("backup-schedule"));
-        // A connection of its own, where entries do not wait behind a backup.
-        try (CairnClient reader = connect();
-                BackupStore store = BackupStore.open(target)) {
-            LogShipper shipper = new LogShipper(
-                    new PeerEntries(reader.endpoints(), reader.backups()::readEntries), store, Clock.SYSTEM, this::log);
-            CompletionService<Boolean> running = new ExecutorCompletionService<>(threads);
-            running.submit(() -> {
-                shipper.run();
-                return true;
-            });
-            running.submit(() -> {
-                loop(client, opened, shipper).run();
-                return true;
-            });
-            running.take().get();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        } finally {
-            threads.shutdownNow();
-        }
-    }
-
-    /** With JSON, standard output has nothing but the backups that were made. */
-    private synchronized void log(String line) {
-        if (wantsJson()) {
-            console().error(line);
+    private void run(BackupScheduler scheduler) throws IOException, InterruptedException {
+        if (continuous) {
+            try (CairnClient reader = connect()) {
+                scheduler.runContinuously(reader);
+            }
+        } else if (once) {
+            scheduler.runOnce();
         } else {
-            console().line(line);
+            scheduler.run();
         }
-        console().flush();
     }
 
-    private final class LiveCluster implements BackupLoop.Cluster {
-        private final CairnClient client;
-
-        private LiveCluster(CairnClient client) {
-            this.client = client;
-        }
-
-        @Override
-        public long id() {
-            return client.status().peer(healthyEndpoint()).clusterId();
-        }
-
-        /**
-         * The first that serves a linearizable read: a partitioned peer would save stale data under a new timestamp.
-         */
-        private String healthyEndpoint() {
-            List<String> endpoints = client.endpoints();
-            for (int i = 0; ; i++) {
-                try {
-                    client.status().health(endpoints.get(i));
-                    return endpoints.get(i);
-                } catch (CairnException e) {
-                    if (i == endpoints.size() - 1) {
-                        throw e;
-                    }
-                }
-            }
-        }
-
-        @Override
-        public String backUp(BackupTarget target) throws IOException {
-            String endpoint = healthyEndpoint();
-            PeerStatus status = client.status().peer(endpoint);
-            Peer peer = new Peer(status.name(), status.id(), endpoint);
-            BackupSaver.Result result = new BackupSaver(client, console(), timeout).save(peer, target);
-            if (wantsJson()) {
-                print(result.json());
-                console().flush();
-            } else {
-                result.describe(BackupScheduleCommand.this::log);
-            }
-            return result.name();
-        }
-
-        @Override
-        public void recordSchedule(Optional<Instant> good, Duration interval) {
-            client.backups().recordSchedule(good, interval, continuous);
+    private void show(SavedBackupText saved, ConsoleListener listener) {
+        if (wantsJson()) {
+            print(saved.json());
+            console().flush();
+        } else {
+            saved.lines().forEach(listener::info);
         }
     }
 }

@@ -2,9 +2,13 @@ package io.cairn.cli.backup;
 
 import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.CommandGroup;
-import io.cairn.cli.command.StoreProcess;
-import io.cairn.cli.command.StoreReport;
+import io.cairn.cli.text.ConsoleListener;
 import io.cairn.cli.text.ExitCode;
+import io.cairn.tools.restore.RestoreOptions;
+import io.cairn.tools.restore.RestoredMember;
+import io.cairn.tools.restore.Restorer;
+import io.cairn.tools.restore.Staging;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -34,8 +38,13 @@ public final class ImportCommand extends CommandGroup {
         private final NewClusterOptions cluster = new NewClusterOptions();
 
         @Override
-        protected int run() {
-            List<StoreReport> members = StoreProcess.restore(console(), source, !skipHashCheck, cluster.args());
+        protected int run() throws IOException {
+            List<RestoredMember> members;
+            try (ConsoleListener listener = new ConsoleListener(console(), line -> {})) {
+                members = new Restorer(Staging.inCache(), listener)
+                        .restore(source.toString(), cluster.value(), RestoreOptions.DEFAULTS.checkHash(!skipHashCheck))
+                        .members();
+            }
             output(NewClusterOptions.json(members), NewClusterOptions.table(members));
             return ExitCode.OK;
         }

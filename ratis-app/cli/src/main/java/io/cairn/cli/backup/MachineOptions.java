@@ -1,8 +1,10 @@
 package io.cairn.cli.backup;
 
+import io.cairn.tools.restore.ReplayMachine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -11,19 +13,13 @@ final class MachineOptions {
     @Option(
             names = "--state-machine",
             paramLabel = "FILE",
-            description = "the cluster's state machine, which runs the commands in the log")
+            description = "the cluster's state machine, which runs the commands in the Raft log")
     private @Nullable Path stateMachine;
 
     @Option(names = "--skip-command", paramLabel = "INDEX.N", split = ",", description = "as the peers' setting")
     private List<String> skipped = new ArrayList<>();
 
-    /** Translates the options for {@code StoreProcess}. */
-    List<String> args() {
-        List<String> args = new ArrayList<>();
-        if (stateMachine != null) {
-            args.add("--state-machine=" + stateMachine);
-        }
-        skipped.forEach(id -> args.add("--skip-command=" + id));
-        return args;
+    ReplayMachine value() {
+        return new ReplayMachine(Optional.ofNullable(stateMachine), skipped);
     }
 }

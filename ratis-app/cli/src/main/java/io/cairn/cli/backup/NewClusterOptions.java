@@ -2,14 +2,13 @@ package io.cairn.cli.backup;
 
 import static io.cairn.cli.text.CliException.badArguments;
 
-import io.cairn.cli.command.StoreReport;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
+import io.cairn.tools.restore.NewCluster;
+import io.cairn.tools.restore.RestoredMember;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -44,7 +43,7 @@ final class NewClusterOptions {
             names = "--initial-cluster-token",
             paramLabel = "TOKEN",
             description = "cluster token; start the peers with the same value; default: cairn")
-    private String token = "cairn";
+    private String token = NewCluster.DEFAULT_TOKEN;
 
     @Option(
             names = "--bump-revision",
@@ -61,89 +60,47 @@ final class NewClusterOptions {
             description = "mark earlier revisions as compacted, so that watchers resynchronize; default: true")
     private boolean compact;
 
-    /** Validates the options and translates them for {@code StoreProcess}. */
-    List<String> args() {
-        if (bump != null && bump < 0) {
-            throw badArguments("--bump-revision: must not be negative");
-        }
-        Map<String, String> peers = peers();
-        List<String> args = new ArrayList<>(List.of("--token=" + token, "--compact=" + compact));
-        peers.forEach((member, address) -> args.add("--peer=" + member + "=" + address));
-        directories(peers).forEach((member, directory) -> args.add("--member=" + member + "=" + directory));
-        if (bump != null) {
-            args.add("--bump=" + bump);
-        }
-        return args;
+    NewCluster value() {
+        NewCluster chosen = members().withToken(token).withMarkCompacted(compact);
+        return bump == null ? chosen : chosen.withBumpRevision(bump);
     }
 
-    private Map<String, Path> directories(Map<String, String> peers) {
-        Map<String, Path> directories = new LinkedHashMap<>();
-        Path root = all;
-        if (root != null) {
+    private NewCluster members() {
+        if (all != null) {
             if (dataDir != null || name != null) {
                 throw badArguments("--all cannot be combined with --name or --data-dir");
             }
-            peers.keySet().forEach(member -> directories.put(member, root.resolve(member)));
-            return directories;
+            return NewCluster.of(cluster, all);
         }
         if (name == null || dataDir == null) {
             throw badArguments("give --all DATA-ROOT, or --name NAME and --data-dir DIR");
         }
-        String address = peers.get(name);
-        if (address == null) {
-            throw badArguments("--initial-cluster has no member named " + name);
-        }
-        if (advertise != null && !hostPort(advertise).equals(address)) {
+        NewCluster one = NewCluster.member(cluster, name, dataDir);
+        if (advertise != null
+                && !NewCluster.hostPort(advertise).equals(one.addresses().get(name))) {
             throw badArguments("--initial-advertise-peer-urls does not match the URL in --initial-cluster for " + name);
         }
-        directories.put(name, dataDir);
-        return directories;
-    }
-
-    private Map<String, String> peers() {
-        Map<String, String> peers = new LinkedHashMap<>();
-        for (String pair : cluster.split(",")) {
-            int equals = pair.indexOf('=');
-            if (equals < 1) {
-                throw badArguments("--initial-cluster: '" + pair + "' is not NAME=URL");
-            }
-            String address = hostPort(pair.substring(equals + 1).strip());
-            if (peers.containsValue(address)
-                    || peers.put(pair.substring(0, equals).strip(), address) != null) {
-                throw badArguments("--initial-cluster: '" + pair + "' repeats a name or an address");
-            }
-        }
-        return peers;
-    }
-
-    private static String hostPort(String url) {
-        String address = url.replaceFirst("^https?://", "").replaceFirst("/$", "");
-        if (!address.matches("(\\[[0-9a-fA-F:.]+\\]|[A-Za-z0-9._-]+):\\d{1,5}")) {
-            throw badArguments("'" + url + "' is not http://HOST:PORT; write for example http://127.0.0.1:2380");
-        }
-        return address;
+        return one;
     }
 
     /** The data directories that were created. */
-    static Table table(List<StoreReport> members) {
+    static Table table(List<RestoredMember> members) {
         Table table = new Table("name", "data dir", "source revision", "state hash");
-        for (StoreReport member : members) {
-            table.row(
-                    member.text("name"),
-                    member.text("data_dir"),
-                    member.text("source_revision"),
-                    member.text("state_hash"));
-        }
+        members.forEach(member -> table.row(member.name(), member.directory(), member.sourceRevision(), hash(member)));
         return table;
     }
 
-    static List<Json> json(List<StoreReport> members) {
+    static List<Json> json(List<RestoredMember> members) {
         return members.stream()
                 .map(member -> new Json()
-                        .put("name", member.text("name"))
-                        .put("data_dir", member.text("data_dir"))
-                        .put("source_revision", member.number("source_revision"))
-                        .put("state_hash", member.text("state_hash")))
+                        .put("name", member.name())
+                        .put("data_dir", member.directory().toString())
+                        .put("source_revision", member.sourceRevision())
+                        .put("state_hash", hash(member)))
                 .toList();
+    }
+
+    private static String hash(RestoredMember member) {
+        return HexFormat.of().toHexDigits(member.stateHash());
     }
 }

@@ -4,14 +4,18 @@ import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.CommandGroup;
-import io.cairn.cli.command.StoreProcess;
-import io.cairn.cli.command.StoreReport;
+import io.cairn.cli.text.ConsoleListener;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
+import io.cairn.tools.restore.DirectoryReport;
+import io.cairn.tools.restore.Recovery;
+import io.cairn.tools.restore.RecoveryReport;
+import io.cairn.tools.restore.RecoveryRequest;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,43 +36,23 @@ public final class RecoverCommand extends CommandGroup {
                 "Reports which is the most advanced, and what a recovery from it would lose."
             })
     static final class Inspect extends CliCommand {
-        private static final List<String> IDS = List.of("member_id", "cluster_id");
-        private static final List<String> NUMBERS = List.of(
-                "term",
-                "last_term",
-                "last_index",
-                "log_first_index",
-                "applied_index",
-                "snapshot_index",
-                "revision",
-                "unsettled",
-                "lacks");
 
         @Parameters(arity = "1..*", paramLabel = "DIR", description = DIRECTORIES)
         private List<Path> directories = List.of();
 
         @Override
-        protected int run() {
-            List<StoreReport> found = StoreProcess.inspect(console(), directories);
-            StoreReport summary = found.get(found.size() - 1);
-            List<StoreReport> survivors = found.subList(0, found.size() - 1);
-            output(
-                    () -> new Json()
-                            .put(
-                                    "directories",
-                                    survivors.stream().map(Inspect::json).toList())
-                            .put("most_advanced", summary.text("best"))
-                            .put("settled_index", summary.number("settled_index"))
-                            .put("voters", summary.number("voters"))
-                            .put("lost_voters", summary.list("missing"))
-                            .put("majority", summary.flag("majority"))
-                            .put("lost", summary.text("lost")),
-                    () -> show(survivors, summary));
-            boolean damaged = survivors.stream().anyMatch(s -> s.has("problem.0"));
-            return damaged || !summary.has("best") ? ExitCode.ERROR : ExitCode.OK;
+        protected int run() throws IOException {
+            RecoveryReport report;
+            try (ConsoleListener listener = new ConsoleListener(console())) {
+                report = new Recovery(listener).inspect(directories);
+            }
+            output(() -> json(report), () -> show(report));
+            boolean damaged = report.directories().stream()
+                    .anyMatch(one -> !one.problems().isEmpty());
+            return damaged || report.mostAdvanced().isEmpty() ? ExitCode.ERROR : ExitCode.OK;
         }
 
-        private void show(List<StoreReport> survivors, StoreReport summary) {
+        private void show(RecoveryReport report) {
             Table table = new Table(
                     "name",
                     "cluster",
@@ -80,66 +64,93 @@ public final class RecoverCommand extends CommandGroup {
                     "unsettled",
                     "lacks",
                     "state");
-            for (StoreReport one : survivors) {
+            for (DirectoryReport one : report.directories()) {
+                DirectoryReport.Extent extent = one.extent();
                 table.row(
-                        one.text("name"),
-                        one.text("cluster_id"),
-                        one.text("term"),
-                        one.text("last_index") + " of term " + one.text("last_term"),
-                        one.text("applied_index"),
-                        one.text("snapshot_index"),
-                        one.text("revision"),
-                        one.text("unsettled"),
-                        one.text("lacks"),
-                        state(one));
+                        one.peer().name(),
+                        Long.toHexString(one.peer().clusterId()),
+                        one.term(),
+                        extent.lastIndex() + " of term " + extent.lastTerm(),
+                        extent.appliedIndex(),
+                        extent.snapshotIndex(),
+                        extent.revision(),
+                        one.unsettled(),
+                        one.lacks(),
+                        state(one, report));
             }
             printColumns(table);
-            for (StoreReport one : survivors) {
-                one.list("problem").forEach(problem -> console().line(one.text("path") + ": " + problem));
+            for (DirectoryReport one : report.directories()) {
+                one.problems().forEach(problem -> console().line(one.path() + ": " + problem));
             }
-            conclude(summary);
+            conclude(report);
         }
 
-        private void conclude(StoreReport summary) {
+        private void conclude(RecoveryReport report) {
             console().line("");
-            if (!summary.has("best")) {
+            if (report.mostAdvanced().isEmpty()) {
                 console().line("no directory can be used; look for a backup: cairn backup list DIR");
                 return;
             }
-            console().line("most advanced: " + summary.text("best"));
-            console().line("would be lost: " + summary.text("lost"));
+            console().line("most advanced: " + report.mostAdvanced().get());
+            console().line("would be lost: " + report.lost());
             console()
                     .line("unsettled entries may or may not have been acknowledged; they are kept. Entries up to "
-                            + summary.text("settled_index") + " are known to be committed.");
-            if (summary.flag("majority")) {
+                            + report.settledIndex() + " are known to be committed.");
+            if (report.majority()) {
                 console()
-                        .line("these are a majority of the " + summary.text("voters")
-                                + " voters: start their peers at their former addresses, and nothing needs"
-                                + " to be recovered");
+                        .line(
+                                "these are a majority of the " + report.voters()
+                                        + " voters: start their peers at their former addresses, and nothing needs to be recovered");
             } else {
                 console().line("next: cairn recover commit DIR... --all DATA-ROOT --initial-cluster n1=URL,...");
             }
         }
 
-        private static String state(StoreReport one) {
-            String damage = one.has("problem.0") ? ", DAMAGED" : "";
-            if (!one.flag("usable")) {
+        private static String state(DirectoryReport one, RecoveryReport report) {
+            if (!one.usable()) {
                 return "UNUSABLE";
             }
-            return (one.flag("most_advanced") ? "most advanced" : one.number("lacks") == 0 ? "as advanced" : "behind")
-                    + damage;
+            String rank = report.isMostAdvanced(one) ? "most advanced" : one.lacks() == 0 ? "as advanced" : "behind";
+            return one.problems().isEmpty() ? rank : rank + ", DAMAGED";
         }
 
-        private static Json json(StoreReport one) {
-            Json json = new Json()
-                    .put("path", one.text("path"))
-                    .put("name", one.text("name"))
-                    .put("phase", one.text("phase"));
-            IDS.forEach(id -> json.put(id, one.text(id)));
-            NUMBERS.forEach(field -> json.put(field, one.number(field)));
-            return json.put("usable", one.flag("usable"))
-                    .put("most_advanced", one.flag("most_advanced"))
-                    .put("problems", one.list("problem"));
+        private static Json json(RecoveryReport report) {
+            return new Json()
+                    .put(
+                            "directories",
+                            report.directories().stream()
+                                    .map(one -> json(one, report))
+                                    .toList())
+                    .put(
+                            "most_advanced",
+                            report.mostAdvanced().map(Path::toString).orElse(""))
+                    .put("settled_index", report.settledIndex())
+                    .put("voters", report.voters())
+                    .put("lost_voters", report.lostVoters())
+                    .put("majority", report.majority())
+                    .put("lost", report.lost());
+        }
+
+        private static Json json(DirectoryReport one, RecoveryReport report) {
+            DirectoryReport.Extent extent = one.extent();
+            return new Json()
+                    .put("path", one.path().toString())
+                    .put("name", one.peer().name())
+                    .put("phase", one.phase())
+                    .put("member_id", Long.toHexString(one.peer().memberId()))
+                    .put("cluster_id", Long.toHexString(one.peer().clusterId()))
+                    .put("term", one.term())
+                    .put("last_term", extent.lastTerm())
+                    .put("last_index", extent.lastIndex())
+                    .put("log_first_index", extent.firstIndex())
+                    .put("applied_index", extent.appliedIndex())
+                    .put("snapshot_index", extent.snapshotIndex())
+                    .put("revision", extent.revision())
+                    .put("unsettled", one.unsettled())
+                    .put("lacks", one.lacks())
+                    .put("usable", one.usable())
+                    .put("most_advanced", report.isMostAdvanced(one))
+                    .put("problems", one.problems());
         }
     }
 
@@ -147,7 +158,7 @@ public final class RecoverCommand extends CommandGroup {
             name = "commit",
             description = {
                 "Creates a new cluster from the most advanced surviving directory",
-                "Keeps its entire log. The old directories are not modified, and peers that run on them cannot"
+                "Keeps its entire Raft log. The old directories are not modified, and peers that run on them cannot"
                         + " join the new cluster."
             })
     static final class Commit extends CliCommand {
@@ -176,60 +187,59 @@ public final class RecoverCommand extends CommandGroup {
         private final MachineOptions machine = new MachineOptions();
 
         @Override
-        protected int run() {
+        protected int run() throws IOException {
             if (loseEntries != 0 && from == null) {
                 throw badArguments("--lose-entries requires --from");
             }
-            List<String> args = new ArrayList<>(List.of("commit", "--plan=" + plan));
-            directories.forEach(directory -> args.add("--dir=" + directory));
-            if (from != null) {
-                args.add("--from=" + from);
-                args.add("--lose-entries=" + loseEntries);
+            RecoveryRequest request = new RecoveryRequest(
+                    directories, Optional.ofNullable(from), loseEntries, cluster.value(), machine.value());
+            Recovery.Result result;
+            try (ConsoleListener listener = new ConsoleListener(console())) {
+                Recovery recovery = new Recovery(listener);
+                result = plan ? new Recovery.Result(recovery.plan(request), 0, List.of()) : recovery.commit(request);
             }
-            args.addAll(machine.args());
-            args.addAll(cluster.args());
-            List<StoreReport> done = StoreProcess.run(console(), args);
-            StoreReport chosen = done.get(0);
-            List<StoreReport> members = done.subList(1, done.size());
-            output(() -> json(chosen, members), () -> show(chosen, members));
+            output(() -> json(result), () -> show(result));
             return ExitCode.OK;
         }
 
-        private void show(StoreReport chosen, List<StoreReport> members) {
+        private void show(Recovery.Result result) {
+            DirectoryReport chosen = result.plan().from();
             console()
-                    .line((plan ? "would recover from " : "recovered from ") + chosen.text("from") + ": entries up to "
-                            + chosen.text("last_index") + " of term " + chosen.text("last_term") + ", of which "
-                            + chosen.text("unsettled") + " may or may not have been acknowledged");
-            console().line((plan ? "would be lost: " : "lost: ") + chosen.text("lost"));
-            if (chosen.flag("majority")) {
+                    .line((plan ? "would recover from " : "recovered from ") + chosen.path() + ": entries up to "
+                            + chosen.extent().lastIndex() + " of term "
+                            + chosen.extent().lastTerm() + ", of which " + chosen.unsettled()
+                            + " may or may not have been acknowledged");
+            console().line((plan ? "would be lost: " : "lost: ") + result.plan().lost());
+            if (result.plan().majority()) {
                 console()
-                        .line("these directories are a majority of the old voters: starting their peers at their"
-                                + " former addresses would be enough,"
-                                + " and must not be done while the new cluster runs");
+                        .line(
+                                "these directories are a majority of the old voters: starting their peers at their former addresses would be enough, and must not be done while the new cluster runs");
             }
             if (plan) {
                 console().line("dry run: nothing was created");
                 return;
             }
-            printColumns(NewClusterOptions.table(members));
+            printColumns(NewClusterOptions.table(result.members()));
             console().line("start a peer on each; keep the old directories until you have checked the data");
         }
 
-        private Json json(StoreReport chosen, List<StoreReport> members) {
+        private Json json(Recovery.Result result) {
+            DirectoryReport chosen = result.plan().from();
             Json json = new Json()
-                    .put("from", chosen.text("from"))
-                    .put("name", chosen.text("name"))
-                    .put("old_cluster_id", chosen.text("old_cluster_id"));
-            for (String field : List.of("last_term", "last_index", "unsettled", "replayed")) {
-                json.put(field, chosen.number(field));
-            }
+                    .put("from", chosen.path().toString())
+                    .put("name", chosen.peer().name())
+                    .put("old_cluster_id", Long.toHexString(chosen.peer().clusterId()))
+                    .put("last_term", chosen.extent().lastTerm())
+                    .put("last_index", chosen.extent().lastIndex())
+                    .put("unsettled", chosen.unsettled())
+                    .put("replayed", result.plan().replayed());
             if (!plan) {
-                json.put("old_revision", chosen.number("old_revision"));
+                json.put("old_revision", result.oldRevision());
             }
-            return json.put("lost", chosen.text("lost"))
-                    .put("majority", chosen.flag("majority"))
+            return json.put("lost", result.plan().lost())
+                    .put("majority", result.plan().majority())
                     .put("plan", plan)
-                    .put("members", NewClusterOptions.json(members));
+                    .put("members", NewClusterOptions.json(result.members()));
         }
     }
 }

@@ -1,6 +1,5 @@
 /**
- * Commands that save backups, once or on a schedule, and that make a cluster from one, from an etcd or from a
- * surviving peer. docs/backup-format.md has the layouts.
+ * The commands for backups, restores and recoveries. {@code io.cairn.tools} does the work.
  */
 @NullMarked
 package io.cairn.cli.backup;

@@ -150,7 +150,7 @@ final class Bench {
         return result;
     }
 
-    /** @param failure of a future; null if it succeeded */
+    /** @param failure the failure of a future; null if it succeeded */
     static Status status(@Nullable Throwable failure) {
         if (failure == null) {
             return Status.OK;

@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Parameters of one run of {@code cairn bench}.
  *
- * @param endpoints that the connections are spread over, round robin
+ * @param endpoints the endpoints that the connections are spread over, round robin
  * @param clients number of requests in flight
  * @param conns number of connections that they share
  * @param warmup time before the measurement
- * @param duration of the measurement
+ * @param duration the duration of the measurement
  * @param valueSize bytes
  * @param keySpace number of keys
  * @param keyPrefix prefix of all keys
  * @param rate requests per second, 0 for as many as possible
  * @param serializable whether reads may be stale
- * @param timeout of one request
+ * @param timeout the timeout of one request
  * @param tls null for plaintext
  * @param credentials null to send no token
  */

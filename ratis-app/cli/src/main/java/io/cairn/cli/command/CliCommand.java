@@ -6,6 +6,7 @@ import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
+import io.cairn.tools.ToolException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -35,7 +36,7 @@ public abstract class CliCommand implements Callable<Integer> {
         try {
             return run();
         } catch (IOException e) {
-            throw new CliException(CliException.describe(e));
+            throw new CliException(ToolException.describe(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return ExitCode.INTERRUPTED;

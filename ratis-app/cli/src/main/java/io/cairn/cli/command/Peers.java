@@ -9,6 +9,7 @@ import io.cairn.client.CairnException;
 import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Members.MemberList;
 import io.cairn.client.admin.Status.EtcdStatus;
+import io.cairn.tools.ToolException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -240,7 +241,7 @@ public final class Peers {
                 return new Success<>(call.join());
             } catch (CompletionException e) {
                 if (e.getCause() instanceof CairnException failure) {
-                    return new Failure<>(CliException.describe(failure));
+                    return new Failure<>(ToolException.describe(failure));
                 }
                 throw e;
             }

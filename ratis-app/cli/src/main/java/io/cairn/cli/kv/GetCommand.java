@@ -5,15 +5,16 @@ import static io.cairn.cli.text.CliException.badArguments;
 import io.cairn.cli.command.Consistency;
 import io.cairn.cli.command.GlobalOptions.Format;
 import io.cairn.cli.text.CliException;
+import io.cairn.cli.text.ConsoleListener;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.KvJson;
-import io.cairn.cli.text.Moment;
 import io.cairn.client.CairnClient;
 import io.cairn.client.GetOptions;
 import io.cairn.client.GetOptions.SortBy;
 import io.cairn.client.KeyRange;
 import io.cairn.client.Kv.GetResult;
 import io.cairn.client.Op;
+import io.cairn.tools.Moment;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -81,7 +82,8 @@ public final class GetCommand extends KeyRangeCommand implements TxnCommand.Oper
 
     @Override
     protected int run(CairnClient client) {
-        GetOptions options = at == null ? options() : options().revision(revisionAt(client, at));
+        GetOptions options =
+                at == null ? options() : options().revision(at.revisionIn(client, new ConsoleListener(console())));
         GetResult result = client.kv().range(range(), options);
         if (wantsJson()) {
             print(KvJson.get(result));

@@ -18,6 +18,7 @@ import io.cairn.client.Leases.LeaseInfo;
 import io.cairn.client.Leases.LeaseList;
 import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.tools.ToolException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -108,7 +109,7 @@ public final class LeaseCommand extends CommandGroup {
             try {
                 lease = client.leases().grant(ttlSeconds());
             } catch (CairnException e) {
-                throw new CliException("failed to grant lease (" + CliException.describe(e) + ")");
+                throw new CliException("failed to grant lease (" + ToolException.describe(e) + ")");
             }
             output(
                     KvJson.header(lease.header())
@@ -133,7 +134,7 @@ public final class LeaseCommand extends CommandGroup {
             try {
                 header = client.leases().revoke(id);
             } catch (CairnException e) {
-                throw new CliException("failed to revoke lease (" + CliException.describe(e) + ")");
+                throw new CliException("failed to revoke lease (" + ToolException.describe(e) + ")");
             }
             output(KvJson.withHeader(header), "lease " + hex(id) + " revoked");
             return ExitCode.OK;
@@ -263,7 +264,7 @@ public final class LeaseCommand extends CommandGroup {
                 show(client.leases().renew(id));
                 return ExitCode.OK;
             } catch (CairnException e) {
-                throw new CliException(ExitCode.BAD_CONNECTION, CliException.describe(e));
+                throw new CliException(ExitCode.BAD_CONNECTION, ToolException.describe(e));
             }
         }
 

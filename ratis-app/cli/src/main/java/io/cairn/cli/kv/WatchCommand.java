@@ -13,6 +13,7 @@ import io.cairn.client.WatchOptions;
 import io.cairn.client.Watches.WatchEvent;
 import io.cairn.client.Watches.WatchEvents;
 import io.cairn.client.Watches.WatchListener;
+import io.cairn.tools.ToolException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
@@ -47,7 +48,7 @@ public final class WatchCommand extends KeyRangeCommand {
         Printer printer = new Printer();
         Watch watch = client.watches().start(range, options, printer);
         try {
-            console().error("watch was canceled (" + CliException.describe(printer.ended.get()) + ")");
+            console().error("watch was canceled (" + ToolException.describe(printer.ended.get()) + ")");
             console().error("Error: watch is canceled by the server");
             return ExitCode.INTERRUPTED;
         } catch (ExecutionException e) {

@@ -2,14 +2,13 @@ package io.cairn.cli.logs;
 
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.CommandGroup;
-import io.cairn.cli.maintenance.ExplainCommand;
-import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Log;
+import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
 import java.time.Duration;
 import java.util.List;
@@ -27,8 +26,7 @@ import picocli.CommandLine.Parameters;
             ReadCommand.class,
             LogCommand.Trim.class,
             LogCommand.Retain.class,
-            LogCommand.Info.class,
-            ExplainCommand.class
+            LogCommand.Info.class
         })
 public final class LogCommand extends CommandGroup {
     /** Prints one row for each log. */
@@ -81,7 +79,7 @@ public final class LogCommand extends CommandGroup {
             try {
                 retention = new Log.Retention(
                         records == null ? 0 : records,
-                        bytes == null ? 0 : ByteSize.parse(bytes),
+                        bytes == null ? 0 : size(bytes),
                         age == null ? Duration.ZERO : age);
             } catch (IllegalArgumentException e) {
                 throw CliException.badArguments(e);
@@ -150,5 +148,13 @@ public final class LogCommand extends CommandGroup {
                                 .put("records", bounds.records())
                                 .put("bytes", bounds.bytes())
                                 .put("age_ms", bounds.age().toMillis()));
+    }
+
+    private static long size(String text) {
+        try {
+            return ByteSize.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw CliException.badArguments(e);
+        }
     }
 }

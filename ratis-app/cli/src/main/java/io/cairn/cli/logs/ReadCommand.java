@@ -6,6 +6,7 @@ import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Log;
+import io.cairn.client.LogRecord;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Base64;
@@ -62,7 +63,7 @@ final class ReadCommand extends ClientCommand {
         log.info();
         try (Log.Follower follower = log.follow(from)) {
             for (long shown = 0; shown < limit; shown++) {
-                Log.Entry entry = follower.poll(Duration.ZERO).orElse(null);
+                LogRecord entry = follower.poll(Duration.ZERO).orElse(null);
                 if (entry == null) {
                     console().deliver();
                     entry = follower.next();
@@ -72,7 +73,7 @@ final class ReadCommand extends ClientCommand {
         }
     }
 
-    private void show(Log.Entry entry) {
+    private void show(LogRecord entry) {
         output(() -> json(entry), () -> {
             PrintStream out = console().out();
             out.print(positions ? entry.position() + "\t" : "");
@@ -84,7 +85,7 @@ final class ReadCommand extends ClientCommand {
         }
     }
 
-    private static Json json(Log.Entry entry) {
+    private static Json json(LogRecord entry) {
         return new Json()
                 .put("position", entry.position())
                 .put("time", entry.time())

@@ -1,7 +1,6 @@
 package io.cairn.cli.maintenance;
 
 import io.cairn.cli.command.ClientCommand;
-import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
@@ -11,6 +10,7 @@ import io.cairn.client.CairnException;
 import io.cairn.client.admin.FullCheck;
 import io.cairn.client.admin.FullCheck.MemberResult;
 import io.cairn.client.admin.FullCheck.Result;
+import io.cairn.common.ByteSize;
 import io.cairn.common.concurrent.Clock;
 import java.time.Duration;
 import java.util.Comparator;

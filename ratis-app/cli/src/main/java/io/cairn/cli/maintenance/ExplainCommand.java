@@ -2,39 +2,36 @@ package io.cairn.cli.maintenance;
 
 import io.cairn.cli.command.PeerQueryCommand;
 import io.cairn.cli.command.Peers.Peer;
-import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
 import io.cairn.client.CairnClient;
-import io.cairn.client.admin.LogExtent;
-import io.cairn.client.admin.Status.LogExplanation;
-import io.cairn.client.admin.Status.LogPart;
+import io.cairn.client.admin.RaftLogExtent;
+import io.cairn.client.admin.Status.RaftLogExplanation;
+import io.cairn.client.admin.Status.RaftLogPart;
+import io.cairn.common.ByteSize;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 
-@Command(
-        name = "explain",
-        description =
-                "Explains why the connected peer keeps each part of its Raft log, which is not one of the named logs")
-public final class ExplainCommand extends PeerQueryCommand<LogExplanation> {
+@Command(name = "explain", description = "Explains why the connected peer keeps each part of its Raft log")
+final class ExplainCommand extends PeerQueryCommand<RaftLogExplanation> {
     ExplainCommand() {
         super("name", "entries", "size", "held by", "why");
     }
 
     @Override
-    protected Function<String, CompletableFuture<LogExplanation>> call(CairnClient client) {
-        return client.status().async()::explainLog;
+    protected Function<String, CompletableFuture<RaftLogExplanation>> call(CairnClient client) {
+        return client.status().async()::explainRaftLog;
     }
 
     @Override
-    protected void add(Peer peer, LogExplanation explanation, Table rows, List<Json> objects) {
+    protected void add(Peer peer, RaftLogExplanation explanation, Table rows, List<Json> objects) {
         explanation.parts().forEach(part -> addRow(rows, peer, part));
         objects.add(json(peer, explanation));
     }
 
-    private static void addRow(Table table, Peer peer, LogPart part) {
+    private static void addRow(Table table, Peer peer, RaftLogPart part) {
         table.row(
                 peer.label(),
                 entries(part.extent()),
@@ -43,7 +40,7 @@ public final class ExplainCommand extends PeerQueryCommand<LogExplanation> {
                 part.reason());
     }
 
-    private static Json json(Peer peer, LogExplanation explanation) {
+    private static Json json(Peer peer, RaftLogExplanation explanation) {
         List<Json> parts = explanation.parts().stream()
                 .map(part -> json(part.extent()).put("held_by", part.heldBy()).put("why", part.reason()))
                 .toList();
@@ -55,16 +52,16 @@ public final class ExplainCommand extends PeerQueryCommand<LogExplanation> {
     }
 
     /** For example {@code 12-400 (8.4 MB)}; only the size if there are no entries. */
-    static String extent(LogExtent extent) {
+    static String extent(RaftLogExtent extent) {
         String size = ByteSize.format(extent.bytes());
         return extent.lastIndex() < extent.firstIndex() ? "empty (" + size + ")" : entries(extent) + " (" + size + ")";
     }
 
-    private static String entries(LogExtent extent) {
+    private static String entries(RaftLogExtent extent) {
         return extent.firstIndex() + "-" + extent.lastIndex();
     }
 
-    static Json json(LogExtent extent) {
+    static Json json(RaftLogExtent extent) {
         return new Json()
                 .put("first_index", extent.firstIndex())
                 .put("last_index", extent.lastIndex())

@@ -7,7 +7,6 @@ import io.cairn.cli.command.PeerQueryCommand;
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.Peers.Peer;
 import io.cairn.cli.command.Peers.Response;
-import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
@@ -15,6 +14,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Snapshots.GapCount;
 import io.cairn.client.admin.Snapshots.Snapshot;
 import io.cairn.client.admin.Snapshots.SnapshotTaken;
+import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,10 +29,10 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "snapshot",
-        description = "Creates and lists the Raft snapshots of peers",
-        subcommands = {SnapshotCommand.Create.class, SnapshotCommand.ListSnapshots.class})
+        description = "Creates and lists the snapshots of peers, and explains what their Raft logs still hold",
+        subcommands = {SnapshotCommand.Create.class, SnapshotCommand.ListSnapshots.class, ExplainCommand.class})
 public final class SnapshotCommand extends CommandGroup {
-    @Command(name = "create", description = "Takes a snapshot on the connected peer and purges its log")
+    @Command(name = "create", description = "Takes a snapshot on the connected peer and purges its Raft log")
     static final class Create extends ClientCommand {
         @Option(names = "--cluster", description = "snapshot every member in turn, the leader last")
         private boolean cluster;
@@ -41,7 +41,15 @@ public final class SnapshotCommand extends CommandGroup {
         private Duration timeout = Duration.ofSeconds(60);
 
         private final Table table = new Table(
-                "name", "index", "term", "revision", "size", "took", "max apply delay", "log before", "log after");
+                "name",
+                "index",
+                "term",
+                "revision",
+                "size",
+                "took",
+                "max apply delay",
+                "Raft log before",
+                "Raft log after");
         private final List<Json> list = new ArrayList<>();
         private final List<String> gapLines = new ArrayList<>();
 
@@ -90,8 +98,8 @@ public final class SnapshotCommand extends CommandGroup {
                     ByteSize.format(snapshot.bytes()),
                     GoDuration.format(taken.took()),
                     GoDuration.format(taken.maxApplyDelay()),
-                    ExplainCommand.extent(taken.logBefore()),
-                    ExplainCommand.extent(taken.logAfter()));
+                    ExplainCommand.extent(taken.raftLogBefore()),
+                    ExplainCommand.extent(taken.raftLogAfter()));
             gapLines.add(peer.label() + ": gaps between applies: " + gaps(taken.applyGaps()));
             list.add(json(peer, snapshot)
                     .put("took_micros", TimeUnit.MICROSECONDS.convert(taken.took()))
@@ -101,8 +109,8 @@ public final class SnapshotCommand extends CommandGroup {
                             taken.applyGaps().stream()
                                     .map(SnapshotCommand::json)
                                     .toList())
-                    .put("log_before", ExplainCommand.json(taken.logBefore()))
-                    .put("log_after", ExplainCommand.json(taken.logAfter())));
+                    .put("raft_log_before", ExplainCommand.json(taken.raftLogBefore()))
+                    .put("raft_log_after", ExplainCommand.json(taken.raftLogAfter())));
         }
     }
 

@@ -19,6 +19,7 @@ import io.cairn.client.CairnException.Kind;
 import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Members.MemberAdded;
 import io.cairn.client.admin.Members.MemberList;
+import io.cairn.tools.ToolException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -114,7 +115,7 @@ public final class MemberCommand extends CommandGroup {
                 if (rejected.kind() != Kind.FAILED_PRECONDITION) {
                     throw rejected;
                 }
-                console().error("Error: " + CliException.describe(rejected));
+                console().error("Error: " + ToolException.describe(rejected));
                 explain(client);
                 return ExitCode.ERROR;
             }
@@ -479,7 +480,7 @@ public final class MemberCommand extends CommandGroup {
     /**
      * The value of {@code --initial-cluster} for a new peer.
      *
-     * @param name of the new member, which the list does not have yet
+     * @param name the name of the new member, which the list does not have yet
      */
     private static String initialCluster(MemberList list, long id, String name) {
         return list.members().stream()

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /** Predicts what a membership change does, by the same rules as the leader. */
 final class MembershipPlanner {
     private static final String START =
-            "you start its peer with --initial-cluster-state existing; it copies a snapshot and the log";
+            "you start its peer with --initial-cluster-state existing; it copies a snapshot and the Raft log";
 
     private final ClusterHealth health;
     private final Quorum now;

@@ -1,16 +1,16 @@
 package io.cairn.cli.members;
 
 import io.cairn.cli.command.ClientCommand;
-import io.cairn.cli.command.StoreProcess;
-import io.cairn.cli.command.StoreReport;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.admin.Members.MemberList;
+import io.cairn.tools.ToolListener;
+import io.cairn.tools.restore.Recovery;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -26,28 +26,26 @@ final class ResetCommand extends ClientCommand {
     private Path directory = Path.of("");
 
     @Override
-    protected int run(CairnClient client) {
+    protected int run(CairnClient client) throws IOException {
         MemberList members = confirmedByMajority(client);
         long clusterId = members.header().clusterId();
-        StoreReport report = StoreProcess.run(
-                        console(), List.of("reset", "--dir=" + directory, "--cluster=" + clusterId))
-                .get(0);
-        String aside = report.text("moved_to");
+        Recovery.Reset reset = new Recovery(ToolListener.NONE).reset(directory, clusterId);
+        String aside = reset.movedTo().toString();
         output(
                 new Json().put("moved_to", aside),
                 "moved the files to " + aside + "; start the peer, and delete that directory once it is ready",
-                "it needs its name and URLs, and the settings of a first start: " + joinFlags(members, report));
+                "it needs its name and URLs, and the settings of a first start: " + joinFlags(members, reset));
         return ExitCode.OK;
     }
 
     /** Later starts need none of them, so they may have been dropped from the peer's settings. */
-    private static String joinFlags(MemberList members, StoreReport report) {
+    private static String joinFlags(MemberList members, Recovery.Reset reset) {
         String cluster = members.members().stream()
                 .filter(member -> !member.name().isEmpty())
                 .map(member -> member.name() + "=" + member.peerUrls().get(0))
                 .collect(Collectors.joining(","));
         return "--initial-cluster-state=existing --initial-cluster=" + cluster + " --initial-cluster-token="
-                + report.fields().getOrDefault("token", "TOKEN");
+                + reset.token().orElse("TOKEN");
     }
 
     private static MemberList confirmedByMajority(CairnClient client) {

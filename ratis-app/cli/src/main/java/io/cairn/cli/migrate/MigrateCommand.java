@@ -4,13 +4,15 @@ import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.ClusterAccess;
-import io.cairn.cli.command.Retry;
-import io.cairn.cli.migrate.Migration.Outcome;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.ProgressLine;
 import io.cairn.client.CairnClient;
 import io.cairn.common.GoDuration;
+import io.cairn.tools.Retry;
+import io.cairn.tools.migrate.BothClusters;
+import io.cairn.tools.migrate.Migration;
+import io.cairn.tools.migrate.Migration.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

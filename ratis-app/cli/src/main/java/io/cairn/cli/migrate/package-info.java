@@ -1,7 +1,4 @@
-/**
- * {@code cairn migrate}: a cluster that was restored from a snapshot follows the one that it came from, until the
- * clients move over. Works with everything that speaks the etcd API, on either side.
- */
+/** The command {@code cairn migrate}. {@code io.cairn.tools.migrate} does the work. */
 @NullMarked
 package io.cairn.cli.migrate;
 

@@ -4,15 +4,14 @@ import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.Peers.Peer;
 import io.cairn.cli.command.Peers.Response;
 import io.cairn.cli.maintenance.AlarmCommand;
-import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.CliException;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.admin.Maintenance.Alarm;
 import io.cairn.client.admin.PeerStatus;
 import io.cairn.client.admin.Status.EtcdStatus;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,33 +24,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The status of all members and the resulting advice for operators. See Troubleshooting in docs/operations.md for
  * details.
  *
  * @param peers all members
- * @param statuses in the same order as {@code peers}
- * @param stores the etcd statuses of those that responded
+ * @param statuses the statuses in the same order as {@code peers}
  * @param clusters the endpoints that responded, by cluster id
  */
 record ClusterDiagnosis(
         List<Peer> peers,
         List<Response<PeerStatus>> statuses,
-        Map<Peer, EtcdStatus> stores,
         List<Alarm> alarms,
         Map<Long, Set<String>> clusters,
         Connectivity connectivity) {
-    /** Warning threshold as a fraction of a limit: avoids false alarms but leaves time to react. */
-    private static final double WARN_FRACTION = 0.9;
-
-    /** In committed entries. A peer this far behind rejects its own clients' writes. */
-    private static final long LAG_MAX = 5000;
-
-    /** The cluster's time is sampled with a timeout of one second, and may be that far behind. */
-    private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(2);
-
     /** @throws CliException if a reachable member rejects the request: it is not Cairn, or requires a login */
     static ClusterDiagnosis of(CairnClient client) {
         List<Peer> listed = Peers.all(client);
@@ -76,9 +63,6 @@ record ClusterDiagnosis(
         return new ClusterDiagnosis(
                 peers,
                 peers.stream().map(members::get).toList(),
-                Peers.successes(
-                        queried,
-                        Peers.query(Peers.endpoints(queried), client.status().async()::etcd)),
                 leaderKnown ? alarms(client) : List.of(),
                 clusters(endpoints, responses),
                 connectivity);
@@ -165,16 +149,13 @@ record ClusterDiagnosis(
         for (int i = 0; i < peers.size(); i++) {
             if (statuses.get(i) instanceof Response.Success<PeerStatus> given) {
                 running(given.value(), hasLeader(), findings);
-                clock(given.value(), findings);
-                quota(peers.get(i), stores.get(peers.get(i)), findings);
             } else {
                 findings.add(missing(peers.get(i), statuses.get(i).error()));
             }
         }
         findings.addAll(connectivity.findings(hasLeader()));
         alarms.stream().map(this::alarm).distinct().forEach(findings::add);
-        findings.addAll(new IntegrityDiagnosis(reportedStatuses()).findings());
-        findings.addAll(new BackupDiagnosis(reportedStatuses()).findings());
+        findings.addAll(overdue());
         versions(findings);
         return findings;
     }
@@ -200,10 +181,7 @@ record ClusterDiagnosis(
         String leader = leading().map(PeerStatus::name).orElse("unknown");
         return (peers.size() == 1 ? "1 member" : peers.size() + " members") + ", leader " + leader + ", "
                 + tolerated().orElse(0) + " may fail"
-                + new IntegrityDiagnosis(reportedStatuses())
-                        .lastCheck()
-                        .map(check -> "; " + check)
-                        .orElse("");
+                + lastCheck().map(check -> "; " + check).orElse("");
     }
 
     /** How many members may fail before writes stop, if the leader could be queried. */
@@ -298,49 +276,35 @@ record ClusterDiagnosis(
                     "is not ready: " + status.reason(),
                     "wait; if this persists, its log says what it waits for"));
         }
-        if (status.lag() > LAG_MAX) {
-            findings.add(new Finding(
-                    status.name(),
-                    "is " + status.lag() + " entries behind",
-                    "wait; if this persists, its disk or its CPU is too slow: look for 'slow:' in its log"));
-        }
-        if (!List.of("", "ok").contains(status.disk().level())) {
-            findings.add(new Finding(
-                    status.name(),
-                    "has " + ByteSize.format(status.disk().freeBytes()) + " left on its disk (level: "
-                            + status.disk().level() + ")",
-                    "free disk space; the peer then recovers automatically"));
-        }
-        if (status.log().bytes() > WARN_FRACTION * status.logMaxBytes() && status.logMaxBytes() > 0) {
-            findings.add(new Finding(
-                    status.name(),
-                    "has a log of " + ByteSize.format(status.log().bytes()) + "; the limit is "
-                            + ByteSize.format(status.logMaxBytes()),
-                    "see why it is retained: cairn log explain"));
-        }
+        status.findings().stream()
+                .filter(finding -> finding.overdue().isEmpty())
+                .forEach(finding -> findings.add(new Finding(status.name(), finding.problem(), finding.advice())));
     }
 
-    private static void clock(PeerStatus status, List<Finding> findings) {
-        Duration skew = status.clockSkew();
-        if (skew.abs().compareTo(CLOCK_SKEW_MAX) > 0) {
-            findings.add(new Finding(
-                    status.name(),
-                    "has a clock that is " + Finding.seconds(skew.abs()) + (skew.isNegative() ? " behind" : " ahead of")
-                            + " the cluster's time",
-                    "synchronize the clocks of all members. The cluster's time is what a majority of the voters' clocks have"
-                            + " reached, and never goes back"));
-        }
+    /** What all responding members find overdue, as the one reports it that knows of the latest. */
+    private List<Finding> overdue() {
+        List<PeerStatus> all = reportedStatuses();
+        return all.stream()
+                .flatMap(status -> status.findings().stream())
+                .filter(finding -> finding.overdue().isPresent())
+                .collect(Collectors.groupingBy(PeerStatus.Finding::rule, LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .filter(same -> same.size() == all.size())
+                .map(same -> Collections.min(
+                        same, Comparator.comparing(finding -> finding.overdue().orElseThrow())))
+                .map(finding -> new Finding("", finding.problem(), finding.advice()))
+                .toList();
     }
 
-    private static void quota(Peer peer, @Nullable EtcdStatus store, List<Finding> findings) {
-        if (store != null && store.dbSizeQuota() > 0 && store.dbSizeInUse() > WARN_FRACTION * store.dbSizeQuota()) {
-            findings.add(new Finding(
-                    peer.label(),
-                    "has " + ByteSize.format(store.dbSizeInUse()) + " of data, its quota is "
-                            + ByteSize.format(store.dbSizeQuota()),
-                    "delete keys and compact, or restart the peers one at a time with a larger"
-                            + " --quota-backend-bytes"));
-        }
+    /** According to the member that has applied the most. */
+    private Optional<String> lastCheck() {
+        return reportedStatuses().stream()
+                .max(Comparator.comparingLong(PeerStatus::applied))
+                .flatMap(PeerStatus::checks)
+                .map(checks -> checks.age()
+                        .map(age -> "the last complete check of all data was " + Finding.seconds(age) + " ago")
+                        .orElse("there has been no complete check of all data"));
     }
 
     private Finding alarm(Alarm alarm) {

@@ -5,6 +5,8 @@ import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -21,10 +23,10 @@ public final class DoctorCommand extends CliCommand {
             paramLabel = "DATA-DIR",
             arity = "0..*",
             description = "check these data directories of stopped peers instead, without changing them")
-    private List<String> directories = new ArrayList<>();
+    private List<Path> directories = new ArrayList<>();
 
     @Override
-    protected int run() {
+    protected int run() throws IOException {
         if (!directories.isEmpty()) {
             DirectoryDiagnosis diagnosis = DirectoryDiagnosis.of(console(), directories);
             return report(diagnosis.findings(File::getUsableSpace), diagnosis.summary());

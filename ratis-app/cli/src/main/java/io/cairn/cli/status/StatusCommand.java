@@ -4,7 +4,6 @@ import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.Peers.Peer;
 import io.cairn.cli.command.Peers.Response;
-import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
@@ -13,6 +12,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.admin.PeerStatus;
 import io.cairn.client.admin.PeerStatus.Disk;
 import io.cairn.client.admin.PeerStatus.Transfer;
+import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "status",
         description = {
-            "Shows every member: role, term, log, snapshot, lag",
+            "Shows every member: role, term, Raft log, snapshot, lag",
             "Exits with 1 when a member cannot be reached or is not ready."
         })
 public final class StatusCommand extends ClientCommand {
@@ -85,7 +85,7 @@ public final class StatusCommand extends ClientCommand {
         "revision",
         "snapshot",
         "age",
-        "log",
+        "raft log",
         "disk",
         "version",
         "tolerates",
@@ -108,7 +108,7 @@ public final class StatusCommand extends ClientCommand {
             status.revision(),
             status.snapshotIndex() == 0 ? "" : Long.toString(status.snapshotIndex()),
             status.snapshotAge().map(StatusCommand::age).orElse(""),
-            ByteSize.format(status.log().bytes()),
+            ByteSize.format(status.raftLog().bytes()),
             disk(status.disk()),
             VersionText.cell(status.activeVersions(), status.supportedVersions()),
             status.toleratedFailures().isPresent() ? status.toleratedFailures().getAsInt() : "",
@@ -146,14 +146,14 @@ public final class StatusCommand extends ClientCommand {
                 .put(
                         "snapshot_age_ms",
                         status.snapshotAge().map(Duration::toMillis).orElse(-1L))
-                .put("log_start_index", status.log().firstIndex())
-                .put("log_bytes", status.log().bytes())
-                .put("log_max_bytes", status.logMaxBytes());
+                .put("raft_log_start_index", status.raftLog().firstIndex())
+                .put("raft_log_bytes", status.raftLog().bytes())
+                .put("raft_log_max_bytes", status.raftLogMaxBytes());
         status.toleratedFailures().ifPresent(failures -> json.put("tolerated_failures", failures));
         return json.put("ready", status.ready())
                 .putUnlessEmpty("reason", status.reason())
                 .put("db_bytes", status.dbBytes())
-                .put("application", json(status.application()))
+                .put("application", json(status.userData()))
                 .put("disk_free_bytes", status.disk().freeBytes())
                 .put("disk_total_bytes", status.disk().totalBytes())
                 .put("disk_reserve_bytes", status.disk().reserveBytes())
@@ -168,8 +168,8 @@ public final class StatusCommand extends ClientCommand {
                 .put("backup_interval_ms", status.backupInterval().toMillis())
                 .put("backup_continuous", status.backupContinuous())
                 .put(
-                        "backup_log_age_ms",
-                        status.backupLogAge().map(Duration::toMillis).orElse(NOT_KNOWN))
+                        "backup_archive_age_ms",
+                        status.backupArchiveAge().map(Duration::toMillis).orElse(NOT_KNOWN))
                 .put("cairn_version", status.cairnVersion())
                 .put("etcd_version", status.etcdVersion())
                 .put("active_versions", VersionText.json(status.activeVersions()))
@@ -180,7 +180,7 @@ public final class StatusCommand extends ClientCommand {
                         status.transfers().stream().map(StatusCommand::json).toList());
     }
 
-    private static Json json(PeerStatus.ApplicationData data) {
+    private static Json json(PeerStatus.UserData data) {
         return new Json()
                 .put("logs", data.logs())
                 .put("records", data.records())

@@ -2,7 +2,6 @@ package io.cairn.cli.traffic;
 
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.Peers.Response;
-import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
@@ -12,6 +11,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.admin.Traffic.Author;
 import io.cairn.client.admin.Traffic.Change;
+import io.cairn.common.ByteSize;
 import io.cairn.common.Bytes;
 import java.time.Instant;
 import java.util.HashMap;

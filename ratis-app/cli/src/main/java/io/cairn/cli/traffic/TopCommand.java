@@ -4,7 +4,6 @@ import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.Peers.Peer;
-import io.cairn.cli.text.ByteSize;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
@@ -16,6 +15,7 @@ import io.cairn.client.admin.Traffic.Group;
 import io.cairn.client.admin.Traffic.Load;
 import io.cairn.client.admin.Traffic.LoadRow;
 import io.cairn.client.admin.Traffic.Recording;
+import io.cairn.common.ByteSize;
 import io.cairn.common.Bytes;
 import io.cairn.common.GoDuration;
 import java.time.Duration;

@@ -1,15 +1,18 @@
 package io.cairn.cli.undo;
 
+import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.KvJson;
-import io.cairn.cli.text.Moment;
 import io.cairn.cli.text.Printable;
-import io.cairn.cli.text.ProgressLine;
 import io.cairn.client.CairnClient;
-import io.cairn.client.Header;
 import io.cairn.client.KeyValue;
+import io.cairn.tools.Moment;
+import io.cairn.tools.undo.KeyDiff;
+import io.cairn.tools.undo.PrefixHistory;
 import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -17,7 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "diff",
         description = {"Shows the keys that differ between two moments", "A MOMENT is " + Moment.FORMS + "."})
-public final class DiffCommand extends ComparingCommand {
+public final class DiffCommand extends ClientCommand {
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "compare only keys with this prefix")
     private String prefix = "";
 
@@ -28,25 +31,18 @@ public final class DiffCommand extends ComparingCommand {
     private @Nullable Moment to;
 
     @Override
-    String prefix() {
-        return prefix;
-    }
-
-    @Override
     protected void check() {
         rejectTableFormat();
     }
 
     @Override
     protected int run(CairnClient client) throws IOException, InterruptedException {
-        Header present = present(client);
-        SortedKeys before = keysAt(client, revisionAt(client, from, present));
-        SortedKeys after = keysAt(client, revisionAt(client, to, present));
-        ProgressLine progress = newProgressLine();
-        new KeyComparison(before, after, true).run(progress, diff -> {
-            progress.end();
+        UndoPrinter printer = new UndoPrinter(console(), wantsJson(), false);
+        new PrefixHistory(client, prefix, printer).diff(Objects.requireNonNull(from), Optional.ofNullable(to), diff -> {
+            printer.endProgress();
             show(diff);
         });
+        printer.endProgress();
         return ExitCode.OK;
     }
 

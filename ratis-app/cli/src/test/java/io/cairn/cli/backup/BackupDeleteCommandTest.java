@@ -6,6 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.cli.CommandLineRun;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.common.DurableFiles;
+import io.cairn.tools.storage.BackupInventory;
+import io.cairn.tools.storage.BackupNames;
+import io.cairn.tools.storage.DirectoryBackups;
+import io.cairn.tools.storage.SampleArchive;
+import io.cairn.tools.storage.SampleBackups;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,5 +69,14 @@ class BackupDeleteCommandTest {
         assertEquals(ExitCode.ERROR, delete(name, "photos"));
 
         assertEquals(List.of(backup, photos), DurableFiles.list(directory));
+    }
+
+    @Test
+    void shouldDeleteTheArchiveOfACluster() throws IOException {
+        new DirectoryBackups(directory).archive(SampleBackups.CLUSTER).add(SampleArchive.entries(1, 2));
+
+        assertEquals(0, delete("--cluster-id=ab"));
+
+        assertEquals(List.of(), DurableFiles.list(directory.resolve("log/00000000000000ab")));
     }
 }

@@ -4,8 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.api.shipping.ShippedFile;
+import io.cairn.api.archive.ArchiveFile;
 import io.cairn.cli.CommandLineRun;
+import io.cairn.tools.storage.Archive;
+import io.cairn.tools.storage.BackupName;
+import io.cairn.tools.storage.BackupNames;
+import io.cairn.tools.storage.BackupStore;
+import io.cairn.tools.storage.BucketBackups;
+import io.cairn.tools.storage.DirectoryBackups;
+import io.cairn.tools.storage.MemoryBucket;
+import io.cairn.tools.storage.S3Address;
+import io.cairn.tools.storage.SampleArchive;
+import io.cairn.tools.storage.SampleBackups;
+import io.cairn.tools.storage.StoredBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,9 +37,8 @@ class BackupListingTest {
     @Test
     void shouldListTheSameInADirectoryAndInABucket() throws IOException {
         BucketBackups bucket = new BucketBackups(S3Address.parse("s3://bucket"), new MemoryBucket());
-        bucket.upload(
-                SampleBackups.make(directory, FIRST, -2, List.of("a", "bcd"), "later x y", "later z"), step -> {});
-        bucket.upload(SampleBackups.make(directory, SECOND, 7, List.of("a")), step -> {});
+        bucket.add(SampleBackups.make(directory, FIRST, -2, List.of("a", "bcd"), "later x y", "later z"), step -> {});
+        bucket.add(SampleBackups.make(directory, SECOND, 7, List.of("a")), step -> {});
 
         for (BackupStore store : List.of(bucket, new DirectoryBackups(directory))) {
             List<StoredBackup> backups = store.list();
@@ -45,15 +55,15 @@ class BackupListingTest {
     }
 
     @Test
-    void shouldNameADamagedFileOfTheShippedLog() throws IOException {
+    void shouldNameADamagedFileOfTheArchive() throws IOException {
         SampleBackups.at(directory, 10, Instant.ofEpochSecond(10));
-        LogArchive log = new DirectoryBackups(directory).log(SampleBackups.CLUSTER);
-        log.add(SampleLog.entries(11, 12));
-        ShippedFile file = log.after(10, last -> true).get(0);
+        Archive archive = new DirectoryBackups(directory).archive(SampleBackups.CLUSTER);
+        archive.add(SampleArchive.entries(11, 12));
+        ArchiveFile file = archive.after(10, last -> true).get(0);
         assertEquals(
                 "", CommandLineRun.of("backup", "list", directory.toString()).err());
 
-        log.markDamaged(file);
+        archive.markDamaged(file);
 
         String warning =
                 CommandLineRun.of("backup", "list", directory.toString()).err();
@@ -69,5 +79,15 @@ class BackupListingTest {
             assertFalse(listed.isGood());
             assertTrue(listed.problem().orElseThrow().startsWith(file.replace("files/", "") + ": "), listed.toString());
         }
+    }
+
+    @Test
+    void shouldPrintTheRangesThatCanBeRestored() throws IOException {
+        SampleBackups.at(directory, 50, Instant.ofEpochSecond(50));
+        new DirectoryBackups(directory).archive(SampleBackups.CLUSTER).add(SampleArchive.entries(41, 60));
+
+        String list = CommandLineRun.of("backup", "list", directory.toString()).out();
+
+        assertTrue(list.matches("(?s).*\nab +1970-01-01T00:00:50Z +1970-01-01T00:01:00Z +50 +60\n.*"), list);
     }
 }

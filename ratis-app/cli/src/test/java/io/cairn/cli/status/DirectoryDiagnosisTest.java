@@ -4,35 +4,50 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.cli.command.StoreReport;
+import io.cairn.tools.restore.DirectoryReport;
+import io.cairn.tools.restore.RecoveryReport;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The findings derived from a report. scripts/dev/test/secure.sh covers real directories. */
 class DirectoryDiagnosisTest {
-    private static Finding finding(Map<String, String> directory, long freeBytes) {
-        List<Finding> findings = new DirectoryDiagnosis(
-                        List.of(new StoreReport(directory)), new StoreReport(Map.of("majority", "false")))
-                .findings(path -> freeBytes);
+    private static Finding finding(String phase, boolean logLost, List<String> problems, long freeBytes) {
+        DirectoryReport directory = new DirectoryReport(
+                Path.of("n1"),
+                new DirectoryReport.Peer("n1", 1, 2),
+                phase,
+                1,
+                new DirectoryReport.Extent(1, 1, 1, 1, 0, 1),
+                0,
+                0,
+                logLost,
+                true,
+                problems);
+        RecoveryReport report = new RecoveryReport(List.of(directory), Optional.empty(), 1, 3, List.of(), false, "");
+        List<Finding> findings = new DirectoryDiagnosis(report).findings(path -> freeBytes);
         assertEquals(1, findings.size());
         return findings.get(0);
     }
 
     @Test
     void shouldNotGiveUpADirectoryThatMayBeNeeded() {
-        String store = finding(Map.of("problem.0", "store", "log_lost", "false"), Long.MAX_VALUE)
-                .advice();
+        String store =
+                finding("started", false, List.of("store"), Long.MAX_VALUE).advice();
         assertFalse(store.contains("reset"), store);
-        String log = finding(Map.of("problem.0", "log", "log_lost", "true", "path", "n1"), Long.MAX_VALUE)
-                .advice();
+        String log = finding("started", true, List.of("log"), Long.MAX_VALUE).advice();
         assertTrue(log.startsWith("if a majority") && log.endsWith("recover inspect 'n1'`"), log);
     }
 
     @Test
     void shouldFindWhatKeepsAnIntactDirectoryFromServing() {
-        assertTrue(finding(Map.of("phase", "removed"), Long.MAX_VALUE).problem().startsWith("was removed"));
-        assertTrue(finding(Map.of("phase", "joining"), Long.MAX_VALUE).problem().endsWith("had joined"));
-        assertEquals("has 0 B left on its disk", finding(Map.of(), 0).problem());
+        assertTrue(
+                finding("removed", false, List.of(), Long.MAX_VALUE).problem().startsWith("was removed"));
+        assertTrue(
+                finding("joining", false, List.of(), Long.MAX_VALUE).problem().endsWith("had joined"));
+        assertEquals(
+                "has 0 B left on its disk",
+                finding("started", false, List.of(), 0).problem());
     }
 }

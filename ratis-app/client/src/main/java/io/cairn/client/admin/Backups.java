@@ -112,7 +112,7 @@ public final class Backups {
     /**
      * Like {@link #recordSchedule(Optional, Duration)}.
      *
-     * @param continuous whether the log is shipped too
+     * @param continuous whether the Raft log is archived too
      */
     public void recordSchedule(Optional<Instant> lastSuccess, Duration interval, boolean continuous) {
         NoteBackupRequest request = NoteBackupRequest.newBuilder()
@@ -128,15 +128,15 @@ public final class Backups {
      *
      * @param clusterId if the peer's is another, it returns no entries
      * @param firstIndex from 1; if that entry was purged, the oldest that is left comes first
-     * @param shippedAge how long ago the caller had stored all acknowledged writes, for the peer to report
+     * @param archivedAge how long ago the caller had stored all acknowledged writes, for the peer to report
      * @return a serialized {@code CommittedEntries} of admin.proto
      * @throws CairnException if the peer fails or exceeds the timeout
      */
     public byte[] readEntries(
-            String endpoint, long clusterId, long firstIndex, Optional<Duration> shippedAge, Duration timeout) {
+            String endpoint, long clusterId, long firstIndex, Optional<Duration> archivedAge, Duration timeout) {
         ReadEntriesRequest.Builder request =
                 ReadEntriesRequest.newBuilder().setClusterId(clusterId).setFirstIndex(firstIndex);
-        shippedAge.ifPresent(age -> request.setShippedAgeMs(age.toMillis()));
+        archivedAge.ifPresent(age -> request.setArchivedAgeMs(age.toMillis()));
         calls.connections().reconnect();
         return Calls.await(calls.at(
                 endpoint,

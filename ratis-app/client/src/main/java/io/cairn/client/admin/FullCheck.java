@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 /**
  * The progress or the result of a check in which every member reads all of its data, and hashes it after the same entry.
  *
- * @param index of that entry; 0 if there has been no check
+ * @param index the index of that entry; 0 if there has been no check
  * @param ended whether every member has reported, or none has worked on the check for a while
  * @param complete whether every member has read all of its data, and all hashes are equal
  */

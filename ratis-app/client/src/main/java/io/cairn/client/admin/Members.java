@@ -170,7 +170,7 @@ public final class Members {
     /**
      * Transfers leadership and waits until the new leader has taken over.
      *
-     * @param endpoint of the leader; any other peer fails with FAILED_PRECONDITION
+     * @param endpoint the endpoint of the leader; any other peer fails with FAILED_PRECONDITION
      * @param id the voter that becomes leader
      */
     public Header moveLeader(String endpoint, long id) {

@@ -27,10 +27,10 @@ public final class Snapshots {
     /**
      * A finished snapshot of one peer.
      *
-     * @param term of its last entry
-     * @param index of its last entry
-     * @param revision of the store in it
-     * @param bytes of all its files, including those shared with other snapshots
+     * @param term the term of its last entry
+     * @param index the index of its last entry
+     * @param revision the revision of the store in it
+     * @param bytes the size of all its files, including those shared with other snapshots
      * @param created when it was finished, by the peer's clock
      */
     public record Snapshot(long term, long index, long revision, long bytes, Instant created) {
@@ -50,16 +50,16 @@ public final class Snapshots {
      * @param took time from the request until the log was purged
      * @param maxApplyDelay the longest that a committed entry waited to be applied meanwhile
      * @param applyGaps the gaps between entries applied meanwhile, shortest first; empty if the peer does not count them
-     * @param logBefore the log on disk before
-     * @param logAfter the log on disk after it was purged
+     * @param raftLogBefore the log on disk before
+     * @param raftLogAfter the log on disk after it was purged
      */
     public record SnapshotTaken(
             Snapshot snapshot,
             Duration took,
             Duration maxApplyDelay,
             List<GapCount> applyGaps,
-            LogExtent logBefore,
-            LogExtent logAfter) {
+            RaftLogExtent raftLogBefore,
+            RaftLogExtent raftLogAfter) {
         public SnapshotTaken {
             applyGaps = List.copyOf(applyGaps);
         }
@@ -70,8 +70,8 @@ public final class Snapshots {
                     Duration.of(wire.getTookMicros(), ChronoUnit.MICROS),
                     Duration.of(wire.getMaxApplyDelayMicros(), ChronoUnit.MICROS),
                     wire.getApplyGapsList().stream().map(GapCount::of).toList(),
-                    LogExtent.of(wire.getLogBefore()),
-                    LogExtent.of(wire.getLogAfter()));
+                    RaftLogExtent.of(wire.getRaftLogBefore()),
+                    RaftLogExtent.of(wire.getRaftLogAfter()));
         }
     }
 

@@ -2,8 +2,8 @@ package io.cairn.client.admin;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.admin.AdminGrpc;
-import io.cairn.api.admin.ExplainLogRequest;
-import io.cairn.api.admin.ExplainLogResponse;
+import io.cairn.api.admin.ExplainRaftLogRequest;
+import io.cairn.api.admin.ExplainRaftLogResponse;
 import io.cairn.api.admin.PeerStatusRequest;
 import io.cairn.api.admin.ProbePeersRequest;
 import io.cairn.api.admin.ProbePeersResponse;
@@ -36,7 +36,7 @@ public final class Status {
     /**
      * The status that a member reports in etcd's terms; a real etcd reports it too.
      *
-     * @param version of the API that it serves
+     * @param version the version of the API that it serves
      * @param dbSize bytes of its store on disk
      * @param dbSizeInUse how many of those bytes hold data
      * @param leader member id of the leader, unsigned, 0 for none
@@ -117,15 +117,16 @@ public final class Status {
      * @param parts oldest first
      * @param maxBytes the limit for the log on disk
      */
-    public record LogExplanation(List<LogPart> parts, long maxBytes) {
-        public LogExplanation {
+    public record RaftLogExplanation(List<RaftLogPart> parts, long maxBytes) {
+        public RaftLogExplanation {
             parts = List.copyOf(parts);
         }
 
-        static LogExplanation of(ExplainLogResponse wire) {
-            return new LogExplanation(
+        static RaftLogExplanation of(ExplainRaftLogResponse wire) {
+            return new RaftLogExplanation(
                     wire.getPartsList().stream()
-                            .map(part -> new LogPart(LogExtent.of(part.getExtent()), part.getHeldBy(), part.getWhy()))
+                            .map(part -> new RaftLogPart(
+                                    RaftLogExtent.of(part.getExtent()), part.getHeldBy(), part.getWhy()))
                             .toList(),
                     wire.getMaxBytes());
         }
@@ -137,7 +138,7 @@ public final class Status {
      * @param heldBy {@code snapshot}, {@code retained}, {@code transfer}, {@code purging} or {@code open}
      * @param reason a human-readable explanation
      */
-    public record LogPart(LogExtent extent, String heldBy, String reason) {}
+    public record RaftLogPart(RaftLogExtent extent, String heldBy, String reason) {}
 
     /**
      * What a peer found when it called every member's peer port, its own included.
@@ -202,8 +203,8 @@ public final class Status {
     }
 
     /** Explains why the peer keeps each part of its log. Fails with UNIMPLEMENTED against etcd. */
-    public LogExplanation explainLog(String endpoint) {
-        return Calls.await(async.explainLog(endpoint));
+    public RaftLogExplanation explainRaftLog(String endpoint) {
+        return Calls.await(async.explainRaftLog(endpoint));
     }
 
     /** Has the peer call every member. Needs no leader. Fails with UNIMPLEMENTED against etcd. */
@@ -261,13 +262,13 @@ public final class Status {
                     endpoint, AdminGrpc.getProbePeersMethod(), ProbePeersRequest.getDefaultInstance(), Probes::of);
         }
 
-        /** See {@link Status#explainLog(String)}. */
-        public CompletableFuture<LogExplanation> explainLog(String endpoint) {
+        /** See {@link Status#explainRaftLog(String)}. */
+        public CompletableFuture<RaftLogExplanation> explainRaftLog(String endpoint) {
             return calls.at(
                     endpoint,
-                    AdminGrpc.getExplainLogMethod(),
-                    ExplainLogRequest.getDefaultInstance(),
-                    LogExplanation::of);
+                    AdminGrpc.getExplainRaftLogMethod(),
+                    ExplainRaftLogRequest.getDefaultInstance(),
+                    RaftLogExplanation::of);
         }
     }
 }

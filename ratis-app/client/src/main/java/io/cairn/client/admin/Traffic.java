@@ -59,7 +59,7 @@ public final class Traffic {
     /**
      * The load on one peer.
      *
-     * @param period that the rows cover; zero for a first poll
+     * @param period the period that the rows cover; zero for a first poll
      */
     public record Load(Duration period, List<LoadRow> rows) {
         public Load {
@@ -163,7 +163,7 @@ public final class Traffic {
     /**
      * One change of a key.
      *
-     * @param lease that a put attached the key to, 0 for none
+     * @param lease the lease that a put attached the key to, 0 for none
      */
     public record Change(long revision, boolean deleted, int valueBytes, long lease) {
         private static Change of(HistoryEntry wire) {

@@ -88,7 +88,7 @@ public final class SessionPool {
             return session == null ? SessionPool.this.take(deadline) : CompletableFuture.completedFuture(session);
         }
 
-        /** @param failure of the write; null if it succeeded */
+        /** @param failure the failure of the write; null if it succeeded */
         public void release(Session used, @Nullable Throwable failure) {
             if (failure == null
                     || kept == null && failure instanceof CairnException known && known.applied() == Applied.NO) {

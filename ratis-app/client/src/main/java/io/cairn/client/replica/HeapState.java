@@ -3,7 +3,7 @@ package io.cairn.client.replica;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
-import io.cairn.client.Log;
+import io.cairn.client.LogRecord;
 import io.cairn.common.Bytes;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -45,7 +45,7 @@ final class HeapState<S extends MemoryState> {
         return current.position();
     }
 
-    void apply(Log.Entry command) {
+    void apply(LogRecord command) {
         change(() -> {
             Supplier<Bytes> result = execute(command);
             if (!submits.isEmpty()) {
@@ -55,7 +55,7 @@ final class HeapState<S extends MemoryState> {
         });
     }
 
-    private Supplier<Bytes> execute(Log.Entry command) {
+    private Supplier<Bytes> execute(LogRecord command) {
         try {
             Bytes result = current.state().apply(command);
             return () -> result;

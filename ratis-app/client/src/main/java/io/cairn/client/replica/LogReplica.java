@@ -4,6 +4,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Log;
+import io.cairn.client.LogRecord;
 import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.DaemonThreads;
 import java.lang.System.Logger;
@@ -56,7 +57,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     /**
      * Loads the newest snapshot, applies the commands after it, and returns. Close the replica before its client.
      *
-     * @param name of the log; at most 244 bytes
+     * @param name the name of the log; at most 244 bytes
      * @param empty creates the state before the first command, a new object each time
      * @throws CairnException if the logs cannot be read; FAILED_PRECONDITION if commands are trimmed that no usable
      *     snapshot covers
@@ -138,7 +139,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     private void follow() throws InterruptedException {
         try (Log.Follower records = commands.follow(local.position() + 1)) {
             while (!closed) {
-                Log.Entry command = records.next();
+                LogRecord command = records.next();
                 local.apply(command);
                 writer.count(command);
             }

@@ -1,6 +1,6 @@
 package io.cairn.client.replica;
 
-import io.cairn.client.Log;
+import io.cairn.client.LogRecord;
 import io.cairn.common.Bytes;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -20,7 +20,7 @@ public interface MemoryState {
      *
      * @return the result for {@link LogReplica#submit}
      */
-    Bytes apply(Log.Entry command);
+    Bytes apply(LogRecord command);
 
     /** Writes the whole state, to memory. Commands and reads wait meanwhile. */
     void save(DataOutputStream out) throws IOException;

@@ -24,8 +24,8 @@ record SavedState(Seal seal, List<Bytes> pieces) {
     /**
      * The record that follows the pieces and completes a snapshot.
      *
-     * @param position of the last command that the state includes
-     * @param time of that command
+     * @param position the position of the last command that the state includes
+     * @param time the time of that command
      * @param bytes sum of the lengths of the pieces
      * @param checksum their CRC32C
      */

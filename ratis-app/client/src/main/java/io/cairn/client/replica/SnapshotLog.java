@@ -4,6 +4,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Log;
+import io.cairn.client.LogRecord;
 import io.cairn.client.Op;
 import io.cairn.client.Txn;
 import io.cairn.client.replica.SavedState.Seal;
@@ -23,23 +24,23 @@ record SnapshotLog(CairnClient client, String name, long first, long next, Insta
     static SnapshotLog survey(CairnClient client, String name) {
         Log log = client.log(name);
         Log.Info info = log.info();
-        Optional<Log.Entry> last = info.first() == info.next() ? Optional.empty() : entry(log, info.next() - 1);
+        Optional<LogRecord> last = info.first() == info.next() ? Optional.empty() : entry(log, info.next() - 1);
         return new SnapshotLog(
                 client,
                 name,
                 info.first(),
                 info.next(),
-                last.map(Log.Entry::time).orElse(Instant.EPOCH),
-                last.map(Log.Entry::value).flatMap(Seal::decode));
+                last.map(LogRecord::time).orElse(Instant.EPOCH),
+                last.map(LogRecord::value).flatMap(Seal::decode));
     }
 
     /** Empty if the log does not have this position. */
-    static Optional<Log.Entry> entry(Log log, long position) {
+    static Optional<LogRecord> entry(Log log, long position) {
         return entries(log, position, 1).stream().findFirst();
     }
 
-    private static List<Log.Entry> entries(Log log, long from, long count) {
-        try (Stream<Log.Entry> entries = log.read(from)) {
+    private static List<LogRecord> entries(Log log, long from, long count) {
+        try (Stream<LogRecord> entries = log.read(from)) {
             return entries.limit(count).toList();
         } catch (CairnException e) {
             if (e.kind() == Kind.TRIMMED || e.kind() == Kind.WRONG_POSITION) {
@@ -61,7 +62,7 @@ record SnapshotLog(CairnClient client, String name, long first, long next, Insta
 
     private List<Bytes> pieces() {
         return entries(client.log(name), first, next - 1 - first).stream()
-                .map(Log.Entry::value)
+                .map(LogRecord::value)
                 .toList();
     }
 

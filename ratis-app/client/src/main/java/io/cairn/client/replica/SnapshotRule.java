@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * When a snapshot is due. It costs no more to write than the commands that it replaces.
  *
- * @param bytesMin of commands between two snapshots, however small the state is
+ * @param bytesMin the least size of commands between two snapshots, however small the state is
  * @param quiet time since the last write to a snapshot log. A replica may lag this long without starting over, and a
  *     writer may pause this long before another takes over.
  */

@@ -3,6 +3,7 @@ package io.cairn.client.replica;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Log;
+import io.cairn.client.LogRecord;
 import io.cairn.common.concurrent.DaemonThreads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -49,7 +50,7 @@ final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
         thread.execute(this::check);
     }
 
-    void count(Log.Entry command) {
+    void count(LogRecord command) {
         unchecked.addAndGet(command.value().length() + SnapshotRule.COMMAND_OVERHEAD);
     }
 

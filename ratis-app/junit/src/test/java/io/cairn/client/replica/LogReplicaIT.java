@@ -13,6 +13,7 @@ import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.KeyRange;
 import io.cairn.client.Log;
+import io.cairn.client.LogRecord;
 import io.cairn.client.Op;
 import io.cairn.client.admin.Auth.Permission;
 import io.cairn.common.Bytes;
@@ -67,7 +68,7 @@ class LogReplicaIT {
         int applied;
 
         @Override
-        public Bytes apply(Log.Entry command) {
+        public Bytes apply(LogRecord command) {
             applied++;
             all.add(command.value().text());
             return Bytes.utf8(all.size() + " " + command.value().text());
@@ -97,9 +98,9 @@ class LogReplicaIT {
     private SavedState savedAfter(String word) {
         log.append(word);
         StateAt<Words> restored = snapshots.restore();
-        List<Log.Entry> rest = log.read(restored.position() + 1).toList();
+        List<LogRecord> rest = log.read(restored.position() + 1).toList();
         rest.forEach(restored.state()::apply);
-        Log.Entry last = rest.get(rest.size() - 1);
+        LogRecord last = rest.get(rest.size() - 1);
         return SavedState.of(new StateAt<>(restored.state(), last.position(), last.time()));
     }
 
@@ -318,7 +319,7 @@ class LogReplicaIT {
     void shouldStopAtAnError() {
         Supplier<Words> failing = () -> new Words() {
             @Override
-            public Bytes apply(Log.Entry command) {
+            public Bytes apply(LogRecord command) {
                 throw new StackOverflowError();
             }
         };
@@ -334,7 +335,7 @@ class LogReplicaIT {
     void shouldTakeACheckedExceptionForARefusal() {
         Supplier<Words> refusing = () -> new Words() {
             @Override
-            public Bytes apply(Log.Entry command) {
+            public Bytes apply(LogRecord command) {
                 return command.position() == 1 ? sneak(new IOException("no")) : super.apply(command);
             }
         };
@@ -354,7 +355,7 @@ class LogReplicaIT {
         CompletableFuture<Void> stuck = new CompletableFuture<>();
         Supplier<Words> hanging = () -> new Words() {
             @Override
-            public Bytes apply(Log.Entry command) {
+            public Bytes apply(LogRecord command) {
                 stuck.complete(null);
                 assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
                 return Bytes.EMPTY;
@@ -461,7 +462,7 @@ class LogReplicaIT {
         Words large = new Words();
         IntStream.range(0, 2000)
                 .forEach(i -> large.all.add(String.format("%05d", i).repeat(10_000)));
-        Log.Entry last = log.read(log.append("a")).findFirst().orElseThrow();
+        LogRecord last = log.read(log.append("a")).findFirst().orElseThrow();
         snapshots.write(snapshots.survey(), SavedState.of(new StateAt<>(large, last.position(), last.time())));
         try (LogReplica<Words> newcomer = LogReplica.open(client, name, Words::new)) {
             assertTrue(newcomer.<Boolean>read(words -> words.all.equals(large.all)));

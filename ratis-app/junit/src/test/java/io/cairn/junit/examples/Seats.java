@@ -1,6 +1,6 @@
 package io.cairn.junit.examples;
 
-import io.cairn.client.Log;
+import io.cairn.client.LogRecord;
 import io.cairn.client.replica.MemoryState;
 import io.cairn.common.Bytes;
 import java.io.DataInputStream;
@@ -14,7 +14,7 @@ public final class Seats implements MemoryState {
     private final Map<String, String> passengers = new HashMap<>();
 
     @Override
-    public Bytes apply(Log.Entry command) {
+    public Bytes apply(LogRecord command) {
         String[] words = command.value().text().split(" ");
         if (passengers.putIfAbsent(words[0], words[1]) != null) {
             throw new IllegalArgumentException(words[0] + " is taken");

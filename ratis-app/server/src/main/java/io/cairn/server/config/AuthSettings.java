@@ -1,7 +1,7 @@
 package io.cairn.server.config;
 
-import io.cairn.etcd.auth.Authentication;
-import io.cairn.etcd.auth.JwtOptions;
+import io.cairn.server.etcd.auth.Authentication;
+import io.cairn.server.etcd.auth.JwtOptions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;

@@ -1,12 +1,11 @@
 package io.cairn.server.config;
 
 import io.cairn.common.HostPort;
-import io.cairn.etcd.EtcdOptions;
-import io.cairn.etcd.http.HttpOptions;
-import io.cairn.etcd.rpc.ClientAddresses;
-import io.cairn.etcd.rpc.RequestLimits;
-import io.cairn.log.LogOptions;
-import io.cairn.statemachine.CallId;
+import io.cairn.consensus.ConsensusOptions;
+import io.cairn.server.port.http.HttpOptions;
+import io.cairn.server.rpc.ClientAddresses;
+import io.cairn.server.rpc.RequestLimits;
+import io.cairn.store.model.CallId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,18 +33,18 @@ final class ConfigAssembly {
         given(Setting.SUPERVISE).isTrue(); // used by the start script; only validated here
         TlsSettings tls = new TlsSettings(layers);
         PeerConfig config = new PeerConfig(
-                log(),
-                etcd(),
+                consensus(),
+                api(),
                 tls.clientFiles(),
                 tls.protocols(),
                 tls.peerFiles(),
                 given(Setting.STATE_MACHINE).optionalPath(),
                 skipped());
-        checkLogBounds(config.log());
+        checkLogBounds(config.consensus());
         if (!member) {
-            checkCluster(config.log());
+            checkCluster(config.consensus());
         }
-        checkPeerTls(config.log());
+        checkPeerTls(config.consensus());
         tls.warnOfUnusedSettings();
         return config;
     }
@@ -59,24 +58,24 @@ final class ConfigAssembly {
         }
     }
 
-    private LogOptions log() throws ConfigException {
+    private ConsensusOptions consensus() throws ConfigException {
         SettingValue advertised = given(Setting.INITIAL_ADVERTISE_PEER_URLS);
         SettingValue entries = given(Setting.SNAPSHOT_ENTRIES);
-        return new LogOptions(
+        return new ConsensusOptions(
                 given(Setting.NAME).peerName(given(Setting.NAME).text()),
                 nonEmpty(Setting.DATA_DIR).path(),
-                new LogOptions.PeerAddress(
+                new ConsensusOptions.PeerAddress(
                         Addresses.one(given(Setting.LISTEN_PEER_URLS)),
                         reachable(Setting.INITIAL_ADVERTISE_PEER_URLS, Addresses.one(advertised)),
                         advertised.origin().equals(PeerConfigReader.FROM_DATA_DIRECTORY),
                         peerPort),
-                new LogOptions.InitialCluster(
+                new ConsensusOptions.InitialCluster(
                         Addresses.byName(given(Setting.INITIAL_CLUSTER)),
                         given(Setting.INITIAL_CLUSTER_STATE).isFirst("existing", "new"),
                         nonEmpty(Setting.INITIAL_CLUSTER_TOKEN).text()),
-                new LogOptions.SnapshotOptions(
-                        size(Setting.LOG_MAX_BYTES, Limits.LOG_BYTES_MIN),
-                        size(Setting.SNAPSHOT_LOG_BYTES, Limits.SNAPSHOT_LOG_BYTES_MIN),
+                new ConsensusOptions.SnapshotOptions(
+                        size(Setting.RAFT_LOG_MAX_BYTES, Limits.LOG_BYTES_MIN),
+                        size(Setting.SNAPSHOT_RAFT_LOG_BYTES, Limits.SNAPSHOT_RAFT_LOG_BYTES_MIN),
                         Limits.atLeast(entries, Quantities.count(entries), Limits.SNAPSHOT_ENTRIES_MIN),
                         duration(Setting.SNAPSHOT_AGE, Limits.SNAPSHOT_AGE_MIN),
                         count(Setting.SNAPSHOT_KEEP, Limits.SNAPSHOT_KEEP_MIN, Limits.SNAPSHOT_KEEP_MAX),
@@ -88,8 +87,8 @@ final class ConfigAssembly {
                 count(Setting.MAX_LEARNERS, Limits.LEARNERS_MIN, Limits.LEARNERS_MAX));
     }
 
-    private EtcdOptions etcd() throws ConfigException {
-        return new EtcdOptions(
+    private ApiOptions api() throws ConfigException {
+        return new ApiOptions(
                 new ClientAddresses(
                         clientPorts(),
                         Addresses.sockets(given(Setting.LISTEN_CLIENT_URLS)),
@@ -209,43 +208,44 @@ final class ConfigAssembly {
         return Limits.atMost(given, timeout, Limits.ELECTION_TIMEOUT_MAX);
     }
 
-    private void checkLogBounds(LogOptions log) throws ConfigException {
-        if (log.snapshots().everyBytes() > log.snapshots().logMaxBytes() / Limits.LOG_BYTES_PER_SNAPSHOT_LOG_BYTES) {
-            throw given(Setting.SNAPSHOT_LOG_BYTES)
-                    .invalid("must be at most half of " + Setting.LOG_MAX_BYTES.flag() + "="
-                            + given(Setting.LOG_MAX_BYTES).text());
+    private void checkLogBounds(ConsensusOptions consensus) throws ConfigException {
+        if (consensus.snapshots().everyBytes()
+                > consensus.snapshots().raftLogMaxBytes() / Limits.LOG_BYTES_PER_SNAPSHOT_RAFT_LOG_BYTES) {
+            throw given(Setting.SNAPSHOT_RAFT_LOG_BYTES)
+                    .invalid("must be at most half of " + Setting.RAFT_LOG_MAX_BYTES.flag() + "="
+                            + given(Setting.RAFT_LOG_MAX_BYTES).text());
         }
     }
 
-    private void checkCluster(LogOptions log) throws ConfigException {
+    private void checkCluster(ConsensusOptions consensus) throws ConfigException {
         SettingValue cluster = given(Setting.INITIAL_CLUSTER);
-        Map<String, HostPort> peers = log.cluster().members();
-        HostPort self = peers.get(log.name());
-        if (log.cluster().joining()) {
+        Map<String, HostPort> peers = consensus.cluster().members();
+        HostPort self = peers.get(consensus.name());
+        if (consensus.cluster().joining()) {
             if (peers.size() == (self == null ? 0 : 1)) {
-                throw cluster.invalid("must name a peer of the existing cluster, since " + log.dataDir()
+                throw cluster.invalid("must name a peer of the existing cluster, since " + consensus.dataDir()
                         + " holds no member of a Cairn cluster");
             }
         } else if (self == null) {
-            throw cluster.invalid("must include this peer, " + Setting.NAME.flag() + "=" + log.name());
+            throw cluster.invalid("must include this peer, " + Setting.NAME.flag() + "=" + consensus.name());
         }
-        if (self != null && !self.equals(log.address().advertised())) {
-            throw cluster.invalid("says " + self.url() + " for " + log.name() + ", but "
+        if (self != null && !self.equals(consensus.address().advertised())) {
+            throw cluster.invalid("says " + self.url() + " for " + consensus.name() + ", but "
                     + Setting.INITIAL_ADVERTISE_PEER_URLS.flag() + " is "
-                    + log.address().advertised().url());
+                    + consensus.address().advertised().url());
         }
     }
 
     /** A peer uses TLS for outgoing peer connections if and only if it listens with TLS. */
-    private void checkPeerTls(LogOptions log) throws ConfigException {
-        boolean secure = log.address().listen().secure();
+    private void checkPeerTls(ConsensusOptions consensus) throws ConfigException {
+        boolean secure = consensus.address().listen().secure();
         for (HostPort peer : member
-                ? List.of(log.address().advertised())
-                : log.cluster().members().values()) {
+                ? List.of(consensus.address().advertised())
+                : consensus.cluster().members().values()) {
             if (peer.secure() != secure) {
                 throw given(member ? Setting.INITIAL_ADVERTISE_PEER_URLS : Setting.INITIAL_CLUSTER)
                         .invalid(peer.url() + " does not match " + Setting.LISTEN_PEER_URLS.flag() + "="
-                                + log.address().listen().url()
+                                + consensus.address().listen().url()
                                 + ": either all peers of a cluster use TLS, or none");
             }
         }

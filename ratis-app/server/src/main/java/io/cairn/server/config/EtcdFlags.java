@@ -56,12 +56,12 @@ final class EtcdFlags {
         ignore(
                 "use --snapshot-entries and the other --snapshot- flags",
                 "snapshot-count max-snapshots" + " max-wals snapshot-catchup-entries");
-        ignore("the log is in the data directory", "wal-dir");
+        ignore("the Raft log is in the data directory", "wal-dir");
         ignore("it follows from --election-timeout", "heartbeat-interval initial-election-tick-advance");
         // CandidateIT and LeaderMembersTest verify these two, and PowerLossIT the one about syncing.
         ignore("Cairn always does this", "strict-reconfig-check pre-vote");
         ignore("there is no v2 API", "enable-v2 enable-v2v3 v2-deprecation");
-        ignore("Cairn always syncs its log", "unsafe-no-fsync");
+        ignore("Cairn always syncs its Raft log", "unsafe-no-fsync");
         ignore(
                 "Cairn stores data in RocksDB, not bbolt",
                 "backend-bbolt-freelist-type backend-batch-interval backend-batch-limit memory-mlock"

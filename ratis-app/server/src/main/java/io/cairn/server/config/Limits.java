@@ -8,13 +8,13 @@ final class Limits {
     static final long LOG_BYTES_MIN = 64L << 20;
 
     /** Below this a peer would do little but take snapshots. */
-    static final long SNAPSHOT_LOG_BYTES_MIN = 1L << 20;
+    static final long SNAPSHOT_RAFT_LOG_BYTES_MIN = 1L << 20;
 
     /** Below this a peer would do little but take snapshots. */
     static final long SNAPSHOT_ENTRIES_MIN = 100;
 
     /** The log keeps growing while a snapshot is made; twice its trigger leaves space for that. */
-    static final int LOG_BYTES_PER_SNAPSHOT_LOG_BYTES = 2;
+    static final int LOG_BYTES_PER_SNAPSHOT_RAFT_LOG_BYTES = 2;
 
     /** At a lower rate, receivers would consider the sender dead. */
     static final long TRANSFER_RATE_MIN = 256L << 10;

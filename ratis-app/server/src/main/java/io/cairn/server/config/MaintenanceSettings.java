@@ -1,10 +1,10 @@
 package io.cairn.server.config;
 
 import io.cairn.common.HostPort;
-import io.cairn.etcd.corruption.CorruptionChecks;
-import io.cairn.etcd.space.AutoCompaction;
-import io.cairn.etcd.trace.Tracing;
-import io.cairn.log.DiskWatermarks;
+import io.cairn.consensus.DiskWatermarks;
+import io.cairn.server.integrity.CorruptionChecks;
+import io.cairn.server.space.AutoCompaction;
+import io.cairn.server.trace.Tracing;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

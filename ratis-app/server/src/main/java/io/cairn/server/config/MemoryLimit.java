@@ -1,6 +1,6 @@
 package io.cairn.server.config;
 
-import io.cairn.log.MemoryPlan;
+import io.cairn.consensus.MemoryPlan;
 
 /** Reads --memory-limit. The start scripts have read it too, to size the JVM, but leave validation to this class. */
 final class MemoryLimit {

@@ -1,9 +1,8 @@
 package io.cairn.server.config;
 
 import io.cairn.common.HostPort;
-import io.cairn.etcd.EtcdOptions;
-import io.cairn.log.LogOptions;
-import io.cairn.statemachine.CallId;
+import io.cairn.consensus.ConsensusOptions;
+import io.cairn.store.model.CallId;
 import io.cairn.tls.endpoint.TlsFiles;
 import io.cairn.tls.endpoint.TlsProtocols;
 import java.nio.file.Path;
@@ -22,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param skipped commands and timers that the state machine must not run
  */
 public record PeerConfig(
-        LogOptions log,
-        EtcdOptions etcd,
+        ConsensusOptions consensus,
+        ApiOptions api,
         @Nullable TlsFiles clientTls,
         TlsProtocols tlsProtocols,
         @Nullable TlsFiles peerTls,
@@ -33,8 +32,8 @@ public record PeerConfig(
     /** The addresses that other machines can reach without TLS, if any. Each warrants a prominent warning. */
     public List<HostPort> exposedWithoutTls() {
         return Stream.concat(
-                        etcd.clients().listen().stream(),
-                        Stream.of(log.address().listen()))
+                        api.clients().listen().stream(),
+                        Stream.of(consensus.address().listen()))
                 .filter(endpoint -> !endpoint.secure() && !endpoint.loopback())
                 .toList();
     }

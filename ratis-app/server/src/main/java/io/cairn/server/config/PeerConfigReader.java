@@ -1,7 +1,7 @@
 package io.cairn.server.config;
 
 import io.cairn.common.Version;
-import io.cairn.log.bootstrap.PersistedSettings;
+import io.cairn.consensus.bootstrap.PersistedSettings;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;

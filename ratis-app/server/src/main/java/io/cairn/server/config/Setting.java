@@ -92,10 +92,12 @@ enum Setting {
             "",
             "accept only peer certificates valid for one of these host names or IP addresses; empty allows any"),
     PEER_CRL_FILE("FILE", "", "revocation list (PEM or DER) for peer certificates"),
-    LOG_MAX_BYTES("SIZE", "128MiB", "hard limit on the size of the Raft log on disk; at least 64MiB"),
-    SNAPSHOT_LOG_BYTES(
-            "SIZE", "32MiB", "take a snapshot when the log has grown by this much; at most half of log-max-bytes"),
-    SNAPSHOT_ENTRIES("COUNT", "100000", "take a snapshot after this many log entries"),
+    RAFT_LOG_MAX_BYTES("SIZE", "128MiB", "hard limit on the size of the Raft log on disk; at least 64MiB"),
+    SNAPSHOT_RAFT_LOG_BYTES(
+            "SIZE",
+            "32MiB",
+            "take a snapshot when the Raft log has grown by this much; at most half of raft-log-max-bytes"),
+    SNAPSHOT_ENTRIES("COUNT", "100000", "take a snapshot after this many Raft log entries"),
     SNAPSHOT_AGE("DURATION", "30m", "take a snapshot when the last one is this old and data has changed"),
     SNAPSHOT_KEEP("COUNT", "2", "number of snapshots to keep, from 2 to 100"),
     TRANSFER_MAX_RATE(
@@ -111,7 +113,7 @@ enum Setting {
     DISK_PURGE_BYTES(
             "SIZE",
             "1GiB",
-            "take snapshots and purge the log early when free disk space falls below this; 0 disables the check"),
+            "take snapshots and purge the Raft log early when free disk space falls below this; 0 disables the check"),
     DISK_REFUSE_BYTES(
             "SIZE",
             "512MiB",

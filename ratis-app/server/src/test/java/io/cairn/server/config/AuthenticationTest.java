@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.etcd.auth.Authentication;
-import io.cairn.etcd.auth.JwtOptions;
+import io.cairn.server.etcd.auth.Authentication;
+import io.cairn.server.etcd.auth.JwtOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class AuthenticationTest {
     private static Authentication read(String... flags) throws ConfigException {
-        return PeerConfigReader.read(flags, Map.of(), warning -> {}).etcd().authentication();
+        return PeerConfigReader.read(flags, Map.of(), warning -> {}).api().authentication();
     }
 
     /** A bare number means seconds, as in etcd. */

@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.etcd.space.AutoCompaction;
-import io.cairn.etcd.space.AutoCompaction.Mode;
+import io.cairn.server.space.AutoCompaction;
+import io.cairn.server.space.AutoCompaction.Mode;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class AutoCompactionTest {
     private static AutoCompaction read(String... flags) throws ConfigException {
-        return PeerConfigReader.read(flags, Map.of(), warning -> {}).etcd().autoCompaction();
+        return PeerConfigReader.read(flags, Map.of(), warning -> {}).api().autoCompaction();
     }
 
     private static AutoCompaction periodic(Duration period) {

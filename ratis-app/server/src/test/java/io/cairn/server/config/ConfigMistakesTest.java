@@ -27,13 +27,13 @@ final class ConfigMistakesTest {
                 "--name | --name needs a value: --name=NAME",
                 "--name=a/b | --name=a/b (from the command line): 'a/b' is not a name; "
                         + "use up to 253 letters, digits, '.', '_' and '-'",
-                "--log-max-bytes=128MB | --log-max-bytes=128MB (from the command line): not a size; "
+                "--raft-log-max-bytes=128MB | --raft-log-max-bytes=128MB (from the command line): not a size; "
                         + "write for example 1048576, 64MiB or 8GiB",
-                "--log-max-bytes=99999999999TiB | --log-max-bytes=99999999999TiB (from the command line): too large",
-                "--log-max-bytes=1MiB | --log-max-bytes=1MiB (from the command line): must be at least 67108864",
-                "--snapshot-log-bytes=65MiB | --snapshot-log-bytes=65MiB (from the command line): "
-                        + "must be at most half of --log-max-bytes=128MiB",
-                "--log-max-bytes=63MiB | --log-max-bytes=63MiB (from the command line): must be at least 67108864",
+                "--raft-log-max-bytes=99999999999TiB | --raft-log-max-bytes=99999999999TiB (from the command line): too large",
+                "--raft-log-max-bytes=1MiB | --raft-log-max-bytes=1MiB (from the command line): must be at least 67108864",
+                "--snapshot-raft-log-bytes=65MiB | --snapshot-raft-log-bytes=65MiB (from the command line): "
+                        + "must be at most half of --raft-log-max-bytes=128MiB",
+                "--raft-log-max-bytes=63MiB | --raft-log-max-bytes=63MiB (from the command line): must be at least 67108864",
                 "--snapshot-age=30 | --snapshot-age=30 (from the command line): not a duration; "
                         + "write for example 500ms, 10s, 30m or 1h",
                 "--snapshot-age=0s | --snapshot-age=0s (from the command line): must be at least 1000ms",
@@ -174,8 +174,8 @@ final class ConfigMistakesTest {
     @Test
     void shouldNameTheVariable() {
         assertEquals(
-                "unknown environment variable: CAIRN_LOGMAX_BYTES; did you mean CAIRN_LOG_MAX_BYTES?",
-                mistake(Map.of("CAIRN_LOGMAX_BYTES", "1GiB")));
+                "unknown environment variable: CAIRN_RAFT_LOGMAX_BYTES; did you mean CAIRN_RAFT_LOG_MAX_BYTES?",
+                mistake(Map.of("CAIRN_RAFT_LOGMAX_BYTES", "1GiB")));
         assertEquals(
                 "--snapshot-keep=x (from CAIRN_SNAPSHOT_KEEP): not a whole number",
                 mistake(Map.of("CAIRN_SNAPSHOT_KEEP", "x")));

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.HostPort;
-import io.cairn.etcd.corruption.CorruptionChecks;
-import io.cairn.log.bootstrap.PersistedSettings;
+import io.cairn.consensus.bootstrap.PersistedSettings;
+import io.cairn.server.integrity.CorruptionChecks;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,16 +40,16 @@ final class EtcdStartTest {
                 "ETCD_INITIAL_CLUSTER_TOKEN", "",
                 "ETCD_ELECTION_TIMEOUT", "5000"));
 
-        assertEquals("pg1", config.log().name());
-        assertEquals(Path.of("/var/lib/etcd"), config.log().dataDir());
+        assertEquals("pg1", config.consensus().name());
+        assertEquals(Path.of("/var/lib/etcd"), config.consensus().dataDir());
         assertEquals(
                 List.of(new HostPort("127.0.0.1", 2379), new HostPort("10.0.0.1", 2379)),
-                config.etcd().clients().listen());
+                config.api().clients().listen());
         assertEquals(
                 List.of("pg1", "pg2"),
-                List.copyOf(config.log().cluster().members().keySet()));
-        assertEquals("cairn", config.log().cluster().token(), "an empty variable is none");
-        assertEquals(Duration.ofSeconds(5), config.log().electionTimeout());
+                List.copyOf(config.consensus().cluster().members().keySet()));
+        assertEquals("cairn", config.consensus().cluster().token(), "an empty variable is none");
+        assertEquals(Duration.ofSeconds(5), config.consensus().electionTimeout());
         assertEquals(List.of(), warnings);
     }
 
@@ -60,8 +60,8 @@ final class EtcdStartTest {
 
         PeerConfig config = read(env, "--max-learners=4");
 
-        assertEquals("b", config.log().name());
-        assertEquals(4, config.log().maxLearners());
+        assertEquals("b", config.consensus().name());
+        assertEquals(4, config.consensus().maxLearners());
     }
 
     @Test
@@ -90,13 +90,13 @@ final class EtcdStartTest {
             assertEquals(
                     "pg1",
                     read(env, "--config-file=" + Files.writeString(file, text))
-                            .log()
+                            .consensus()
                             .name());
         }
         assertEquals(
                 "host",
                 read(env, "--config-file=" + Files.writeString(file, "name=pg1"))
-                        .log()
+                        .consensus()
                         .name());
     }
 
@@ -109,8 +109,8 @@ final class EtcdStartTest {
                 "--initial-cluster=n1=http://shop_etcd:2380,n2=http://shop_etcd_2.shop_default:2380");
         assertEquals(
                 new HostPort("shop_etcd_2.shop_default", 2380),
-                config.log().cluster().members().get("n2"));
-        assertTrue(config.etcd().clients().hosts().contains("shop_etcd"));
+                config.consensus().cluster().members().get("n2"));
+        assertTrue(config.api().clients().hosts().contains("shop_etcd"));
     }
 
     @Test
@@ -119,8 +119,8 @@ final class EtcdStartTest {
                 read(Map.of()),
                 read(Map.of(), "--quota-backend-bytes=0", "--auth-token-ttl=0", "--watch-progress-notify-interval=0s"));
         assertEquals(
-                1L << 50, read(Map.of(), "--quota-backend-bytes", "-1").etcd().quotaBytes());
-        assertEquals(4096, read(Map.of(), "--quota-backend-bytes=4096").etcd().quotaBytes());
+                1L << 50, read(Map.of(), "--quota-backend-bytes", "-1").api().quotaBytes());
+        assertEquals(4096, read(Map.of(), "--quota-backend-bytes=4096").api().quotaBytes());
     }
 
     @Test
@@ -134,7 +134,7 @@ final class EtcdStartTest {
                 "-listen-client-urls=https://h:1",
                 "--client-cert-auth=1");
 
-        assertEquals(name, config.log().name());
+        assertEquals(name, config.consensus().name());
         assertTrue(config.clientTls().automatic());
         assertTrue(config.clientTls().clientCertAuth());
     }
@@ -151,7 +151,7 @@ final class EtcdStartTest {
 
         assertEquals(
                 Map.of("default", new HostPort("127.0.0.1", 2380)),
-                config.log().cluster().members());
+                config.consensus().cluster().members());
         assertEquals(2, warnings.size(), warnings::toString);
         assertThrows(
                 ConfigException.class,
@@ -168,7 +168,8 @@ final class EtcdStartTest {
                 "--listen-peer-urls=http://10.0.0.1:7001,http://127.0.0.1:2380,http://10.0.0.1:2380",
                 "--initial-advertise-peer-urls=http://pg1.example:2380");
 
-        assertEquals(new HostPort("10.0.0.1", 2380), config.log().address().listen());
+        assertEquals(
+                new HostPort("10.0.0.1", 2380), config.consensus().address().listen());
         assertEquals(1, warnings.size(), warnings::toString);
     }
 
@@ -206,10 +207,10 @@ final class EtcdStartTest {
 
         PeerConfig config = read(Map.of("ETCD_CONFIG_FILE", file.toString()));
 
-        assertEquals("pg1", config.log().name());
-        assertEquals(2, config.etcd().clients().listen().size());
-        assertEquals(Duration.ofSeconds(2), config.log().electionTimeout());
-        assertEquals(Duration.ofSeconds(5), config.etcd().watchProgressInterval());
+        assertEquals("pg1", config.consensus().name());
+        assertEquals(2, config.api().clients().listen().size());
+        assertEquals(Duration.ofSeconds(2), config.consensus().electionTimeout());
+        assertEquals(Duration.ofSeconds(5), config.api().watchProgressInterval());
         assertEquals(2, warnings.size(), warnings::toString);
     }
 
@@ -264,14 +265,14 @@ final class EtcdStartTest {
                 "--feature-gates=InitialCorruptCheck=true,CompactHashCheck=true --corrupt-check-time=1h",
                 "--experimental-initial-corrupt-check --experimental-compact-hash-check-enabled=1 --experimental-corrupt-check-time 60m",
                 "--config-file=" + file)) {
-            assertEquals(all, read(Map.of(), flags.split(" ")).etcd().corruptionChecks(), flags);
+            assertEquals(all, read(Map.of(), flags.split(" ")).api().corruptionChecks(), flags);
         }
         assertEquals(List.of(), warnings);
 
         assertEquals(
                 new CorruptionChecks(false, Duration.ofDays(1), Duration.ZERO),
                 read(Map.of("ETCD_FEATURE_GATES", "InitialCorruptCheck=false,LeaseCheckpoint=true"))
-                        .etcd()
+                        .api()
                         .corruptionChecks());
         assertEquals(List.of("the feature gate LeaseCheckpoint (from ETCD_FEATURE_GATES) has no effect"), warnings);
     }

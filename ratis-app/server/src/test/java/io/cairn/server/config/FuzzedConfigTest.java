@@ -26,7 +26,7 @@ final class FuzzedConfigTest {
             "listen-client-urls=http://127.0.0.1:2379",
             "advertise-client-urls=http://127.0.0.1:2379,http://[::1]:2379",
             "initial-cluster=n1=http://127.0.0.1:2380,n2=http://127.0.0.1:22380",
-            "log-max-bytes=128MiB",
+            "raft-log-max-bytes=128MiB",
             "snapshot-entries=100000",
             "snapshot-age=1h30m",
             "snapshot-keep=2",
@@ -108,9 +108,9 @@ final class FuzzedConfigTest {
     private void read(Map<String, String> env, String... args) {
         try {
             PeerConfig config = PeerConfigReader.read(args, env, warning -> {});
-            assertTrue(config.log().snapshots().maxAge().toNanos() > 0);
-            assertTrue(config.log().electionTimeout().toNanos() > 0);
-            assertTrue(config.etcd().autoCompaction().period().toNanos() >= 0);
+            assertTrue(config.consensus().snapshots().maxAge().toNanos() > 0);
+            assertTrue(config.consensus().electionTimeout().toNanos() > 0);
+            assertTrue(config.api().autoCompaction().period().toNanos() >= 0);
         } catch (ConfigException e) {
             refused++;
             assertNotNull(e.getMessage());

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.HostPort;
-import io.cairn.log.bootstrap.PersistedSettings;
+import io.cairn.consensus.bootstrap.PersistedSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -168,10 +168,10 @@ final class InstallersTest {
     void shouldFoundACluster(Installer installer) throws Exception {
         PeerConfig config = read(installer, installer.founding, Optional.empty());
         assertObeyed(installer, config);
-        assertFalse(config.log().cluster().joining());
+        assertFalse(config.consensus().cluster().joining());
         assertEquals(
-                config.log().address().advertised(),
-                config.log().cluster().members().get("a"));
+                config.consensus().address().advertised(),
+                config.consensus().cluster().members().get("a"));
     }
 
     @ParameterizedTest
@@ -179,43 +179,49 @@ final class InstallersTest {
     void shouldJoinACluster(Installer installer) throws Exception {
         PeerConfig config = read(installer, installer.joining, Optional.empty());
         assertObeyed(installer, config);
-        assertTrue(config.log().cluster().joining());
+        assertTrue(config.consensus().cluster().joining());
         assertEquals(
-                List.of("b", "a"), List.copyOf(config.log().cluster().members().keySet()));
+                List.of("b", "a"),
+                List.copyOf(config.consensus().cluster().members().keySet()));
     }
 
     @ParameterizedTest
     @EnumSource
     void shouldStartAgain(Installer installer) throws Exception {
         String token = read(installer, installer.founding, Optional.empty())
-                .log()
+                .consensus()
                 .cluster()
                 .token();
         PeerConfig config =
                 read(installer, installer.later, Optional.of(new PersistedSettings("a", token, "10.0.0.1:2380")));
         assertObeyed(installer, config);
-        assertEquals(token, config.log().cluster().token());
+        assertEquals(token, config.consensus().cluster().token());
     }
 
     /** The doctor's advice to update the member needs the new address. */
     @Test
     void shouldDetectThatItsMachineHasANewAddress() throws Exception {
         PeerConfig config = read(Installer.K3S, "", Optional.of(new PersistedSettings("a", "cairn", "10.9.9.9:2380")));
-        assertEquals("https://10.0.0.1:2380", config.log().address().expected().url());
+        assertEquals(
+                "https://10.0.0.1:2380", config.consensus().address().expected().url());
     }
 
     private static void assertObeyed(Installer installer, PeerConfig config) {
-        assertEquals("a", config.log().name());
+        assertEquals("a", config.consensus().name());
         assertEquals(
-                "https://10.0.0.1:2380", config.log().address().advertised().url());
-        assertTrue(config.log().address().listen().wildcard()
-                || config.log().address().listen().equals(config.log().address().advertised()));
-        assertEquals(List.of("https://10.0.0.1:2379"), config.etcd().clients().advertisedUrls());
-        assertTrue(config.etcd().clients().listen().stream().allMatch(HostPort::secure));
+                "https://10.0.0.1:2380",
+                config.consensus().address().advertised().url());
+        assertTrue(config.consensus().address().listen().wildcard()
+                || config.consensus()
+                        .address()
+                        .listen()
+                        .equals(config.consensus().address().advertised()));
+        assertEquals(List.of("https://10.0.0.1:2379"), config.api().clients().advertisedUrls());
+        assertTrue(config.api().clients().listen().stream().allMatch(HostPort::secure));
         assertTrue(config.clientTls().clientCertAuth() && config.peerTls().clientCertAuth());
         if (installer != Installer.BITNAMI) {
-            assertTrue(config.etcd().corruptionChecks().initial());
-            assertEquals(Duration.ofSeconds(5), config.etcd().watchProgressInterval());
+            assertTrue(config.api().corruptionChecks().initial());
+            assertEquals(Duration.ofSeconds(5), config.api().watchProgressInterval());
         }
     }
 
@@ -244,7 +250,7 @@ final class InstallersTest {
     @Test
     void shouldListenWhereK3sExpectsHttp() throws Exception {
         assertTrue(read(Installer.K3S, Installer.K3S.founding, Optional.empty())
-                .etcd()
+                .api()
                 .clients()
                 .listenUrls()
                 .contains("https://127.0.0.1:2382"));

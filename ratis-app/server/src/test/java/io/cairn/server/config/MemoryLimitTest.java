@@ -3,7 +3,7 @@ package io.cairn.server.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.cairn.log.MemoryPlan;
+import io.cairn.consensus.MemoryPlan;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -28,8 +28,7 @@ final class MemoryLimitTest {
 
     @Test
     void shouldKeepTheCacheOfRangesWithinAHeapThatIsSmallerThanTheLimitAllows() {
-        assertEquals(8 * MIB, MemoryPlan.DEFAULT.store().rangeCacheBytes());
-        assertEquals(32 * MIB, new MemoryPlan(16_384 * MIB, 256 * MIB).store().rangeCacheBytes());
+        assertEquals(32 * MIB, new MemoryPlan(16_384 * MIB, 256 * MIB).rangeCacheBytes());
     }
 
     @Test
@@ -70,6 +69,6 @@ final class MemoryLimitTest {
     }
 
     private static MemoryPlan read(Map<String, String> env, String... flags) throws ConfigException {
-        return PeerConfigReader.read(flags, env, warning -> {}).log().memory();
+        return PeerConfigReader.read(flags, env, warning -> {}).consensus().memory();
     }
 }

@@ -3,7 +3,8 @@ package io.cairn.server.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.log.MemoryPlan;
+import io.cairn.consensus.MemoryPlan;
+import io.cairn.store.rocksdb.StoreOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,7 +45,8 @@ final class MemoryScriptIT {
     }
 
     private static void assertSameLimit(long mebibytes, Map<String, String> env, String... flags) throws Exception {
-        MemoryPlan plan = PeerConfigReader.read(flags, env, warning -> {}).log().memory();
+        MemoryPlan plan =
+                PeerConfigReader.read(flags, env, warning -> {}).consensus().memory();
         assertEquals(mebibytes * MIB, plan.limitBytes());
         assertEquals(String.valueOf(mebibytes), bash(NO_CGROUP + "memory_limit \"$@\"; echo $MEMORY_MIB", env, flags));
     }
@@ -96,13 +98,16 @@ final class MemoryScriptIT {
         assertRow(plans, "requests in progress, MiB", plan -> plan.requestBytes() / MIB);
         assertRow(plans, "responses in progress, MiB", plan -> plan.responseBytes() / MIB);
         assertRow(plans, "connections and streams, MiB", plan -> plan.connectionBytes() / MIB);
-        assertRow(plans, "applying one log entry, MiB", plan -> plan.entryBytes() / MIB);
-        assertRow(plans, "the store's cache, MiB", plan -> plan.store().cacheBytes() / MIB);
-        assertRow(plans, "RocksDB's memtable, MiB", plan -> plan.store().memtableBytes() / MIB);
+        assertRow(plans, "applying one Raft log entry, MiB", plan -> plan.entryBytes() / MIB);
+        assertRow(plans, "the store's cache, MiB", plan -> plan.storeCacheBytes() / MIB);
+        assertRow(
+                plans,
+                "RocksDB's memtable, MiB",
+                plan -> Math.min(plan.storeCacheBytes(), StoreOptions.DEFAULT_MEMTABLE_BYTES) / MIB);
         assertRow(plans, "largest `--max-request-bytes`, MiB", MemoryScriptIT::largestRequestMebibytes);
         assertRow(plans, "watches", MemoryPlan::watches);
         assertRow(plans, "leases", MemoryPlan::leases);
-        assertRow(plans, "entries in the log", MemoryPlan::logEntries);
+        assertRow(plans, "entries in the Raft log", MemoryPlan::logEntries);
     }
 
     private static void assertRow(List<MemoryPlan> plans, String name, ToLongFunction<MemoryPlan> value)

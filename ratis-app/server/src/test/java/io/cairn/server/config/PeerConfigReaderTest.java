@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.HostPort;
-import io.cairn.log.DiskWatermarks;
+import io.cairn.consensus.DiskWatermarks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,44 +23,43 @@ final class PeerConfigReaderTest {
     void shouldRunOnePeerOnLoopbackByDefault() throws ConfigException {
         PeerConfig config = read();
 
-        assertEquals("n1", config.log().name());
-        assertEquals(Path.of("data/n1"), config.log().dataDir());
+        assertEquals("n1", config.consensus().name());
+        assertEquals(Path.of("data/n1"), config.consensus().dataDir());
         assertEquals(
-                List.of(new HostPort("127.0.0.1", 2379)),
-                config.etcd().clients().listen());
-        assertEquals(List.of("http://127.0.0.1:2379"), config.etcd().clients().advertisedUrls());
+                List.of(new HostPort("127.0.0.1", 2379)), config.api().clients().listen());
+        assertEquals(List.of("http://127.0.0.1:2379"), config.api().clients().advertisedUrls());
         assertEquals(
                 Map.of("n1", new HostPort("127.0.0.1", 2380)),
-                config.log().cluster().members());
+                config.consensus().cluster().members());
         assertEquals(
-                new HostPort("127.0.0.1", 2381), config.etcd().http().listen().get(0));
-        assertEquals(134_217_728, config.log().snapshots().logMaxBytes());
-        assertEquals(33_554_432, config.log().snapshots().everyBytes());
-        assertEquals(100_000, config.log().snapshots().everyEntries());
-        assertEquals(Duration.ofMinutes(30), config.log().snapshots().maxAge());
-        assertEquals(2, config.log().snapshots().keep());
-        assertEquals(8_589_934_592L, config.etcd().quotaBytes());
+                new HostPort("127.0.0.1", 2381), config.api().http().listen().get(0));
+        assertEquals(134_217_728, config.consensus().snapshots().raftLogMaxBytes());
+        assertEquals(33_554_432, config.consensus().snapshots().everyBytes());
+        assertEquals(100_000, config.consensus().snapshots().everyEntries());
+        assertEquals(Duration.ofMinutes(30), config.consensus().snapshots().maxAge());
+        assertEquals(2, config.consensus().snapshots().keep());
+        assertEquals(8_589_934_592L, config.api().quotaBytes());
         assertEquals(
                 new DiskWatermarks(2L << 30, 1L << 30, 512L << 20, 32L << 20),
-                config.log().disk());
-        assertEquals(Duration.ofSeconds(1), config.log().electionTimeout());
-        assertEquals(Duration.ofSeconds(2), config.log().electionTimeoutMax());
-        assertFalse(config.log().cluster().joining());
+                config.consensus().disk());
+        assertEquals(Duration.ofSeconds(1), config.consensus().electionTimeout());
+        assertEquals(Duration.ofSeconds(2), config.consensus().electionTimeoutMax());
+        assertFalse(config.consensus().cluster().joining());
         assertTrue(config.exposedWithoutTls().isEmpty());
     }
 
     @Test
     void shouldPreferFlagsOverEnvironmentOverFileOverDefaults() throws Exception {
-        Path file = file("snapshot-keep=3\nsnapshot-entries = 500 \nlog-max-bytes=256MiB\nsupervise=true\n");
-        Map<String, String> env = Map.of("CAIRN_SNAPSHOT_ENTRIES", "600", "CAIRN_LOG_MAX_BYTES", "512MiB");
+        Path file = file("snapshot-keep=3\nsnapshot-entries = 500 \nraft-log-max-bytes=256MiB\nsupervise=true\n");
+        Map<String, String> env = Map.of("CAIRN_SNAPSHOT_ENTRIES", "600", "CAIRN_RAFT_LOG_MAX_BYTES", "512MiB");
 
         PeerConfig config = PeerConfigReader.read(
-                new String[] {"--config-file", file.toString(), "--log-max-bytes=1GiB"}, env, warning -> {});
+                new String[] {"--config-file", file.toString(), "--raft-log-max-bytes=1GiB"}, env, warning -> {});
 
-        assertEquals(3, config.log().snapshots().keep(), "only in the file");
-        assertEquals(600, config.log().snapshots().everyEntries(), "environment over file");
-        assertEquals(1L << 30, config.log().snapshots().logMaxBytes(), "flag over environment and file");
-        assertEquals(33_554_432, config.log().snapshots().everyBytes(), "default");
+        assertEquals(3, config.consensus().snapshots().keep(), "only in the file");
+        assertEquals(600, config.consensus().snapshots().everyEntries(), "environment over file");
+        assertEquals(1L << 30, config.consensus().snapshots().raftLogMaxBytes(), "flag over environment and file");
+        assertEquals(33_554_432, config.consensus().snapshots().everyBytes(), "default");
     }
 
     @Test
@@ -70,7 +69,7 @@ final class PeerConfigReaderTest {
         assertEquals(
                 "cafe1",
                 PeerConfigReader.read(new String[0], Map.of("CAIRN_CONFIG_FILE", file.toString()), warning -> {})
-                        .log()
+                        .consensus()
                         .name());
     }
 
@@ -81,10 +80,11 @@ final class PeerConfigReaderTest {
                 Map.of("CAIRN_DATA", "/var/cairn"),
                 warning -> {});
 
-        assertEquals(Path.of("/var/cairn/x"), config.log().dataDir());
-        assertEquals(new HostPort("::1", 4000), config.log().address().advertised());
+        assertEquals(Path.of("/var/cairn/x"), config.consensus().dataDir());
+        assertEquals(new HostPort("::1", 4000), config.consensus().address().advertised());
         assertEquals(
-                Map.of("x", new HostPort("::1", 4000)), config.log().cluster().members());
+                Map.of("x", new HostPort("::1", 4000)),
+                config.consensus().cluster().members());
     }
 
     @Test
@@ -93,7 +93,7 @@ final class PeerConfigReaderTest {
 
         assertEquals(
                 List.of("n3", "n1", "n2"),
-                List.copyOf(config.log().cluster().members().keySet()));
+                List.copyOf(config.consensus().cluster().members().keySet()));
     }
 
     @Test
@@ -101,7 +101,7 @@ final class PeerConfigReaderTest {
         PeerConfig config =
                 read("--name=n4", "--initial-cluster-state=existing", "--initial-cluster=n1=http://h1:2380");
 
-        assertTrue(config.log().cluster().joining());
+        assertTrue(config.consensus().cluster().joining());
     }
 
     @Test
@@ -112,15 +112,15 @@ final class PeerConfigReaderTest {
                 "--listen-peer-urls=http://localhost:2380",
                 "--listen-metrics-urls=http://n1.example:2381");
 
-        assertEquals(config.etcd().clients().listen(), config.exposedWithoutTls());
+        assertEquals(config.api().clients().listen(), config.exposedWithoutTls());
         assertEquals(
                 List.of("http://10.0.0.1:2379", "http://n1.example:2379"),
-                config.etcd().clients().advertisedUrls());
+                config.api().clients().advertisedUrls());
     }
 
     @Test
     void shouldAcceptTheSwitchOfTheScriptAnywhere() throws ConfigException {
-        assertEquals("b", read("--supervise", "--name", "b").log().name());
+        assertEquals("b", read("--supervise", "--name", "b").consensus().name());
     }
 
     @Test
@@ -133,7 +133,9 @@ final class PeerConfigReaderTest {
 
         assertEquals(
                 "n1",
-                PeerConfigReader.read(new String[0], env, warning -> {}).log().name());
+                PeerConfigReader.read(new String[0], env, warning -> {})
+                        .consensus()
+                        .name());
     }
 
     @Test

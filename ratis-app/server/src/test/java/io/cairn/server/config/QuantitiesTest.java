@@ -13,7 +13,7 @@ final class QuantitiesTest {
     @ParameterizedTest
     @CsvSource({"0,0", "1048576,1048576", "1KiB,1024", "64MiB,67108864", "64 mib,67108864", "8GiB,8589934592", "7B,7"})
     void shouldReadSizes(String text, long bytes) throws ConfigException {
-        assertEquals(bytes, Quantities.size(new SettingValue(Setting.LOG_MAX_BYTES, text, "test")));
+        assertEquals(bytes, Quantities.size(new SettingValue(Setting.RAFT_LOG_MAX_BYTES, text, "test")));
     }
 
     @ParameterizedTest

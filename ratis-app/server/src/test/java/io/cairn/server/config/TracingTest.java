@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.HostPort;
-import io.cairn.etcd.trace.Tracing;
+import io.cairn.server.trace.Tracing;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ class TracingTest {
     private static final String ON = "--enable-distributed-tracing";
 
     private static @Nullable Tracing read(String... flags) throws ConfigException {
-        return PeerConfigReader.read(flags, Map.of(), warning -> {}).etcd().tracing();
+        return PeerConfigReader.read(flags, Map.of(), warning -> {}).api().tracing();
     }
 
     @Test

@@ -25,11 +25,13 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** KV operations and bad input through Cairn's own client. Results must match on Cairn and a real etcd. */
+@Tag("slow")
 class ClientKvIT {
     @TempDir
     static Path directory;

@@ -35,10 +35,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** jetcd's admin APIs against three Cairn peers: maintenance, members, users and roles. */
+@Tag("slow")
 class JetcdAdminIT {
     private static final int SHA_256_BYTES = 32;
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How an apiserver's watches behave when peers die. */
+@Tag("slow")
 class KubernetesFaultsIT {
     /** Events to await between steps, so that each step happens during writes. */
     private static final int SOME = 40;
@@ -46,7 +47,6 @@ class KubernetesFaultsIT {
     /** Whichever peer is killed, the leader included, the watch resumes seamlessly on another. */
     @ParameterizedTest(name = "peer {0}")
     @ValueSource(ints = {1, 2, 3})
-    @Tag("slow")
     void shouldResumeOnAnotherPeerWhenThePeerIsKilled(int killed) {
         ComparedServer first = cairn.endpoint(killed);
         List<ComparedServer> others =

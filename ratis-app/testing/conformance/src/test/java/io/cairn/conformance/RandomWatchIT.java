@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * invalid. etcd and Cairn must both deliver exactly the events that occurred.
  */
 @RequiresEtcd
+@Tag("slow")
 class RandomWatchIT {
     private static final int REQUESTS_PER_ROUND = 40;
 
@@ -28,7 +29,6 @@ class RandomWatchIT {
     }
 
     @Test
-    @Tag("slow")
     void shouldDeliverWhatEtcdDeliversInALongRun(@TempDir Path directory) {
         compare(1, 150, directory);
     }

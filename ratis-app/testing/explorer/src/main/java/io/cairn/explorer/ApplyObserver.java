@@ -1,24 +1,24 @@
 package io.cairn.explorer;
 
-import io.cairn.log.ReplicatedLog;
-import io.cairn.statemachine.Configuration;
-import io.cairn.statemachine.store.BatchResult;
-import io.cairn.statemachine.store.View;
+import io.cairn.consensus.Consensus;
+import io.cairn.server.rpc.ReplicatedStore;
+import io.cairn.store.cluster.ClusterState;
+import io.cairn.store.command.BatchResult;
+import io.cairn.store.model.Configuration;
 import java.util.List;
 
 /**
  * Checks a peer's configuration with every write that it applies. Polling would miss a wrong one that the next election
  * replaces, and would see the old one of a Ratis that is closed for an install.
  */
-record ApplyObserver(String peer, ReplicatedLog log, ObservedLog observed, Observations observations)
-        implements ReplicatedLog.Listener {
+record ApplyObserver(String peer, ReplicatedStore replicated, ObservedLog observed, Observations observations)
+        implements Consensus.Listener {
     @Override
     public void applied(long index, List<BatchResult> batches) {
-        try (View view = log.local()) {
-            Configuration raft = log.replica().raft().configuration();
-            observed.checkConfiguration(
-                    peer, raft, view.configuration(), view.position().index());
-        }
+        ClusterState applied = replicated.store().cluster();
+        Configuration raft = replicated.consensus().replica().raft().configuration();
+        observed.checkConfiguration(
+                peer, raft, applied.configuration(), applied.lastEntry().index());
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.cairn.explorer;
 
 import io.cairn.common.Bytes;
-import io.cairn.log.ReplicatedLog;
+import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.statemachine.KeyRange;
-import io.cairn.statemachine.command.Operation;
-import io.cairn.statemachine.command.Outcome;
+import io.cairn.store.command.Operation;
+import io.cairn.store.command.Outcome;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -18,16 +18,17 @@ final class ClientRequests {
         history = new ClientHistory(observations);
     }
 
-    CompletableFuture<?> write(String peer, ReplicatedLog log) {
+    CompletableFuture<?> write(String peer, ReplicatedStore replicated) {
         String key = "k" + ++writes;
         long before = history.latest();
-        return log.propose(Operation.Put.of(Bytes.utf8(key), Bytes.EMPTY))
+        return replicated
+                .propose(Operation.Put.of(Bytes.utf8(key), Bytes.EMPTY))
                 .thenAccept(outcome -> history.written(peer, before, key, ((Outcome.Put) outcome).revision()));
     }
 
-    CompletableFuture<?> read(String peer, ReplicatedLog log) {
+    CompletableFuture<?> read(String peer, ReplicatedStore replicated) {
         long before = history.latest();
-        return log.linearizable().thenAccept(view -> {
+        return replicated.linearizable().thenAccept(view -> {
             try (view) {
                 Outcome.Range all = (Outcome.Range) view.range(Operation.Range.of(KeyRange.all()));
                 Map<Long, String> found = new HashMap<>();

@@ -1,10 +1,10 @@
 package io.cairn.explorer;
 
 import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.consensus.Replica;
 import io.cairn.explorer.ExploredPeer.Harm;
-import io.cairn.log.Replica;
-import io.cairn.statemachine.Configuration;
-import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -153,9 +153,10 @@ final class ExploredCluster implements AutoCloseable {
 
     Optional<ExploredPeer> leader() {
         return peers().stream()
-                .filter(peer -> isPresent(peer) && peer.log().replica().raft().leadsReady())
+                .filter(peer ->
+                        isPresent(peer) && peer.consensus().replica().raft().leadsReady())
                 .max(Comparator.comparingLong(
-                        peer -> peer.log().replica().raft().term()));
+                        peer -> peer.consensus().replica().raft().term()));
     }
 
     /** One line, for a failure. */
@@ -167,7 +168,7 @@ final class ExploredCluster implements AutoCloseable {
         if (!isPresent(peer)) {
             return peer.name() + (peer.isUp() ? " is cut off" : " is down");
         }
-        Replica replica = peer.log().replica();
+        Replica replica = peer.consensus().replica();
         return peer.name() + " is " + Step.word(replica.role()) + " in term "
                 + replica.raft().term() + " at commit " + replica.raft().commit();
     }

@@ -1,11 +1,12 @@
 package io.cairn.explorer;
 
-import io.cairn.log.ReplicatedLog;
-import io.cairn.log.StartRefusedException;
+import io.cairn.consensus.Consensus;
+import io.cairn.consensus.StartRefusedException;
 import io.cairn.server.Peer;
 import io.cairn.server.config.ConfigException;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
+import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -98,8 +99,12 @@ final class ExploredPeer {
         return peer != null && peer.faults().serves();
     }
 
-    ReplicatedLog log() {
-        return Objects.requireNonNull(peer, name + " is down").faults().log();
+    ReplicatedStore replicated() {
+        return Objects.requireNonNull(peer, name + " is down").faults().replicated();
+    }
+
+    Consensus consensus() {
+        return replicated().consensus();
     }
 
     /** Returns each stop once. */
@@ -120,8 +125,8 @@ final class ExploredPeer {
         try {
             peer = Peer.start(
                     config, (what, cause) -> stopOfRun.complete(new Stop(what + ": " + cause.getMessage(), cause)));
-            id = log().replica().memberId();
-            log().register(new ApplyObserver(name, log(), observed, observations));
+            id = consensus().replica().memberId();
+            consensus().register(new ApplyObserver(name, replicated(), observed, observations));
             network.connect(name, id);
             observations.count("peers started");
         } catch (StartRefusedException refused) {
@@ -168,9 +173,9 @@ final class ExploredPeer {
         if (running == null) {
             return;
         }
-        ReplicatedLog log = log();
-        long clusterId = log.replica().clusterId();
-        long applied = log.replica().appliedIndex().get();
+        ReplicatedStore stopping = replicated();
+        long clusterId = stopping.consensus().replica().clusterId();
+        long applied = stopping.consensus().replica().appliedIndex().get();
         appliedAtStop = Math.max(appliedAtStop, applied);
         peer = null;
         try {
@@ -178,7 +183,7 @@ final class ExploredPeer {
         } finally {
             network.disconnect(name);
         }
-        Await.until(name + " has let go of its files", log.store()::isReleased);
+        Await.until(name + " has let go of its files", stopping.store()::isReleased);
         // Now, because the next start may discard a log that contradicts the snapshot.
         observed.checkFiles(name, disk.log(clusterId, applied), applied);
     }

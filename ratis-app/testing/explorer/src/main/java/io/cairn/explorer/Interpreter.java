@@ -1,9 +1,9 @@
 package io.cairn.explorer;
 
+import io.cairn.consensus.Replica;
+import io.cairn.consensus.raft.Pipelining;
 import io.cairn.explorer.ExploredPeer.Harm;
-import io.cairn.log.Replica;
-import io.cairn.log.raft.Pipelining;
-import io.cairn.statemachine.Configuration.Participant;
+import io.cairn.store.model.Configuration.Participant;
 import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -107,7 +107,7 @@ final class Interpreter {
     }
 
     private CompletableFuture<?> write(ExploredPeer peer) {
-        return clients.write(peer.name(), peer.log());
+        return clients.write(peer.name(), peer.replicated());
     }
 
     /** Returns false if no majority is live. */
@@ -146,7 +146,7 @@ final class Interpreter {
         monitor.await(peer.name() + " takes over as the leader", () -> {
             Optional<ExploredPeer> other = cluster.leader().filter(leader -> leader != peer);
             if (other.isPresent() && Objects.requireNonNull(transfer.get()).isDone()) {
-                transfer.set(other.get().log().leadership().transfer(peer.id()));
+                transfer.set(other.get().consensus().leadership().transfer(peer.id()));
             }
             return !mayLead.getAsBoolean() || cluster.leader().equals(Optional.of(peer));
         });
@@ -212,7 +212,7 @@ final class Interpreter {
 
     private void snapshot(ExploredPeer peer) {
         if (peer.serves()) {
-            CompletableFuture<?> taken = peer.log().snapshots().create();
+            CompletableFuture<?> taken = peer.consensus().snapshots().create();
             monitor.await(peer.name() + " takes a snapshot", () -> taken.isDone() || !peer.isUp());
             observations.count(ClientRequests.succeeded(taken) ? "snapshots" : "snapshots that failed");
         }
@@ -226,10 +226,10 @@ final class Interpreter {
             Await.pause();
         }
         cluster.links().cut(peer.name());
-        Replica replica = peer.log().replica();
+        Replica replica = peer.consensus().replica();
         observations.count(
                 "uncommitted entries isolated",
-                replica.status().log().lastIndex() - replica.raft().commit());
+                replica.status().raftLog().lastIndex() - replica.raft().commit());
     }
 
     /** For peers that are not promised a leader, and must not have two. */
@@ -254,7 +254,7 @@ final class Interpreter {
         for (ExploredPeer peer : cluster.running()) {
             monitor.awaitSuccess(
                     peer.name() + " serves a linearizable read",
-                    () -> Optional.of(clients.read(peer.name(), peer.log())));
+                    () -> Optional.of(clients.read(peer.name(), peer.replicated())));
         }
     }
 

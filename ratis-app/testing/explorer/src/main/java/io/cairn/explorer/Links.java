@@ -1,6 +1,6 @@
 package io.cairn.explorer;
 
-import io.cairn.statemachine.Configuration;
+import io.cairn.store.model.Configuration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.cairn.explorer;
 
-import io.cairn.log.MemberControl.MemberChange;
-import io.cairn.log.MemberControl.MemberChangeException.Reason;
+import io.cairn.consensus.MemberControl.MemberChange;
+import io.cairn.consensus.MemberControl.MemberChangeException.Reason;
 import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -80,16 +80,10 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
         boolean planned = cluster.links().awaitsInterruption();
         BooleanSupplier interrupted = () -> planned && !cluster.links().awaitsInterruption();
         CompletableFuture<String> result = leader.get()
-                .log()
+                .consensus()
                 .members()
                 .change(change)
-                .handle((view, failure) -> {
-                    if (failure != null) {
-                        return String.valueOf(failure.getMessage());
-                    }
-                    view.close();
-                    return "";
-                });
+                .handle((cluster, failure) -> failure == null ? "" : String.valueOf(failure.getMessage()));
         // A leader that removes itself may stop before it responds.
         monitor.await(
                 "the change is answered",

@@ -1,9 +1,9 @@
 package io.cairn.explorer;
 
-import io.cairn.log.ratis.storage.LogContents;
-import io.cairn.statemachine.Configuration;
-import io.cairn.statemachine.Configuration.Participant;
-import io.cairn.statemachine.Position;
+import io.cairn.consensus.ratis.storage.RaftLogContents;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.EntryId;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -24,20 +24,20 @@ final class ObservedLog {
      * @param content a hash
      * @param configuration null unless it is a configuration entry
      */
-    record Sent(Position position, int content, @Nullable Configuration configuration) {}
+    record Sent(EntryId entryId, int content, @Nullable Configuration configuration) {}
 
-    /** An AppendEntries request, which follows {@link Position#START} if it begins the log. */
-    record Append(String leader, long term, Position previous, List<Sent> entries, long commit) {}
+    /** An AppendEntries request, which follows {@link EntryId#START} if it begins the log. */
+    record Append(String leader, long term, EntryId previous, List<Sent> entries, long commit) {}
 
-    private record Linked(Position previous, int content) {}
+    private record Linked(EntryId previous, int content) {}
 
     /** @param knownInTerm a term by which it was committed; leaders of earlier terms need not have it */
     private record Committed(long term, long knownInTerm) {}
 
     private final Observations observations;
     private final Map<Long, String> leaders = new HashMap<>();
-    private final Map<Position, Linked> entries = new HashMap<>();
-    private final Map<Position, Configuration> configurations = new HashMap<>();
+    private final Map<EntryId, Linked> entries = new HashMap<>();
+    private final Map<EntryId, Configuration> configurations = new HashMap<>();
     private final TreeMap<Long, Committed> committed = new TreeMap<>();
 
     ObservedLog(Observations observations) {
@@ -51,33 +51,33 @@ final class ObservedLog {
         } else if (!other.equals(append.leader())) {
             observations.violation("two leaders: " + other + " and " + append.leader() + " in term " + append.term());
         }
-        Position previous = append.previous();
+        EntryId previous = append.previous();
         for (Sent entry : append.entries()) {
             record(append.leader(), previous, entry);
-            Committed known = committed.get(entry.position().index());
+            Committed known = committed.get(entry.entryId().index());
             if (known != null && known.knownInTerm() <= append.term()) {
-                compare(append.leader() + " sends", entry.position(), known);
+                compare(append.leader() + " sends", entry.entryId(), known);
             }
-            previous = entry.position();
+            previous = entry.entryId();
         }
     }
 
-    private void record(String leader, Position previous, Sent entry) {
+    private void record(String leader, EntryId previous, Sent entry) {
         Linked linked = new Linked(previous, entry.content());
-        if (!entries.computeIfAbsent(entry.position(), first -> linked).equals(linked)) {
+        if (!entries.computeIfAbsent(entry.entryId(), first -> linked).equals(linked)) {
             observations.violation(
-                    "logs differ: " + leader + " sends " + entry.position() + " with another content or predecessor");
+                    "logs differ: " + leader + " sends " + entry.entryId() + " with another content or predecessor");
         }
         if (entry.configuration() != null) {
-            configurations.put(entry.position(), entry.configuration());
+            configurations.put(entry.entryId(), entry.configuration());
         }
     }
 
     /** A commit index counts only once a follower has accepted it, because that of an early commit is just an offer. */
     synchronized void accepted(Append append) {
         List<Sent> sent = append.entries();
-        Position at =
-                sent.isEmpty() ? append.previous() : sent.get(sent.size() - 1).position();
+        EntryId at =
+                sent.isEmpty() ? append.previous() : sent.get(sent.size() - 1).entryId();
         while (at.index() > 0) {
             if (at.index() <= append.commit()) {
                 Committed known = committed.putIfAbsent(at.index(), new Committed(at.term(), append.term()));
@@ -87,32 +87,32 @@ final class ObservedLog {
                 }
             }
             Linked linked = entries.get(at);
-            at = linked == null ? Position.START : linked.previous();
+            at = linked == null ? EntryId.START : linked.previous();
         }
     }
 
     /** Checks the log files of a stopped peer, including the entries that its snapshots cover. */
-    synchronized void checkFiles(String peer, LogContents files, long applied) {
+    synchronized void checkFiles(String peer, RaftLogContents files, long applied) {
         if (files.damage() != null) {
             observations.violation("logs differ: that of " + peer + " is unreadable: " + files.damage());
         }
-        if (!isCommitted(new Position(files.term(applied), applied))) {
+        if (!isCommitted(new EntryId(files.term(applied), applied))) {
             // It stopped during an install, or has purged all that it applied.
             return;
         }
         for (long index = files.first(); index <= applied; index++) {
             Committed known = committed.get(index);
             if (known != null) {
-                compare(peer + " keeps", new Position(files.term(index), index), known);
+                compare(peer + " keeps", new EntryId(files.term(index), index), known);
                 observations.count("entries compared on disk");
             }
         }
     }
 
-    private void compare(String who, Position entry, Committed known) {
+    private void compare(String who, EntryId entry, Committed known) {
         if (entry.term() != known.term()) {
             observations.violation("logs differ: " + who + " " + entry + ", but "
-                    + new Position(known.term(), entry.index()) + " was committed");
+                    + new EntryId(known.term(), entry.index()) + " was committed");
         }
     }
 
@@ -141,7 +141,7 @@ final class ObservedLog {
                 + group.stream().map(Participant::address).sorted().toList();
     }
 
-    private Stream<Configuration> configurations(Predicate<Position> where) {
+    private Stream<Configuration> configurations(Predicate<EntryId> where) {
         return configurations.entrySet().stream()
                 .filter(entry -> where.test(entry.getKey()))
                 .map(Map.Entry::getValue);
@@ -163,7 +163,7 @@ final class ObservedLog {
 
     /** The last committed configuration, and then those that may still be committed. Empty before the first commit. */
     synchronized List<Configuration> configurationsInForce() {
-        Optional<Position> last =
+        Optional<EntryId> last =
                 configurations.keySet().stream().filter(this::isCommitted).max(Comparator.naturalOrder());
         if (last.isEmpty()) {
             return List.of();
@@ -176,8 +176,8 @@ final class ObservedLog {
                 .toList();
     }
 
-    private boolean isCommitted(Position position) {
-        Committed known = committed.get(position.index());
-        return known != null && known.term() == position.term();
+    private boolean isCommitted(EntryId entryId) {
+        Committed known = committed.get(entryId.index());
+        return known != null && known.term() == entryId.term();
     }
 }

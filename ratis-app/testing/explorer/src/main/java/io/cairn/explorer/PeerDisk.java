@@ -1,8 +1,8 @@
 package io.cairn.explorer;
 
-import io.cairn.log.bootstrap.RepairEvidence;
-import io.cairn.log.ratis.RatisLog;
-import io.cairn.log.ratis.storage.LogContents;
+import io.cairn.consensus.bootstrap.RepairEvidence;
+import io.cairn.consensus.ratis.RatisLog;
+import io.cairn.consensus.ratis.storage.RaftLogContents;
 import io.cairn.testkit.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -64,7 +64,7 @@ record PeerDisk(Path directory) {
         Files.move(copy(), directory);
     }
 
-    LogContents log(long clusterId, long applied) {
+    RaftLogContents log(long clusterId, long applied) {
         try {
             return RatisLog.files(directory.resolve("raft"), clusterId).read(applied, null);
         } catch (IOException e) {

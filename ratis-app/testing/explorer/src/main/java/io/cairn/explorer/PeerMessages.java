@@ -1,9 +1,9 @@
 package io.cairn.explorer;
 
-import io.cairn.log.proto.PeerRequest;
-import io.cairn.log.ratis.convert.RaftIds;
-import io.cairn.log.transport.RpcMethod;
-import io.cairn.statemachine.Position;
+import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.consensus.transport.RpcMethod;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.store.model.EntryId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -45,14 +45,14 @@ final class PeerMessages {
         return new ObservedLog.Append(
                 leader,
                 request.getLeaderTerm(),
-                request.hasPreviousLog() ? RaftIds.position(previous.getTerm(), previous.getIndex()) : Position.START,
+                request.hasPreviousLog() ? RaftIds.entryId(previous.getTerm(), previous.getIndex()) : EntryId.START,
                 request.getEntriesList().stream().map(PeerMessages::entry).toList(),
                 request.getLeaderCommit() + 1);
     }
 
     private static ObservedLog.Sent entry(LogEntryProto entry) {
         return new ObservedLog.Sent(
-                RaftIds.position(entry.getTerm(), entry.getIndex()),
+                RaftIds.entryId(entry.getTerm(), entry.getIndex()),
                 entry.toByteString().hashCode(),
                 entry.hasConfigurationEntry() ? RaftIds.configuration(entry.getConfigurationEntry()) : null);
     }

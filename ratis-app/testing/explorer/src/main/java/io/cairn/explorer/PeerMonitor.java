@@ -1,9 +1,9 @@
 package io.cairn.explorer;
 
+import io.cairn.consensus.Consensus;
+import io.cairn.consensus.FailStop.RepairableException;
 import io.cairn.explorer.ExploredPeer.Harm;
 import io.cairn.explorer.ExploredPeer.Stop;
-import io.cairn.log.FailStop.RepairableException;
-import io.cairn.log.ReplicatedLog;
 import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +39,7 @@ final class PeerMonitor {
         private static final long serialVersionUID = 1L;
     }
 
-    private record Read(ReplicatedLog run, long beganNanos, CompletableFuture<?> response) {}
+    private record Read(Consensus run, long beganNanos, CompletableFuture<?> response) {}
 
     private final ExploredCluster cluster;
     private final ClientRequests clients;
@@ -104,7 +104,7 @@ final class PeerMonitor {
     private void inspect(ExploredPeer peer) {
         Read last = reads.get(peer);
         long now = System.nanoTime();
-        boolean sameRun = last != null && last.run() == peer.log();
+        boolean sameRun = last != null && last.run() == peer.consensus();
         if (last != null && sameRun && now - last.beganNanos() < READ_INTERVAL.toNanos()) {
             return;
         }
@@ -116,7 +116,7 @@ final class PeerMonitor {
         if (last != null && sameRun && ClientRequests.succeeded(last.response()) && peer.harm() != Harm.DAMAGED) {
             peer.harm(Harm.NONE);
         }
-        reads.put(peer, new Read(peer.log(), now, clients.read(peer.name(), peer.log())));
+        reads.put(peer, new Read(peer.consensus(), now, clients.read(peer.name(), peer.replicated())));
     }
 
     void checkRepair(ExploredPeer peer) {
@@ -134,7 +134,7 @@ final class PeerMonitor {
         if (!peer.serves()) {
             return;
         }
-        long applied = peer.log().store().position().index();
+        long applied = peer.replicated().store().lastEntry().index();
         if (applied < peer.appliedAtStop()) {
             observations.violation("state went back: " + peer.name() + " serves entry " + applied + ", but had applied "
                     + peer.appliedAtStop());

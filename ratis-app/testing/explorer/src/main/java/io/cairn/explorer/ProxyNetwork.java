@@ -1,9 +1,9 @@
 package io.cairn.explorer;
 
 import io.cairn.common.HostPort;
-import io.cairn.log.transport.PeerPort;
-import io.cairn.log.transport.PeerTransport;
-import io.cairn.log.transport.RpcMethod;
+import io.cairn.consensus.transport.PeerPort;
+import io.cairn.consensus.transport.PeerTransport;
+import io.cairn.consensus.transport.RpcMethod;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * A scenario that has run.
  *
  * @param text the scenario, with refusals and violations as comments
- * @param log of all its peers
+ * @param log the log of all its peers
  */
 record ScenarioRun(Scenario scenario, Observations observations, String text, String log) {
     private static final Logger LOG = LoggerFactory.getLogger(ScenarioRun.class);

@@ -3,10 +3,10 @@ package io.cairn.explorer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.log.ratis.storage.LogContents;
-import io.cairn.statemachine.Configuration;
-import io.cairn.statemachine.Configuration.Participant;
-import io.cairn.statemachine.Position;
+import io.cairn.consensus.ratis.storage.RaftLogContents;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.EntryId;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,7 +31,7 @@ class ObservedLogTest {
     @Test
     void shouldReportTwoContentsOfOneEntry() {
         append("n1", 1, 0, entry(1, 1));
-        append("n1", 1, 0, new ObservedLog.Sent(new Position(1, 1), 7, null));
+        append("n1", 1, 0, new ObservedLog.Sent(new EntryId(1, 1), 7, null));
         expectViolation("another content");
     }
 
@@ -54,7 +54,7 @@ class ObservedLogTest {
     @Test
     void shouldReportAFileThatContradictsWhatItsPeerHasApplied() {
         log.accepted(append("n2", 2, 2, entry(2, 1), entry(2, 2)));
-        LogContents files = new LogContents(1, new Position(2, 2), new TreeMap<>(Map.of(1L, 1L, 2L, 2L)), null);
+        RaftLogContents files = new RaftLogContents(1, new EntryId(2, 2), new TreeMap<>(Map.of(1L, 1L, 2L, 2L)), null);
         log.checkFiles("n1", files, 2);
         expectViolation("n1 keeps");
     }
@@ -77,17 +77,17 @@ class ObservedLogTest {
     }
 
     private ObservedLog.Append append(String leader, long term, long commit, ObservedLog.Sent... entries) {
-        ObservedLog.Append append = new ObservedLog.Append(leader, term, Position.START, List.of(entries), commit);
+        ObservedLog.Append append = new ObservedLog.Append(leader, term, EntryId.START, List.of(entries), commit);
         log.sent(append);
         return append;
     }
 
     private static ObservedLog.Sent entry(long term, long index) {
-        return new ObservedLog.Sent(new Position(term, index), 0, null);
+        return new ObservedLog.Sent(new EntryId(term, index), 0, null);
     }
 
     private static ObservedLog.Sent entry(long index, Configuration configuration) {
-        return new ObservedLog.Sent(new Position(1, index), 0, configuration);
+        return new ObservedLog.Sent(new EntryId(1, index), 0, configuration);
     }
 
     private static Configuration voters(long... ids) {

@@ -12,7 +12,7 @@ public final class Checkout {
 
     private static Path find() {
         for (Path directory = Path.of("").toAbsolutePath(); directory != null; directory = directory.getParent()) {
-            if (Files.exists(directory.resolve("statemachine/pom.xml"))) {
+            if (Files.exists(directory.resolve("statemachine/store/pom.xml"))) {
                 return directory;
             }
         }

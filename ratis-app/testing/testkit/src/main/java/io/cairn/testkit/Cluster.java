@@ -32,8 +32,7 @@ public final class Cluster implements AutoCloseable {
             peers.add(new PeerProcess("n" + (peers.size() + 1), directory, address));
         }
         List<String> all = new ArrayList<>(Arrays.asList(flags));
-        all.add("--initial-cluster="
-                + peers.stream().map(p -> p.name() + "=" + p.peerUrl()).collect(Collectors.joining(",")));
+        all.add("--initial-cluster=" + initialCluster());
         peers.forEach(p -> p.flags(all));
     }
 
@@ -53,6 +52,11 @@ public final class Cluster implements AutoCloseable {
                         + others(joiner).stream()
                                 .map(p -> p.name() + "=" + p.peerUrl())
                                 .collect(Collectors.joining(",")));
+    }
+
+    /** The value of {@code --initial-cluster} that names all peers. */
+    public String initialCluster() {
+        return peers.stream().map(p -> p.name() + "=" + p.peerUrl()).collect(Collectors.joining(","));
     }
 
     public List<PeerProcess> peers() {

@@ -1,6 +1,6 @@
 package io.cairn.tls.endpoint;
 
-import io.cairn.common.LogThrottle;
+import io.cairn.common.WarningThrottle;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.nio.channels.ClosedChannelException;
@@ -23,7 +23,7 @@ public final class Handshakes {
 
     private final String port;
     private final Set<Channel> inProgress = new LinkedHashSet<>();
-    private final LogThrottle throttle = new LogThrottle();
+    private final WarningThrottle throttle = new WarningThrottle();
 
     /** @param port the name used in messages: client or peer */
     public Handshakes(String port) {

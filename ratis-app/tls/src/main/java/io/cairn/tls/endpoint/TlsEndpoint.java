@@ -1,6 +1,6 @@
 package io.cairn.tls.endpoint;
 
-import io.cairn.common.LogThrottle;
+import io.cairn.common.WarningThrottle;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -61,7 +61,7 @@ public final class TlsEndpoint {
     private static final Pattern BORINGSSL_SUITE = Pattern.compile("TLS_ECDHE_.*_(GCM|POLY1305)_.*");
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsEndpoint.class);
-    private static final LogThrottle THROTTLE = new LogThrottle();
+    private static final WarningThrottle THROTTLE = new WarningThrottle();
 
     private final LiveCredentials credentials;
     private final TlsProtocols protocols;

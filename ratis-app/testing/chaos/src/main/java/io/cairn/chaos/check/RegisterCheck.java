@@ -23,7 +23,7 @@ final class RegisterCheck implements Check {
 
     private final ByteString prefix;
 
-    /** @param prefix of the keys to check; empty for all */
+    /** @param prefix the prefix of the keys to check; empty for all */
     RegisterCheck(ByteString prefix) {
         this.prefix = prefix;
     }

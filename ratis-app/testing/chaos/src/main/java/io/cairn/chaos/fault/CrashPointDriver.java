@@ -72,6 +72,6 @@ final class CrashPointDriver {
     }
 
     private static long logStart(PeerUnderTest peer) {
-        return peer.status().map(PeerStatusResponse::getLogStartIndex).orElse(0L);
+        return peer.status().map(PeerStatusResponse::getRaftLogStartIndex).orElse(0L);
     }
 }

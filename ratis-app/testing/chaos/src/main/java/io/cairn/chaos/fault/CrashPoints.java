@@ -4,7 +4,7 @@ import io.cairn.chaos.cluster.ClusterUnderTest;
 import io.cairn.chaos.cluster.PeerUnderTest;
 import io.cairn.chaos.fault.DiskFault.PowerLoss;
 import io.cairn.chaos.fault.Fault.Target;
-import io.cairn.statemachine.CrashPoint;
+import io.cairn.store.model.CrashPoint;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.LossyDisk;
 import java.time.Duration;

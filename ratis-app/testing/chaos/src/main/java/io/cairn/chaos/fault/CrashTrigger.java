@@ -1,6 +1,6 @@
 package io.cairn.chaos.fault;
 
-import io.cairn.statemachine.CrashPoint;
+import io.cairn.store.model.CrashPoint;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;

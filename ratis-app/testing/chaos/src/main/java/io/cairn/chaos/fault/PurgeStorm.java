@@ -63,7 +63,9 @@ record PurgeStorm(int rounds, Absent absent) implements Fault {
         try {
             peer.client().admin(TIMEOUT).createSnapshot(CreateSnapshotRequest.getDefaultInstance());
             context.log(peer.name() + " took a snapshot, its log begins at "
-                    + peer.status().map(PeerStatusResponse::getLogStartIndex).orElse(-1L));
+                    + peer.status()
+                            .map(PeerStatusResponse::getRaftLogStartIndex)
+                            .orElse(-1L));
         } catch (StatusRuntimeException e) {
             context.log("no snapshot on " + peer.name() + ": " + e.getMessage());
         }

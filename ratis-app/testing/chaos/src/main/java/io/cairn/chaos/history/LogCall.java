@@ -63,7 +63,7 @@ public sealed interface LogCall extends HistoryEntry {
     /**
      * What the client of an append learned.
      *
-     * @param position of the first record; after WRONG_POSITION, the log's next position; else 0
+     * @param position the position of the first record; after WRONG_POSITION, the log's next position; else 0
      * @param error the kind of error, a colon and its message; empty if there was none, or only a guard that did not hold
      */
     record Ending(Applied applied, long position, String error) {}

@@ -15,6 +15,7 @@ import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Log;
+import io.cairn.client.LogRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,7 +159,7 @@ final class LogCaller implements AutoCloseable {
     }
 
     /** Records what the source delivers, and how it ends. */
-    Read read(String log, Reader reader, long from, long called, Consumer<Consumer<Log.Entry>> source) {
+    Read read(String log, Reader reader, long from, long called, Consumer<Consumer<LogRecord>> source) {
         List<Stored> records = new ArrayList<>();
         long firstLeft = 0;
         String error = "";

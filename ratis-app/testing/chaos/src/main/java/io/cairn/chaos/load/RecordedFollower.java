@@ -5,6 +5,7 @@ import io.cairn.chaos.history.LogCall.Read.Reader;
 import io.cairn.chaos.load.Workload.Actor;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Log;
+import io.cairn.client.LogRecord;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -67,9 +68,9 @@ final class RecordedFollower implements Actor {
         return opened;
     }
 
-    private static void drain(Log.Follower follower, Consumer<Log.Entry> into) {
+    private static void drain(Log.Follower follower, Consumer<LogRecord> into) {
         try {
-            for (Optional<Log.Entry> entry = follower.poll(PACE);
+            for (Optional<LogRecord> entry = follower.poll(PACE);
                     entry.isPresent();
                     entry = follower.poll(Duration.ZERO)) {
                 into.accept(entry.get());

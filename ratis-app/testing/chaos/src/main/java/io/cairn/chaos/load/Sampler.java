@@ -53,7 +53,7 @@ final class Sampler implements Actor {
                         status.getRevision(),
                         status.getCommit(),
                         status.getApplied(),
-                        status.getLogBytes(),
+                        status.getRaftLogBytes(),
                         System.nanoTime())));
     }
 

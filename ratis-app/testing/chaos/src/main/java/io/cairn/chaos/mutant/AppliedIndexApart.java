@@ -21,8 +21,8 @@ public final class AppliedIndexApart {
             "data is saved with each entry, but the applied index only occasionally",
             true,
             List.of(
-                    MethodChange.around("io.cairn.statemachine.store.MetaRows", "applied", AppliedIndexApart.class),
-                    MethodChange.around("io.cairn.statemachine.store.MetaRows", "writeOrigins", Seen.class)));
+                    MethodChange.around("io.cairn.store.engine.MetaRows", "applied", AppliedIndexApart.class),
+                    MethodChange.around("io.cairn.store.engine.MetaRows", "writeOrigins", Seen.class)));
 
     private static byte[] saved = new byte[POSITION_BYTES];
     private static int entries;

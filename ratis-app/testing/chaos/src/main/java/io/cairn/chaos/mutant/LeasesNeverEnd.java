@@ -11,7 +11,7 @@ final class LeasesNeverEnd {
             "leases that are not renewed never expire",
             true,
             List.of(MethodChange.instead(
-                    "io.cairn.etcd.lease.Lessor", "expireDue", types -> FixedValue.value(Long.MAX_VALUE))));
+                    "io.cairn.server.etcd.lease.Lessor", "expireDue", types -> FixedValue.value(Long.MAX_VALUE))));
 
     private LeasesNeverEnd() {}
 }

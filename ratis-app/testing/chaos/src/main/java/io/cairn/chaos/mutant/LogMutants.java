@@ -1,8 +1,8 @@
 package io.cairn.chaos.mutant;
 
 import io.cairn.chaos.mutant.Mutant.MethodChange;
-import io.cairn.statemachine.command.Command;
-import io.cairn.statemachine.command.Operation;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Operation;
 import java.util.List;
 import java.util.OptionalLong;
 import net.bytebuddy.asm.Advice;
@@ -10,7 +10,7 @@ import net.bytebuddy.implementation.FixedValue;
 
 /** Bugs in logs and in running a state machine. */
 final class LogMutants {
-    private static final String STORE = "io.cairn.statemachine.store.";
+    private static final String STORE = "io.cairn.store.";
 
     private LogMutants() {}
 
@@ -38,7 +38,7 @@ final class LogMutants {
                 "guard-ignored",
                 "a transaction that appends succeeds whatever its comparisons say",
                 true,
-                List.of(MethodChange.around(STORE + "TxnPlan", "of", GuardIgnored.class)));
+                List.of(MethodChange.around(STORE + "kv.TxnPlan", "of", GuardIgnored.class)));
 
         private GuardIgnored() {}
 
@@ -60,7 +60,7 @@ final class LogMutants {
                 "chunk-lost",
                 "one entry in 32 acknowledges its appends without storing them",
                 true,
-                List.of(MethodChange.around(STORE + "Logs", "put", ChunkLost.class)));
+                List.of(MethodChange.around(STORE + "logs.Logs", "put", ChunkLost.class)));
 
         private ChunkLost() {}
 
@@ -88,7 +88,7 @@ final class LogMutants {
                 "leaders-own-clock",
                 "entries get the time of the leader's clock, however wrong it is",
                 true,
-                List.of(MethodChange.around("io.cairn.log.time.ClusterClock", "millis", LeadersOwnClock.class)));
+                List.of(MethodChange.around("io.cairn.consensus.time.ClusterClock", "millis", LeadersOwnClock.class)));
 
         private LeadersOwnClock() {}
 
@@ -105,7 +105,7 @@ final class LogMutants {
                 "timer-not-removed",
                 "a timer that has fired stays due",
                 true,
-                List.of(MethodChange.instead(STORE + "Timers", "take", types -> FixedValue.value(true))));
+                List.of(MethodChange.instead(STORE + "timer.Timers", "take", types -> FixedValue.value(true))));
 
         private TimerNotRemoved() {}
     }

@@ -7,8 +7,6 @@ import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.FixedValue;
 import net.bytebuddy.implementation.Implementation;
 import net.bytebuddy.implementation.MethodCall;
-import net.bytebuddy.matcher.ElementMatchers;
-import net.bytebuddy.pool.TypePool;
 
 /** Bugs that cause stale reads. */
 final class ReadMutants {
@@ -16,24 +14,20 @@ final class ReadMutants {
 
     /** Reads skip the check with the leader. */
     static final class ReadWithoutBarrier {
-        private static final String READS = "io.cairn.log.read.LinearizableReads";
+        private static final String READS = "io.cairn.consensus.read.LinearizableReads";
 
         static final Mutant MUTANT = new Mutant(
                 "read-without-barrier",
                 "linearizable reads return this peer's local state",
                 true,
-                List.of(MethodChange.instead(READS, "linearizable", ReadWithoutBarrier::local)));
+                List.of(MethodChange.instead(READS, "linearizable", types -> passed())));
 
         private ReadWithoutBarrier() {}
 
-        private static Implementation local(TypePool types) {
+        private static Implementation passed() {
             try {
                 return MethodCall.invoke(CompletableFuture.class.getMethod("completedFuture", Object.class))
-                        .withMethodCall(MethodCall.invoke(types.describe(READS)
-                                .resolve()
-                                .getDeclaredMethods()
-                                .filter(ElementMatchers.named("local"))
-                                .getOnly()));
+                        .with(0L);
             } catch (NoSuchMethodException e) {
                 throw new IllegalStateException(e);
             }
@@ -46,7 +40,7 @@ final class ReadMutants {
                 "read-without-quorum",
                 "a leader serves reads without confirming its leadership",
                 true,
-                List.of(MethodChange.around("io.cairn.log.read.ReadIndex", "isInTerm", ReadWithoutQuorum.class)));
+                List.of(MethodChange.around("io.cairn.consensus.read.ReadIndex", "isInTerm", ReadWithoutQuorum.class)));
 
         private ReadWithoutQuorum() {}
 
@@ -69,7 +63,7 @@ final class ReadMutants {
                 "a peer opens its client port before it has caught up",
                 true,
                 List.of(MethodChange.instead(
-                        "io.cairn.log.bootstrap.StartBarrier", "await", types -> FixedValue.value(true))));
+                        "io.cairn.consensus.bootstrap.StartBarrier", "await", types -> FixedValue.value(true))));
 
         private ServesTooEarly() {}
     }

@@ -19,11 +19,11 @@ public final class WatchForgotten {
             "watches that are open while a snapshot is installed receive no more events",
             true,
             List.of(
-                    MethodChange.around("io.cairn.statemachine.store.Store", "swap", WatchForgotten.class),
-                    MethodChange.around("io.cairn.etcd.watch.Cursors", "add", Made.class),
-                    MethodChange.around("io.cairn.etcd.watch.EventBroadcaster", "collect", Silence.class),
+                    MethodChange.around("io.cairn.store.Store", "swap", WatchForgotten.class),
+                    MethodChange.around("io.cairn.server.etcd.watch.Cursors", "add", Made.class),
+                    MethodChange.around("io.cairn.server.etcd.watch.EventBroadcaster", "collect", Silence.class),
                     MethodChange.around(
-                            "io.cairn.etcd.watch.WatchDispatcher", "sendRequestedProgress", NoProgress.class)));
+                            "io.cairn.server.etcd.watch.WatchDispatcher", "sendRequestedProgress", NoProgress.class)));
 
     private static final AtomicInteger INSTALLS = new AtomicInteger();
 

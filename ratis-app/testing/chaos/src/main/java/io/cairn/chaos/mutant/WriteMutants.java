@@ -43,12 +43,12 @@ final class WriteMutants {
                 "after a snapshot was installed or a store opened, no batch is recognized as a duplicate",
                 true,
                 List.of(MethodChange.instead(
-                        "io.cairn.statemachine.store.MetaRows", "readOrigin", DedupeTableNotSaved::unseen)));
+                        "io.cairn.store.engine.MetaRows", "readOrigin", DedupeTableNotSaved::unseen)));
 
         private DedupeTableNotSaved() {}
 
         private static Implementation unseen(TypePool types) {
-            return MethodCall.construct(types.describe("io.cairn.statemachine.store.DedupEntry")
+            return MethodCall.construct(types.describe("io.cairn.store.model.DedupEntry")
                             .resolve()
                             .getDeclaredMethods()
                             .filter(ElementMatchers.isConstructor())
@@ -64,7 +64,7 @@ final class WriteMutants {
                 "dropped-write",
                 "a peer leaves out one row of an entry",
                 false,
-                List.of(MethodChange.around("io.cairn.statemachine.store.Writer", "set", DroppedWrite.class)));
+                List.of(MethodChange.around("io.cairn.store.engine.Writer", "set", DroppedWrite.class)));
 
         private DroppedWrite() {}
 
@@ -83,7 +83,8 @@ final class WriteMutants {
                 "batch-reversed",
                 "the writes that a peer has batched are applied from the last to the first",
                 true,
-                List.of(MethodChange.around("io.cairn.log.propose.WaitingQueue", "takeBatch", BatchReversed.class)));
+                List.of(MethodChange.around(
+                        "io.cairn.consensus.propose.WaitingQueue", "takeBatch", BatchReversed.class)));
 
         private BatchReversed() {}
 
@@ -101,7 +102,7 @@ final class WriteMutants {
                 "most batches are sent again, some several times, without any failure",
                 false,
                 List.of(MethodChange.around(
-                        "io.cairn.log.propose.InFlight", "needsCopyFor", ImpatientProposers.class)));
+                        "io.cairn.consensus.propose.InFlight", "needsCopyFor", ImpatientProposers.class)));
 
         private ImpatientProposers() {}
 

@@ -2,7 +2,7 @@ package io.cairn.chaos.run;
 
 import io.cairn.chaos.cluster.ClusterUnderTest;
 import io.cairn.chaos.cluster.PeerUnderTest;
-import io.cairn.statemachine.CrashPoint;
+import io.cairn.store.model.CrashPoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

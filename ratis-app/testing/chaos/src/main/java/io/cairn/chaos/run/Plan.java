@@ -37,13 +37,13 @@ record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flag
      * is purged as often as possible.
      */
     static final List<String> SMALL_DISK = List.of(
-            "--log-max-bytes=64MiB",
+            "--raft-log-max-bytes=64MiB",
             "--disk-warn-bytes=48MiB",
             "--disk-purge-bytes=40MiB",
             "--disk-refuse-bytes=32MiB",
             "--disk-reserve-bytes=16MiB");
 
-    private static final String SNAPSHOT_LOG_BYTES = "1MiB";
+    private static final String SNAPSHOT_RAFT_LOG_BYTES = "1MiB";
 
     /** The peer's default, set explicitly because reproducing a run depends on it. */
     private static final String ELECTION_TIMEOUT = "1s";
@@ -73,7 +73,7 @@ record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flag
                 kinds.stream().map(kind -> Faults.make(kind, random)).toList();
         List<String> flags = new ArrayList<>(SMALL_DISK);
         flags.add("--election-timeout=" + ELECTION_TIMEOUT);
-        flags.add("--snapshot-log-bytes=" + SNAPSHOT_LOG_BYTES);
+        flags.add("--snapshot-raft-log-bytes=" + SNAPSHOT_RAFT_LOG_BYTES);
         flags.add("--snapshot-entries=" + SNAPSHOT_ENTRIES.get(random.nextInt(SNAPSHOT_ENTRIES.size())));
         int size = peers > 0 ? peers : random.nextInt(100) < LARGE_PERCENT ? PEERS_MAX : Fault.PEERS;
         int needed = faults.stream().mapToInt(Fault::peers).max().orElseThrow();

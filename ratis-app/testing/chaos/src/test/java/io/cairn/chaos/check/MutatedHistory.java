@@ -25,7 +25,7 @@ final class MutatedHistory {
     final Evidence evidence;
     final Random random;
 
-    /** @param evidence of a legal history */
+    /** @param evidence the evidence of a legal history */
     MutatedHistory(Evidence evidence, long seed) {
         this.evidence = evidence;
         random = new Random(seed);

@@ -26,7 +26,7 @@ final class SimWatch {
     private long stream;
     private long next;
 
-    /** @param prefix of the keys that it watches; empty for all */
+    /** @param prefix the prefix of the keys that it watches; empty for all */
     SimWatch(int watcher, int peer, String prefix, SimStore store, Random random, List<HistoryEntry> entries) {
         this.watcher = watcher;
         this.peer = peer;

@@ -3,7 +3,7 @@ package io.cairn.chaos.fault;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.statemachine.CrashPoint;
+import io.cairn.store.model.CrashPoint;
 import java.util.EnumSet;
 import java.util.Random;
 import java.util.Set;

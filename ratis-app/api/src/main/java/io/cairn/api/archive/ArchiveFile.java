@@ -1,0 +1,101 @@
+package io.cairn.api.archive;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.cairn.api.admin.CommittedEntries;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+
+/**
+ * A file of the archive, as its name describes it; see docs/backup-format.md. Its content is one
+ * {@link CommittedEntries}. Names sort by the last index, so a listing can begin at the file that has a given entry.
+ *
+ * @param revision the store has reached it after the last entry; exact, except in the middle of a backlog
+ * @param time likewise for the store's time
+ * @param crc32c the CRC-32C of the content
+ */
+public record ArchiveFile(long clusterId, long firstIndex, long lastIndex, long revision, Instant time, int crc32c) {
+    /** The end of each name. */
+    public static final String SUFFIX = ".log";
+
+    /** Twice what an archiver writes at most, since the largest entry may follow an almost full file. */
+    public static final int BYTES_MAX = 48 << 20;
+
+    private static final Pattern NAME =
+            Pattern.compile("(0\\d{18})_([1-9]\\d{0,17})_(0|[1-9]\\d{0,18})_(0|[1-9]\\d{0,17})_([0-9a-f]{8})\\.log");
+
+    /**
+     * Describes a file.
+     *
+     * @param entries at least one
+     * @param content the entries, serialized
+     */
+    public static ArchiveFile of(CommittedEntries entries, byte[] content) {
+        return new ArchiveFile(
+                entries.getClusterId(),
+                entries.getFirstIndex(),
+                entries.getFirstIndex() + entries.getEntriesCount() - 1,
+                entries.getRevision(),
+                Instant.ofEpochMilli(entries.getTimeMs()),
+                crc32c(content));
+    }
+
+    /** Empty if this is not the name of such a file. */
+    public static Optional<ArchiveFile> parse(long clusterId, String name) {
+        Matcher parts = NAME.matcher(name);
+        try {
+            return parts.matches()
+                    ? Optional.of(new ArchiveFile(
+                            clusterId,
+                            Long.parseLong(parts.group(2)),
+                            Long.parseLong(parts.group(1)),
+                            Long.parseLong(parts.group(3)),
+                            Instant.ofEpochMilli(Long.parseLong(parts.group(4))),
+                            HexFormat.fromHexDigits(parts.group(5))))
+                    : Optional.empty();
+        } catch (NumberFormatException tooLarge) {
+            return Optional.empty();
+        }
+    }
+
+    /** Sorts before the names of all files that end at this index or later, and after all others. */
+    public static String namePrefix(long lastIndex) {
+        return String.format(Locale.ROOT, "%019d", lastIndex);
+    }
+
+    public String name() {
+        return namePrefix(lastIndex) + "_" + firstIndex + "_" + revision + "_" + time.toEpochMilli() + "_"
+                + HexFormat.of().toHexDigits(crc32c) + SUFFIX;
+    }
+
+    /**
+     * The entries of this file.
+     *
+     * @throws IOException if the content is damaged, cut, or that of another file; the message does not name the file
+     */
+    public CommittedEntries decode(byte[] content) throws IOException {
+        if (crc32c(content) != crc32c) {
+            throw new IOException("its checksum does not match");
+        }
+        try {
+            CommittedEntries entries = CommittedEntries.parseFrom(content);
+            if (!equals(of(entries, content))) {
+                throw new IOException("it holds other entries than its name says");
+            }
+            return entries;
+        } catch (InvalidProtocolBufferException e) {
+            throw new IOException("it has a format that this build does not read", e);
+        }
+    }
+
+    private static int crc32c(byte[] content) {
+        CRC32C sum = new CRC32C();
+        sum.update(content);
+        return (int) sum.getValue();
+    }
+}

@@ -1,0 +1,49 @@
+package io.cairn.common;
+
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Sizes as etcdctl prints them: powers of 1000, two digits, {@code 25 kB}. */
+public final class ByteSize {
+    private static final String[] UNITS = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
+    private static final Pattern SIZE = Pattern.compile("(\\d{1,18})(?:([kmgt])ib|b)?");
+    private static final int BASE = 1000;
+    private static final int FIRST_TWO_DIGITS = 10;
+
+    private ByteSize() {}
+
+    /**
+     * Reads a size as a peer's settings have it: {@code 1048576}, {@code 64MiB} or {@code 8GiB}.
+     *
+     * @throws IllegalArgumentException if it is none
+     */
+    public static long parse(String text) {
+        Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
+        if (size.matches()) {
+            int shift = size.group(2) == null ? 0 : 10 * ("kmgt".indexOf(size.group(2)) + 1);
+            long count = Long.parseLong(size.group(1));
+            if (count <= Long.MAX_VALUE >> shift) {
+                return count << shift;
+            }
+        }
+        throw new IllegalArgumentException(text + " is not a size; write for example 1048576, 64MiB or 8GiB");
+    }
+
+    public static String format(long bytes) {
+        if (bytes < FIRST_TWO_DIGITS) {
+            return bytes + " B";
+        }
+        int unit = 0;
+        double scale = 1;
+        while (bytes / scale >= BASE && unit < UNITS.length - 1) {
+            scale *= BASE;
+            unit++;
+        }
+        double value = Math.floor(bytes / scale * FIRST_TWO_DIGITS + 0.5) / FIRST_TWO_DIGITS;
+        // Half to even, like etcdctl: 20480 B are 20 kB.
+        return value < FIRST_TWO_DIGITS
+                ? String.format(Locale.ROOT, "%.1f %s", value, UNITS[unit])
+                : (long) Math.rint(value) + " " + UNITS[unit];
+    }
+}

@@ -1,0 +1,24 @@
+package io.cairn.consensus;
+
+import java.util.List;
+
+/**
+ * A histogram of how long work waited for the apply thread.
+ *
+ * @param counts non-cumulative counts for each of {@link #BOUNDS_MICROS}, followed by an overflow bucket
+ * @param longestMicros the exact maximum, not a bucket bound
+ */
+public record ApplyGaps(List<Long> counts, long longestMicros) {
+    /** Dense around 10 ms, the target maximum for gaps during a snapshot. */
+    public static final List<Long> BOUNDS_MICROS =
+            List.of(100L, 250L, 500L, 1_000L, 2_500L, 5_000L, 10_000L, 25_000L, 50_000L, 100_000L, 1_000_000L);
+
+    /** The bucket index for a gap. */
+    public static int bucket(long micros) {
+        int at = 0;
+        while (at < BOUNDS_MICROS.size() && micros > BOUNDS_MICROS.get(at)) {
+            at++;
+        }
+        return at;
+    }
+}

@@ -1,0 +1,82 @@
+package io.cairn.consensus;
+
+import io.cairn.common.HostPort;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The settings of a {@link Consensus}.
+ *
+ * @param name a label for operators; the peer's identity is stored in its data directory
+ * @param dataDir holds the log, the store and the snapshots; created if it is missing
+ * @param electionTimeout shortest time without a leader after which this peer stands for election
+ * @param slowRequest latency above which a request is logged as slow
+ * @param maxLearners maximum number of learners while this peer is the leader
+ */
+public record ConsensusOptions(
+        String name,
+        Path dataDir,
+        PeerAddress address,
+        InitialCluster cluster,
+        SnapshotOptions snapshots,
+        MemoryPlan memory,
+        DiskWatermarks disk,
+        Duration electionTimeout,
+        Duration slowRequest,
+        int maxLearners) {
+
+    /** Election timeouts are randomized by up to this factor to avoid repeated split votes. */
+    private static final int ELECTION_SPREAD = 2;
+
+    /** Longest time without a leader after which this peer stands for election. */
+    public Duration electionTimeoutMax() {
+        return electionTimeout.multipliedBy(ELECTION_SPREAD);
+    }
+
+    /**
+     * The peer port, which carries Raft and the other calls between peers.
+     *
+     * @param kept whether no advertised address was given, so that the one in the member list stays
+     * @param open false if the port stays closed, which only the sole member of a cluster can afford
+     */
+    public record PeerAddress(HostPort listen, HostPort advertised, boolean kept, boolean open) {
+        /** Where other peers should find this one by its settings, which may not be where the cluster looks for it. */
+        public HostPort expected() {
+            return kept && !listen.wildcard() ? listen : advertised;
+        }
+    }
+
+    /**
+     * How an empty data directory finds its cluster.
+     *
+     * @param members name to peer address, in the order given; includes this peer unless it joins
+     * @param joining whether the cluster exists already
+     * @param token distinguishes clusters that were bootstrapped with the same addresses
+     */
+    public record InitialCluster(Map<String, HostPort> members, boolean joining, String token) {
+        public InitialCluster {
+            members = Collections.unmodifiableMap(new LinkedHashMap<>(members));
+        }
+    }
+
+    /**
+     * When snapshots are taken. Whichever of the three triggers comes first applies.
+     *
+     * @param raftLogMaxBytes bound on the log on disk, preallocation included
+     * @param everyBytes log bytes since the last snapshot that trigger the next
+     * @param everyEntries log entries since the last snapshot that trigger the next
+     * @param maxAge age of the last snapshot that triggers the next, if anything changed
+     * @param keep number of snapshots kept, at least 2
+     * @param transferMaxRate bytes per second sent to other peers; 0 for no limit
+     */
+    public record SnapshotOptions(
+            long raftLogMaxBytes,
+            long everyBytes,
+            long everyEntries,
+            Duration maxAge,
+            int keep,
+            long transferMaxRate) {}
+}

@@ -1,0 +1,31 @@
+package io.cairn.consensus;
+
+/**
+ * A recent measurement of the data directory's disk. If it spans several disks, the one with the least free space.
+ *
+ * @param freeBytes bytes that this process can still write without releasing its reserve
+ * @param totalBytes size of the disk
+ * @param reserveBytes current size of the reserve file; 0 if released or absent
+ */
+public record DiskSpace(long freeBytes, long totalBytes, long reserveBytes, Level level) {
+
+    /** Whether the peer should not lead, and does not count as having space for writes. */
+    public boolean isNearlyFull() {
+        return level.compareTo(Level.REFUSING) >= 0;
+    }
+    /** How a peer reacts to low disk space. Each level includes the actions of the earlier ones. */
+    public enum Level {
+        /** No action. */
+        OK,
+        /** Reports the shortage. */
+        LOW,
+        /** Takes snapshots and purges the log ahead of schedule. */
+        PURGING,
+        /**
+         * Yields leadership if possible. Unless a majority has space, the cluster rejects writes that grow the store.
+         */
+        REFUSING,
+        /** Rejects log entries as long as the others have a quorum without this peer. */
+        FULL
+    }
+}

@@ -1,0 +1,64 @@
+package io.cairn.consensus;
+
+import java.util.Set;
+
+/** Stops this peer because its state can no longer be trusted. Thread-safe; at most the first call takes effect. */
+@FunctionalInterface
+public interface FailStop {
+    /** @param description a one-line description of what failed */
+    void stop(String description, Throwable cause);
+
+    /** Stop cause: this peer's state may differ from the others'. A restart will not help. */
+    final class DivergedException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        public DivergedException(String message) {
+            super(message);
+        }
+    }
+
+    /** Stop cause: a majority agrees on other data than this peer has. The next start fetches theirs. */
+    final class OutvotedException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final long index;
+        private final transient Set<Long> majority;
+
+        /**
+         * @param index the entry after which the data was compared
+         * @param majority the ids of the members that agree
+         */
+        public OutvotedException(String message, long index, Set<Long> majority) {
+            super(message);
+            this.index = index;
+            this.majority = Set.copyOf(majority);
+        }
+
+        public long index() {
+            return index;
+        }
+
+        public Set<Long> majority() {
+            return majority;
+        }
+    }
+
+    /** Stop cause: this peer's store is bad, and starting the peer again repairs it. */
+    final class RepairableException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        public RepairableException(Throwable found) {
+            super(found.getMessage(), found);
+        }
+    }
+
+    /** Stop cause: this peer was removed from its cluster. Not an error, and a restart will not help. */
+    final class RemovedException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        public RemovedException() {
+            super("this peer was removed from its cluster; to add it again, run `cairn member reset` on its data"
+                    + " directory, then `cairn member add`");
+        }
+    }
+}

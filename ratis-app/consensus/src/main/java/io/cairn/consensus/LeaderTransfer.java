@@ -1,0 +1,20 @@
+package io.cairn.consensus;
+
+import java.util.concurrent.CompletableFuture;
+
+/** Transfers leadership; called on the leader. Thread-safe; never blocks. */
+public interface LeaderTransfer {
+    /** The outcome of a transfer. */
+    enum Result {
+        /** The member leads now, as far as this peer knows. */
+        DONE,
+        /** This peer does not lead. */
+        NOT_LEADER,
+        /** The target is unknown or a learner. */
+        BAD_TRANSFEREE,
+        /** The member did not take over in time. */
+        TIMED_OUT
+    }
+
+    CompletableFuture<Result> transfer(long member);
+}

@@ -1,0 +1,21 @@
+package io.cairn.consensus;
+
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Outcome;
+import java.util.concurrent.CompletableFuture;
+
+/** The interface through which services submit commands. Thread-safe; never blocks. */
+public interface Proposals {
+    /**
+     * Completes when this peer has applied the command; fails with {@link UnavailableException}. The future may complete on
+     * the apply thread: callbacks must be quick or use their own executor.
+     *
+     * @param requester the client that the command is queued for. If it cancels before the command is sent, the command is dropped
+     */
+    CompletableFuture<Outcome> propose(Command command, Requester requester);
+
+    /** Proposes as {@link Requester#LOCAL}. */
+    default CompletableFuture<Outcome> propose(Command command) {
+        return propose(command, Requester.LOCAL);
+    }
+}

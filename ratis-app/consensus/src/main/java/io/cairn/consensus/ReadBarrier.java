@@ -1,0 +1,22 @@
+package io.cairn.consensus;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Tells a reader when the local state is recent enough. Each future completes with an index that this peer has applied, perhaps
+ * on an RPC thread or the apply thread, so callbacks need their own executor. Thread-safe; never blocks.
+ */
+public interface ReadBarrier {
+    /**
+     * Completes once the local state holds every write that any peer acknowledged before the call. Fails with
+     * {@link UnavailableException}.
+     */
+    CompletableFuture<Long> linearizable();
+
+    /**
+     * Completes once the local state holds every write that was acknowledged up to {@code atMost} ago. If this peer cannot prove
+     * that locally, it asks the leader for up to a second, and then fails with {@link TooStaleException}.
+     */
+    CompletableFuture<Long> fresh(Duration atMost);
+}

@@ -1,0 +1,55 @@
+package io.cairn.consensus;
+
+import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.peer.PeerNetwork;
+import io.cairn.consensus.raft.AppliedIndex;
+import io.cairn.consensus.raft.RaftState;
+import io.cairn.store.snapshot.SnapshotStore;
+import java.util.concurrent.CompletableFuture;
+
+/** This peer's copy of the log, for status reports and for services that keep state on the leader. Thread-safe. */
+public interface Replica {
+    long memberId();
+
+    /** 0 until this peer has a cluster. */
+    long clusterId();
+
+    Role role();
+
+    /** The term, the leader, the commit index and the members. */
+    RaftState raft();
+
+    /** The leader that this peer replicates from, or is; 0 if none is known, or if its disk is too full to follow one. */
+    long followedLeader();
+
+    AppliedIndex appliedIndex();
+
+    /**
+     * Confirms with a majority that this peer still leads, and completes with an applied index that covers every
+     * acknowledged write. Fails with {@link UnavailableException}.
+     */
+    CompletableFuture<Long> confirmLeadership();
+
+    /** The term of the last entry before the given term, or 0 unless the last applied entry has the given term. */
+    long termBefore(long term);
+
+    /** On the leader: milliseconds since a member last responded; a large number if it never did. */
+    long silentMillis(long member);
+
+    /** The cluster's time, in epoch milliseconds; this peer's own while that is not known. */
+    long timeMillis();
+
+    PeerNetwork network();
+
+    /** The members that this peer has copied its state from. */
+    Provenance provenance();
+
+    DiskHeadroom disk();
+
+    SnapshotStore snapshotFiles();
+
+    AppliedRaftLog committed();
+
+    /** Reads the disk, so do not call it for every request. */
+    ReplicaStatus status();
+}

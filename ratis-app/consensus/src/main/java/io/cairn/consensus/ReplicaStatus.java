@@ -1,0 +1,34 @@
+package io.cairn.consensus;
+
+import io.cairn.store.command.Versions;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A peer's progress, for operators.
+ *
+ * @param raftLog the entries on disk and their size
+ * @param commit the highest index known to be committed on any peer
+ * @param snapshot the newest snapshot; null if there is none
+ * @param toleratedFailures how many more voters may fail; -1 unless this peer is the leader
+ * @param notReady why clients should use another peer, as a clause such as "knows no leader"; empty if it is ready
+ * @param active as far as this peer has applied the log
+ * @param supported the highest that this peer can run
+ * @param clockSkewMillis how far this peer's clock is ahead of the cluster's time; 0 if that is not known
+ */
+public record ReplicaStatus(
+        SnapshotControl.RaftLogExtent raftLog,
+        long commit,
+        long applied,
+        SnapshotControl.@Nullable SnapshotMetadata snapshot,
+        int toleratedFailures,
+        String notReady,
+        DiskSpace disk,
+        List<TransferStatus> transfers,
+        Versions active,
+        Versions supported,
+        long clockSkewMillis) {
+    public ReplicaStatus {
+        transfers = List.copyOf(transfers);
+    }
+}

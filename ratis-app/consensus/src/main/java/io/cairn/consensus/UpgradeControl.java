@@ -1,0 +1,29 @@
+package io.cairn.consensus;
+
+import io.cairn.store.command.Versions;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Raises the cluster version and the state machine's version to what all members can run. Thread-safe; never blocks. */
+public interface UpgradeControl {
+    /**
+     * @param target the highest versions that any member can run; equal to {@code active} if there is nothing to raise
+     * @param obstacles a sentence for each member that is in the way
+     */
+    record Plan(Versions active, Versions target, List<String> obstacles) {
+        public Plan {
+            obstacles = List.copyOf(obstacles);
+        }
+
+        /** Whether there is something to raise, and nobody is in the way. */
+        public boolean isReady() {
+            return obstacles.isEmpty() && !target.equals(active);
+        }
+    }
+
+    /** Asks all members and changes nothing. Fails with {@link UnavailableException}. */
+    CompletableFuture<Plan> plan();
+
+    /** Makes a plan, and carries it out if it {@linkplain Plan#isReady is ready}. Fails with {@link UnavailableException}. */
+    CompletableFuture<Plan> finalizeUpgrade();
+}

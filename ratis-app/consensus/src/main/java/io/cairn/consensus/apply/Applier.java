@@ -1,0 +1,225 @@
+package io.cairn.consensus.apply;
+
+import io.cairn.consensus.Consensus;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.FailStop.RemovedException;
+import io.cairn.consensus.raft.CommitListener;
+import io.cairn.store.ReplicatedState;
+import io.cairn.store.command.Batch;
+import io.cairn.store.command.BatchResult;
+import io.cairn.store.command.Entry;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.CrashPoint;
+import io.cairn.store.model.DedupEntry;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.model.FaultException;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Applies committed entries to the store and notifies waiters. Nothing else applies entries. */
+public final class Applier implements CommitListener {
+    private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
+
+    /** @param committed the log's commit index */
+    public record Listeners(OwnBatches own, Installs installs, Consensus.Listener entries, LongSupplier committed) {}
+
+    private final ReplicatedState store;
+    private final OwnIdentity identity;
+    private final FailStop failStop;
+    private final ApplyProgress progress;
+    private final ApplyMeter meter;
+    private final Listeners listeners;
+
+    private volatile boolean stopping;
+
+    /** @param identity identifies this process's own batches */
+    public Applier(
+            ReplicatedState store,
+            OwnIdentity identity,
+            ApplyProgress progress,
+            Listeners listeners,
+            FailStop failStop) {
+        this.store = store;
+        this.identity = identity;
+        this.progress = progress;
+        this.meter = progress.meter();
+        this.listeners = listeners;
+        this.failStop = failStop;
+    }
+
+    /** Signals shutdown: from now on, the Ratis division closing is not a failure. */
+    public void stopping() {
+        stopping = true;
+    }
+
+    @Override
+    public EntryId delivered() {
+        return progress.delivered();
+    }
+
+    @Override
+    public EntryId reported() {
+        return progress.reported();
+    }
+
+    @Override
+    public EntryId report() {
+        return progress.report();
+    }
+
+    @Override
+    public void apply(EntryId entryId, Entry entry, int bytes) {
+
+        expectNext(entryId);
+        CrashPoint.ENTRY_DELIVERED.reached();
+        meter.begins();
+        List<BatchResult> applied = store.apply(entryId, entry.timeMillis(), entry.batches());
+        progress.deliver(entryId, true);
+        CrashPoint.ENTRY_PUBLISHED.reached();
+        listeners.entries().applied(entryId.index(), applied);
+        notifyProposer(entry.batches(), applied);
+        CrashPoint.ENTRY_ANSWERED.reached();
+        publish(entryId);
+        meter.applied(bytes, more(entryId));
+    }
+
+    /** Whether there is more to apply already. */
+    private boolean more(EntryId entryId) {
+        return listeners.committed().getAsLong() > entryId.index();
+    }
+
+    /** Notifies the proposer of its batches. */
+    private void notifyProposer(List<Batch> batches, List<BatchResult> applied) {
+        for (int i = 0; i < batches.size(); i++) {
+            Batch batch = batches.get(i);
+            if (batch.origin() == identity.id()) {
+                requireOwn(batch.incarnation(), batch.nonce());
+                listeners.own().applied(batch, applied.get(i));
+            }
+        }
+    }
+
+    @Override
+    public void configuration(EntryId entryId, Configuration configuration) {
+
+        expectNext(entryId);
+        boolean wasMember = store.cluster().dedupEntry(identity.id()) != null;
+        store.applyConfiguration(entryId, configuration);
+        CrashPoint.CONFIGURATION_APPLIED.reached();
+        progress.deliver(entryId, true);
+        publish(entryId);
+        meter.skipped(more(entryId));
+        listeners.entries().leadershipChanged();
+        // Ids are never reused, so a removed member cannot reappear later in the log.
+        if (wasMember && store.cluster().dedupEntry(identity.id()) == null) {
+            removed();
+        }
+    }
+
+    @Override
+    public void advance(EntryId entryId) {
+        // Configuration entries have already been delivered.
+        if (entryId.index() <= delivered().index()) {
+            return;
+        }
+        expectNext(entryId);
+        store.advance(entryId);
+        progress.deliver(entryId, false);
+        publish(entryId);
+        meter.skipped(more(entryId));
+    }
+
+    private void expectNext(EntryId entryId) {
+        if (entryId.index() != delivered().index() + 1) {
+            throw new FaultException("the Raft log delivered " + entryId + " after " + delivered());
+        }
+    }
+
+    private void publish(EntryId entryId) {
+        progress.publish();
+        listeners.own().reachedTerm(entryId.term());
+    }
+
+    @Override
+    public CompletableFuture<@Nullable EntryId> fetch(long leader, EntryId first, Configuration members) {
+        return listeners.installs().fetch(leader, first, members);
+    }
+
+    @Override
+    public void install() throws IOException {
+        listeners.installs().install();
+        CrashPoint.INSTALL_CONTINUES.reached();
+        LOG.info("installed the snapshot {}; the store is at {}", delivered(), store.lastEntry());
+        listeners.entries().installed();
+        meter.forget();
+        DedupEntry row = store.cluster().dedupEntry(identity.id());
+        if (row != null) {
+            requireOwn(row.incarnation(), row.nonce());
+        }
+        listeners.own().installed(row);
+        progress.publish();
+    }
+
+    /** The log has a batch of a later start than this one, or of another process with this start's number. */
+    private void requireOwn(long incarnation, long nonce) {
+        if (identity.isContradictedBy(incarnation, nonce)) {
+            String message =
+                    "this data directory is not the latest of its member: it was set back to an earlier copy, or"
+                            + " another process runs on a copy of it. It may have forgotten votes and entries, so it must not be"
+                            + " used again. Stop any such process, run `cairn member reset` on this directory, and start this"
+                            + " peer: it fetches the data from the other members";
+            failStop.stop(message, new FailStop.DivergedException(message));
+            throw new FaultException(message);
+        }
+    }
+
+    @Override
+    public void leadershipChanged() {
+        listeners.entries().leadershipChanged();
+    }
+
+    /** This peer has learned that it was removed from the cluster: the process must stop. Any thread. */
+    public void removed() {
+        if (!stopping) {
+            RemovedException cause = new RemovedException();
+            failStop.stop(String.valueOf(cause.getMessage()), cause);
+        }
+    }
+
+    @Override
+    public void failed(String what, Throwable cause) {
+        if (!stopping) {
+            failStop.stop(what, cause);
+        }
+    }
+
+    /** Supplies snapshots from other peers when the required log entries have been purged. */
+    public interface Installs {
+
+        /**
+         * Fetches and verifies a snapshot that a log starting at {@code first} can continue from; null if the leader
+         * has none and needs none. Thread-safe; must not block. The caller cancels by failing the future.
+         */
+        CompletableFuture<@Nullable EntryId> fetch(long leader, EntryId first, Configuration members);
+
+        /** Takes on the snapshot of the last fetch, and restarts the {@link ApplyProgress}. The log must be closed. Blocks. */
+        void install() throws IOException;
+    }
+
+    /** Apply callbacks for the proposer. They run on the apply thread and must be quick. */
+    public interface OwnBatches {
+        /** One of this peer's own batches was delivered. */
+        void applied(Batch batch, BatchResult applied);
+
+        /** An entry of this term was applied: copies appended in lower terms and not seen by now are lost. */
+        void reachedTerm(long term);
+
+        /** A snapshot install skipped entries; the row shows which of this peer's batches it covers. */
+        void installed(@Nullable DedupEntry row);
+    }
+}

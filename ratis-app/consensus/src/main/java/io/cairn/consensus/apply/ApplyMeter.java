@@ -1,0 +1,128 @@
+package io.cairn.consensus.apply;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.ApplyGaps;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures applied bytes, apply time and apply gaps. Written by the apply thread, read by any thread.
+ *
+ * <p>A gap lasts from when an entry could have been applied until it was. It starts at the end of the previous apply if
+ * the entry was committed by then, otherwise when the apply thread picks it up. So gaps exclude idle time and include
+ * every stall while work is pending, during or between applies.
+ */
+public final class ApplyMeter {
+    private static final long NO_WORK = Long.MIN_VALUE;
+
+    private final ApplyTimes times;
+    private final Clock clock;
+    private final AtomicLong bytes = new AtomicLong();
+    private long begunAt;
+
+    /** When the pending work started waiting. */
+    private volatile long waitingSince = NO_WORK;
+
+    private volatile @Nullable GapCount counting;
+    private volatile long countedUntil;
+
+    public ApplyMeter(ApplyTimes times, Clock clock) {
+        this.clock = clock;
+        this.countedUntil = clock.nanoTime();
+        this.times = times;
+    }
+
+    void begins() {
+        long nanos = clock.nanoTime();
+        begunAt = nanos;
+        if (waitingSince == NO_WORK) {
+            waitingSince = nanos;
+        }
+    }
+
+    /** @param more whether an entry after this one is committed already */
+    void applied(int encodedBytes, boolean more) {
+        long nanos = clock.nanoTime();
+        bytes.setRelease(bytes.get() + encodedBytes);
+        times.applied(nanos - begunAt);
+        closeGap(nanos);
+        waitingSince = more ? nanos : NO_WORK;
+    }
+
+    private void closeGap(long nanos) {
+        long since = waitingSince;
+        GapCount count = counting;
+        if (count != null) {
+            count.add(nanos - since);
+        }
+        times.gap(nanos - since, count != null || since - countedUntil < 0);
+    }
+
+    /** Records an entry that has no data for the store. */
+    void skipped(boolean more) {
+        waitingSince = more ? clock.nanoTime() : NO_WORK;
+    }
+
+    /** Discards the open gap because the log skips the pending entries. */
+    void forget() {
+        waitingSince = NO_WORK;
+    }
+
+    /** When the apply of the current entry began, by {@link Clock#nanoTime}. For the apply thread only. */
+    public long begunAt() {
+        return begunAt;
+    }
+
+    /** Encoded bytes of all batches since the process started. */
+    public long bytes() {
+        return bytes.getAcquire();
+    }
+
+    /** Starts counting gaps, including the open one. Supports only one caller. */
+    public void countGaps() {
+        counting = new GapCount();
+    }
+
+    /** The gaps since {@link #countGaps}. An open gap counts with its length so far. */
+    public ApplyGaps countedGaps() {
+        GapCount counted = counting;
+        counting = null;
+        long now = clock.nanoTime();
+        countedUntil = now;
+        if (counted == null) {
+            throw new IllegalStateException("gaps are not being counted");
+        }
+        // Read after counting stops, so no gap is missed; one that closes right now may be counted twice.
+        long since = waitingSince;
+        if (since != NO_WORK && now - since > 0) {
+            counted.add(now - since);
+        }
+        return counted.now();
+    }
+
+    /** A histogram of gap lengths. Thread-safe. */
+    static final class GapCount {
+        private static final long NANOS_PER_MICRO = TimeUnit.MICROSECONDS.toNanos(1);
+
+        private final AtomicLongArray counts = new AtomicLongArray(ApplyGaps.BOUNDS_MICROS.size() + 1);
+        private final AtomicLong longestNanos = new AtomicLong();
+
+        void add(long nanos) {
+            // Round up, so that a gap above a bound never lands in the bucket below it.
+            counts.incrementAndGet(ApplyGaps.bucket((nanos + NANOS_PER_MICRO - 1) / NANOS_PER_MICRO));
+            longestNanos.accumulateAndGet(nanos, Math::max);
+        }
+
+        ApplyGaps now() {
+            return new ApplyGaps(
+                    LongStream.range(0, counts.length())
+                            .map(i -> counts.get((int) i))
+                            .boxed()
+                            .toList(),
+                    TimeUnit.NANOSECONDS.toMicros(longestNanos.get()));
+        }
+    }
+}

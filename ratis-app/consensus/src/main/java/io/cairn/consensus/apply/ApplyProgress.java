@@ -1,0 +1,122 @@
+package io.cairn.consensus.apply;
+
+import io.cairn.consensus.raft.AppliedIndex;
+import io.cairn.store.ReplicatedState;
+import io.cairn.store.model.EntryId;
+
+/** How far the log has been applied, and how far it may be purged. The {@link Applier} writes it; any thread reads it. */
+public final class ApplyProgress {
+    private final ReplicatedState store;
+    private final ApplyMeter meter;
+    private final AppliedIndex appliedIndex = new AppliedIndex();
+
+    private volatile EntryId delivered;
+    /** Term of the last entry preceding the term of {@link #delivered}. Written before that field. */
+    private volatile long termBefore;
+
+    private volatile EntryId lastIncluded;
+    private volatile EntryId purgeLimit;
+    private volatile EntryId reportedPurgeLimit;
+    private volatile long lastChange;
+
+    /** @param from the position to replay from: that of the snapshot last reported to the log */
+    public ApplyProgress(ReplicatedState store, EntryId from, ApplyMeter meter) {
+        this.store = store;
+        this.meter = meter;
+        this.delivered = from;
+        this.lastIncluded = from;
+        this.purgeLimit = from;
+        this.reportedPurgeLimit = from;
+        this.lastChange = store.lastEntry().index();
+        publish();
+    }
+
+    /** The last entry that the log delivered. */
+    public EntryId delivered() {
+        return delivered;
+    }
+
+    public AppliedIndex appliedIndex() {
+        return appliedIndex;
+    }
+
+    public ApplyMeter meter() {
+        return meter;
+    }
+
+    /** Index of the last entry that changed the state; reads need not wait for later ones. Thread-safe. */
+    public long lastChange() {
+        return lastChange;
+    }
+
+    /**
+     * The position that a snapshot started now may include: both delivered by the log and present in the store's files.
+     * After an install or restart, the files are ahead of the log. Thread-safe.
+     */
+    public EntryId lastIncluded() {
+        return lastIncluded;
+    }
+
+    /** Raises the purge limit to a finished snapshot's position for the log's next query. Thread-safe. */
+    public synchronized void allowPurge(EntryId lastIncluded) {
+        if (lastIncluded.index() > purgeLimit.index()) {
+            purgeLimit = lastIncluded;
+        }
+    }
+
+    /**
+     * The term of the last entry preceding the given term, or 0 unless the latest delivered entry has the given term.
+     * Thread-safe.
+     */
+    public long termBefore(long term) {
+        return delivered.term() == term ? termBefore : 0;
+    }
+
+    /** The purge limit last reported to the log; never decreases. */
+    public EntryId reported() {
+        return reportedPurgeLimit;
+    }
+
+    /** Hands the purge limit to the log. */
+    public synchronized EntryId report() {
+        reportedPurgeLimit = purgeLimit;
+        return reportedPurgeLimit;
+    }
+
+    /** Starts from a snapshot instead of the empty store. Call before the log exists. */
+    public void startFrom(EntryId snapshot) {
+        installed(snapshot);
+        publish();
+    }
+
+    /** The log is closed, and will deliver the entries after this snapshot. */
+    public synchronized void installed(EntryId snapshot) {
+        // First, so that no reader of the log takes the skipped entries for delivered ones.
+        reportedPurgeLimit = snapshot;
+        delivered = snapshot;
+        lastIncluded = snapshot;
+        purgeLimit = snapshot;
+        lastChange = store.lastEntry().index();
+    }
+
+    /** @param changes false for an entry that leaves the state as it is */
+    void deliver(EntryId entryId, boolean changes) {
+        if (entryId.term() != delivered.term()) {
+            termBefore = delivered.term();
+        }
+        delivered = entryId;
+        if (changes) {
+            lastChange = entryId.index();
+        }
+    }
+
+    /** Lets snapshots include what was delivered, and completes the reads that wait for it. */
+    void publish() {
+        lastIncluded = lower(delivered, store.lastEntry());
+        appliedIndex.publish(store.cluster().lastEntry().index());
+    }
+
+    private static EntryId lower(EntryId one, EntryId other) {
+        return one.index() <= other.index() ? one : other;
+    }
+}

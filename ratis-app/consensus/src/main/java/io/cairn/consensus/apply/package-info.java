@@ -1,0 +1,5 @@
+/** Applies committed entries. */
+@NullMarked
+package io.cairn.consensus.apply;
+
+import org.jspecify.annotations.NullMarked;

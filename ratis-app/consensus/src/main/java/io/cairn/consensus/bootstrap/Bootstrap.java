@@ -1,0 +1,216 @@
+package io.cairn.consensus.bootstrap;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.ConsensusOptions;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.bootstrap.MemberDiscovery.Round;
+import io.cairn.consensus.peer.HelloClient;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.peer.PeerService;
+import io.cairn.consensus.ratis.RatisServer;
+import io.cairn.protocol.HelloResponse;
+import io.cairn.protocol.InitialMember;
+import io.cairn.store.ReplicatedState;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.CrashPoint;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Bootstraps a data directory into a cluster. Founders exchange identities until all have responded; the first one in
+ * the list then finalizes the founder list and the others adopt it. If any peer reports an existing cluster, founding
+ * stops: this peer was a member and rejoins under a new identity. Blocks until done.
+ */
+public final class Bootstrap {
+    private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
+    private final ConsensusOptions options;
+    private final DataDirectory directory;
+    private final RatisServer server;
+    private final MemberDiscovery discovery;
+    private final Joiner joiner;
+    private final RestoredFounding restored;
+    private final InitialMember self;
+    private final Callers callers;
+    private final Clock clock;
+    private volatile List<InitialMember> adopted = List.of();
+    private volatile String waitingFor = "";
+
+    public Bootstrap(
+            ConsensusOptions options,
+            DataDirectory directory,
+            RatisServer server,
+            PeerCalls calls,
+            ReplicatedState store,
+            JoinProgress catchUp,
+            RestoredFounding restored,
+            FailStop failStop,
+            Clock clock) {
+        this.clock = clock;
+        this.options = options;
+        this.directory = directory;
+        this.server = server;
+        this.joiner = new Joiner(directory, server, calls, catchUp, store, clock);
+        this.restored = restored;
+        HelloClient hello =
+                directory.identity().helloClient(calls, options.address().advertised());
+        this.discovery = new MemberDiscovery(hello, clock);
+        this.self = hello.self();
+        this.callers = new Callers(directory, options.address().advertised(), server.log(), failStop);
+    }
+
+    public PeerService.Call hello() {
+        return new HelloService(directory, self, () -> adopted, restored, callers, server.log(), joiner.store());
+    }
+
+    /** A human-readable description of what bootstrap is waiting for; empty once it is done. Thread-safe. */
+    public String waitingFor() {
+        return waitingFor;
+    }
+
+    /** Blocks until this peer has joined a cluster. */
+    public void run() throws IOException, StartRefusedException, InterruptedException {
+        Identity identity = directory.identity();
+        switch (identity.phase()) {
+            case NEW -> discover();
+            case SEEDED -> {
+                restored.run(self, discovery, reason -> waitingFor = reason);
+                begin();
+            }
+            case ADOPTED, RESTORED -> begin();
+            case JOINING, LISTED -> {
+                waitingFor = identity.claim() == 0
+                        ? "this peer to catch up as a replacement member"
+                        : "this peer to catch up as a new member";
+                joiner.complete(self);
+            }
+            case STARTED -> server.acceptRaftCalls();
+            case REMOVED -> throw new StartRefusedException("this peer was removed from its cluster");
+        }
+        waitingFor = "";
+    }
+
+    private void discover() throws IOException, StartRefusedException, InterruptedException {
+        Map<String, String> members = new LinkedHashMap<>();
+        options.cluster().members().forEach((name, address) -> members.put(name, address.hostPort()));
+        if (members.size() == 1 && options.address().open()) {
+            // If this peer was the first of a cluster that has grown since, the others call it within this time.
+            clock.sleep(options.electionTimeout());
+        }
+        while (true) {
+            callers.addresses().forEach(members::putIfAbsent);
+            Round round = discovery.query(members);
+            Optional<HelloResponse> cluster = round.responses().values().stream()
+                    .filter(HelloResponse::getStarted)
+                    .findFirst();
+            if (cluster.isPresent()) {
+                rejoin(cluster.get());
+                return;
+            }
+            List<InitialMember> founders = options.cluster().joining() ? List.of() : founders(round);
+            if (!founders.isEmpty()) {
+                adopt(founders);
+                begin();
+                return;
+            }
+            waitingFor = reason(round);
+            discovery.pause(waitingFor);
+        }
+    }
+
+    private String reason(Round round) {
+        if (!round.silent().isEmpty()) {
+            return round.waitingForSilent();
+        }
+        return round.responses().values().stream().anyMatch(Bootstrap::isRestored)
+                ? "the restored members to found the cluster; this directory is empty, and they must be a majority"
+                : coordinator() + " to finalize the list of initial members";
+    }
+
+    static boolean isRestored(HelloResponse response) {
+        return !response.getRestoredData().isEmpty();
+    }
+
+    private String coordinator() {
+        return options.cluster().members().keySet().iterator().next();
+    }
+
+    /** The founder list; empty until it is finalized. */
+    private List<InitialMember> founders(Round round) {
+        Map<String, HelloResponse> responses = round.responses();
+        for (HelloResponse response : responses.values()) {
+            if (Founding.includes(response.getFoundersList(), self)) {
+                return response.getFoundersList();
+            }
+        }
+        // A peer that has a cluster but is still catching up is not a founder; it will report that cluster later.
+        boolean allNew =
+                responses.values().stream().allMatch(response -> response.getClusterId() == 0 && !isRestored(response));
+        if (!coordinator().equals(options.name()) || !round.silent().isEmpty() || !allNew) {
+            return List.of();
+        }
+        List<InitialMember> all = new ArrayList<>();
+        for (String name : options.cluster().members().keySet()) {
+            all.add(name.equals(options.name()) ? self : round.from(name).getMe());
+        }
+        return all;
+    }
+
+    private void adopt(List<InitialMember> founders) throws IOException {
+        long clusterId = Founding.clusterId(founders, directory.identity().token());
+        directory.adopt(clusterId, Founding.participants(founders));
+        CrashPoint.FOUNDERS_ADOPTED.reached();
+        adopted = List.copyOf(founders);
+        LOG.info(
+                "founding cluster {} with {}",
+                Long.toHexString(clusterId),
+                founders.stream().map(InitialMember::getName).toList());
+    }
+
+    private void begin() throws IOException {
+        Identity identity = directory.identity();
+        if (!server.log().isOpen()) {
+            server.createLog(identity.clusterId(), identity.initialConfiguration());
+        }
+        CrashPoint.LOG_FORMED.reached();
+        directory.started();
+        CrashPoint.LOG_STARTED.reached();
+        server.acceptRaftCalls();
+    }
+
+    private void rejoin(HelloResponse cluster) throws IOException, StartRefusedException, InterruptedException {
+        if (Founding.includes(cluster.getFoundersList(), self)) {
+            adopt(cluster.getFoundersList());
+            begin();
+            return;
+        }
+        if (cluster.getMembersList().stream().anyMatch(m -> m.getId() == self.getId())) {
+            // This directory is a founder, but the responder has restarted since and no longer reports the list.
+            directory.adopt(cluster.getClusterId(), HelloService.participants(cluster));
+            begin();
+            return;
+        }
+        if (!HelloService.listsPredecessor(cluster, self)) {
+            throw new StartRefusedException("there is a cluster already, and it has no member named '" + self.getName()
+                    + "'; correct --name, or run `cairn member add " + self.getName() + " --peer-urls="
+                    + options.address().advertised().url()
+                    + "` and start this peer with --initial-cluster-state=existing");
+        }
+        LOG.warn(
+                "this peer's directory is new, but cluster {} knows {}: joining as its replacement",
+                Long.toHexString(cluster.getClusterId()),
+                self.getName());
+        waitingFor = "this peer to catch up as a replacement member";
+        List<Participant> members = HelloService.participantsWith(cluster, self.getId(), self);
+        directory.join(cluster.getClusterId(), members);
+        server.createLog(cluster.getClusterId(), new Configuration(members, List.of()));
+        joiner.complete(self);
+    }
+}

@@ -1,0 +1,73 @@
+package io.cairn.consensus.bootstrap;
+
+import io.cairn.common.HostPort;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.raft.RaftState;
+import io.cairn.protocol.HelloRequest;
+import io.cairn.protocol.InitialMember;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The members of an existing cluster that have called this peer by its name. The flags of a cluster's first peer name
+ * nobody else, so after the loss of its disk only these calls keep it from leading a second, empty cluster. Thread-safe.
+ */
+final class Callers {
+    /** Far more than a cluster has members. */
+    private static final int CALLERS_MAX = 32;
+
+    private final DataDirectory directory;
+    private final HostPort address;
+    private final RaftState log;
+    private final FailStop failStop;
+    private final Map<String, String> addresses = new ConcurrentHashMap<>();
+
+    /** @param address this peer's advertised one */
+    Callers(DataDirectory directory, HostPort address, RaftState log, FailStop failStop) {
+        this.directory = directory;
+        this.address = address;
+        this.log = log;
+        this.failStop = failStop;
+    }
+
+    /** The host:port of each that called while this directory had no cluster, by name. */
+    Map<String, String> addresses() {
+        return Map.copyOf(addresses);
+    }
+
+    /** @param hello has this peer's cluster token */
+    void calledBy(HelloRequest hello) {
+        Identity identity = directory.identity();
+        if (hello.getClusterId() == identity.clusterId()
+                || !hello.getCalleeName().equals(identity.name())) {
+            return;
+        }
+        if (identity.phase() == Identity.Phase.NEW && addresses.size() < CALLERS_MAX) {
+            addresses.put(hello.getMe().getName(), hello.getMe().getPeerUrl());
+        } else if (hasFoundedAlone(identity)) {
+            String message = advice(identity, hello);
+            failStop.stop(message, new FailStop.DivergedException(message));
+        }
+    }
+
+    /** A cluster that was restored, or has grown, is one that an operator wanted. Its predecessor must not stop it. */
+    private boolean hasFoundedAlone(Identity identity) {
+        return identity.founders().size() == 1
+                && log.configuration().memberIds().equals(List.of(identity.id()))
+                && !Files.exists(directory.founding());
+    }
+
+    private String advice(Identity identity, HelloRequest hello) {
+        InitialMember caller = hello.getMe();
+        String members = identity.name() + "=" + address.url() + "," + caller.getName() + "="
+                + (address.secure() ? "https://" : "http://") + caller.getPeerUrl();
+        return "this peer founded a cluster of its own on an empty data directory, but " + caller.getName()
+                + " calls it as a member of cluster " + Long.toHexString(hello.getClusterId())
+                + ". To rejoin that cluster, start it on another, empty directory with --initial-cluster="
+                + RecoveryAdvice.quoted(members) + "; whatever it has acknowledged on its own is only in "
+                + directory.path() + ". To keep the new cluster instead, stop the members of the old one and delete "
+                + directory.divergedMarker();
+    }
+}

@@ -1,0 +1,56 @@
+package io.cairn.consensus.bootstrap;
+
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.ratis.storage.RaftLogContents;
+import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;
+import io.cairn.consensus.ratis.storage.RaftLogFiles;
+import io.cairn.store.model.EntryId;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A log that was validated before Ratis reads it. Ratis would reject an entry torn by a power loss without suggesting a fix,
+ * and would silently drop some acknowledged entries.
+ *
+ * @param end index of the last entry, or the index preceding an empty log; 0 if there is no log
+ */
+record CheckedRaftLog(RaftLogContents contents, long end) {
+    private static final Logger LOG = LoggerFactory.getLogger(CheckedRaftLog.class);
+
+    /**
+     * Truncates an unacknowledged torn tail, completes an interrupted purge, and rejects any other corruption.
+     *
+     * @param covered the last index in the store or in a snapshot
+     */
+    static CheckedRaftLog check(DataDirectory directory, RaftLogFiles files, long covered)
+            throws IOException, StartRefusedException {
+        if (files.exists()) {
+            files.endPurge(covered);
+        }
+        RaftLogContents contents = files.read(covered, null);
+        RaftLogDamage damage = contents.damage();
+        long start = files.exists() ? files.firstIndex() : 0;
+        long end = Math.max(contents.last().index(), start - 1);
+        if (damage == null) {
+            return new CheckedRaftLog(contents, end);
+        }
+        // A committed entry was synced, so damage to it cannot be a torn write.
+        if (!damage.torn() || damage.index() <= Math.max(covered, files.commitIndex())) {
+            throw new StartRefusedException("the Raft log is damaged where it may have been acknowledged: " + damage
+                    + ". Nothing was changed, and without it this peer must not vote. " + directory.remedy());
+        }
+        LOG.warn("truncating a torn, unacknowledged write left by a power loss or a kill: {}", damage);
+        files.cut(damage);
+        return new CheckedRaftLog(contents, end);
+    }
+
+    /**
+     * False if it ends before the snapshot, or has another entry in the place of the snapshot's last: its entries were then never
+     * committed, and this peer must not pass them on when it leads (Raft, figure 13).
+     */
+    boolean leadsTo(EntryId snapshot) {
+        long term = contents.term(snapshot.index());
+        return end >= snapshot.index() && (term == 0 || term == snapshot.term());
+    }
+}

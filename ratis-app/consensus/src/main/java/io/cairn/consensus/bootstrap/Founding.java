@@ -1,0 +1,67 @@
+package io.cairn.consensus.bootstrap;
+
+import io.cairn.protocol.InitialMember;
+import io.cairn.protocol.RestoredCluster;
+import io.cairn.store.model.Configuration.Participant;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+
+/** The founder list and the cluster id derived from it. */
+final class Founding {
+    private Founding() {}
+
+    /** Equal for equal founder lists and different otherwise, so founders that disagree cannot form a cluster. */
+    static long clusterId(List<InitialMember> founders, String token) {
+        return clusterId(founders, token, "");
+    }
+
+    /** Also covers the data that the cluster began with. */
+    static long clusterId(RestoredCluster cluster, String token) {
+        return clusterId(
+                cluster.getFoundersList(),
+                token,
+                cluster.getData().toStringUtf8() + cluster.getFirstRevision() + " " + cluster.getBeganMillis() + "\n");
+    }
+
+    private static long clusterId(List<InitialMember> founders, String token, String data) {
+        StringBuilder text =
+                new StringBuilder("cairn cluster\n").append(token).append('\n').append(data);
+        founders.stream()
+                .sorted(Comparator.comparing(InitialMember::getName))
+                .forEach(f -> text.append(f.getName())
+                        .append('=')
+                        .append(HexFormat.of().toHexDigits(f.getId()))
+                        .append('@')
+                        .append(f.getPeerUrl())
+                        .append('\n'));
+        try {
+            byte[] hash =
+                    MessageDigest.getInstance("SHA-256").digest(text.toString().getBytes(StandardCharsets.UTF_8));
+            long id = ByteBuffer.wrap(hash).getLong();
+            return id == 0 ? 1 : id;
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+
+    /** A member id; never 0. */
+    static long randomId() {
+        return new SecureRandom().longs().filter(id -> id != 0).findFirst().orElseThrow();
+    }
+
+    static List<Participant> participants(List<InitialMember> founders) {
+        return founders.stream()
+                .map(f -> new Participant(f.getId(), f.getPeerUrl(), true))
+                .toList();
+    }
+
+    static boolean includes(List<InitialMember> founders, InitialMember founder) {
+        return founders.stream().anyMatch(f -> f.getName().equals(founder.getName()) && f.getId() == founder.getId());
+    }
+}

@@ -1,0 +1,148 @@
+package io.cairn.consensus.bootstrap;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
+import io.cairn.consensus.ratis.RatisServer;
+import io.cairn.protocol.InitialMember;
+import io.cairn.protocol.JoinRequest;
+import io.cairn.protocol.JoinRequest.Step;
+import io.cairn.protocol.JoinResponse;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.Refusal;
+import io.cairn.store.ReplicatedState;
+import io.cairn.store.cluster.ClusterState;
+import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.CrashPoint;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The joiner's side of a join, whether invited or replacing a lost identity. The peer is added as a listener, catches
+ * up and becomes a voter (after the lost identity has been removed). Every step is idempotent; a restart begins
+ * again at the first.
+ */
+record Joiner(
+        DataDirectory directory,
+        RatisServer server,
+        PeerCalls calls,
+        JoinProgress catchUp,
+        ReplicatedState store,
+        Clock clock) {
+    private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
+
+    /** A step waits for a configuration to be committed, and for a snapshot to be fetched before that. */
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(120);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
+
+    /** Rejections that are not retryable. */
+    private static final Set<Refusal.Reason> PERMANENT = Set.of(Refusal.Reason.TAKEN, Refusal.Reason.NOT_FOUND);
+
+    /** Accepts Raft calls only once it is certain that no other directory uses this id. */
+    void complete(InitialMember self) throws IOException, StartRefusedException, InterruptedException {
+        boolean claims =
+                directory.identity().claim() != 0 && directory.identity().phase() != Identity.Phase.LISTED;
+        if (claims) {
+            retryUntilDone(self, Step.CLAIM);
+        }
+        server.acceptRaftCalls();
+        listen(self);
+        if (claims) {
+            // A claim is a command, and once this peer votes there may be no quorum without it.
+            while (!isListed(self.getId())) {
+                clock.sleep(RETRY_INTERVAL);
+                listen(self);
+            }
+            directory.listed();
+        }
+        JoinResponse voting = retryUntilDone(self, Step.VOTE);
+        CrashPoint.JOINED.reached();
+        directory.started();
+        LOG.info("{} caught up and {}", self.getName(), voting.getLearner() ? "remains a learner" : "is a voter");
+    }
+
+    private void listen(InitialMember self) throws IOException, StartRefusedException, InterruptedException {
+        JoinResponse listening = retryUntilDone(self, Step.LISTEN);
+        LOG.info("added as a listener; catching up to {}", listening.getCommit());
+        if (listening.getReplacesVoter()) {
+            directory.listed();
+        }
+        catchUp.await(listening.getCommit());
+    }
+
+    /** Whether the committed state lists this peer with this directory's claim, which rules out later claims. */
+    private boolean isListed(long id) {
+        long claim = directory.identity().claim();
+        ClusterState applied = store.cluster();
+        return applied.configuration().includes(id)
+                && applied.invitations().stream().anyMatch(i -> i.id() == id && i.claim() == claim);
+    }
+
+    private JoinResponse retryUntilDone(InitialMember self, Step step)
+            throws StartRefusedException, InterruptedException {
+        JoinRequest join = JoinRequest.newBuilder()
+                .setMe(self)
+                .setStep(step)
+                .setClusterVersion(ClusterVersion.latest())
+                .setClaim(directory.identity().claim())
+                .setReplacesVoter(directory.identity().replacesVoter())
+                .build();
+        long nextLog = clock.nanoTime();
+        while (true) {
+            String lastFailure = "no member is known";
+            for (Participant member : candidates(self)) {
+                try {
+                    return calls.callAt(
+                                    member.address(),
+                                    member.id(),
+                                    PeerRequest.newBuilder().setJoin(join),
+                                    STEP_TIMEOUT)
+                            .get(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                            .getJoin();
+                } catch (ExecutionException e) {
+                    Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+                    lastFailure = cause.getMessage();
+                    failIfPermanent(cause);
+                } catch (TimeoutException e) {
+                    lastFailure = "no response within " + STEP_TIMEOUT.toSeconds() + " s";
+                }
+            }
+            if (clock.nanoTime() - nextLog >= 0) {
+                LOG.info("join step {} is pending: {}", step, lastFailure);
+                nextLog = clock.nanoTime() + LOG_INTERVAL.toNanos();
+            }
+            clock.sleep(RETRY_INTERVAL);
+        }
+    }
+
+    /** Only a leader sends these rejections. */
+    private static void failIfPermanent(Throwable cause) throws StartRefusedException {
+        if (cause instanceof PeerRefusalException refusal && PERMANENT.contains(refusal.reason())) {
+            throw new StartRefusedException("cannot join: " + refusal.getMessage());
+        }
+    }
+
+    /** The leader first, if known. While this peer catches up, its log may name only members that have left since. */
+    private List<Participant> candidates(InitialMember self) {
+        long leader = server.log().leader();
+        return Stream.concat(server.log().configuration().current().stream(), directory.identity().founders().stream())
+                .filter(p -> p.id() != self.getId())
+                .distinct()
+                .sorted(Comparator.comparing(p -> p.id() != leader))
+                .toList();
+    }
+}

@@ -1,0 +1,86 @@
+package io.cairn.consensus.bootstrap;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.peer.HelloClient;
+import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
+import io.cairn.protocol.HelloResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The rounds in which a directory without a cluster queries the identities of the other initial members. Blocks. */
+final class MemberDiscovery {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberDiscovery.class);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+    private static final Duration LOG_FIRST_AFTER = Duration.ofSeconds(3);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
+
+    private final HelloClient hello;
+    private final Clock clock;
+    private long nextLog;
+
+    /**
+     * @param responses by name, in the order queried
+     * @param silent the names of those that did not respond
+     */
+    record Round(Map<String, HelloResponse> responses, List<String> silent) {
+        /** The response of a member that is not among the silent ones. */
+        HelloResponse from(String name) {
+            return Objects.requireNonNull(responses.get(name), name);
+        }
+
+        String waitingForSilent() {
+            return String.join(", ", silent) + " to respond: the first start needs all initial members";
+        }
+    }
+
+    MemberDiscovery(HelloClient hello, Clock clock) {
+        this.hello = hello;
+        this.clock = clock;
+        this.nextLog = clock.nanoTime() + LOG_FIRST_AFTER.toNanos();
+    }
+
+    /** @param members the host:port of each peer port, by name; this peer is skipped */
+    Round query(Map<String, String> members) throws StartRefusedException, InterruptedException {
+        Map<String, HelloResponse> responses = new LinkedHashMap<>();
+        List<String> silent = new ArrayList<>();
+        for (Map.Entry<String, String> member : members.entrySet()) {
+            String name = member.getKey();
+            if (name.equals(hello.self().getName())) {
+                continue;
+            }
+            HelloResponse response = call(member.getValue());
+            if (response != null && response.getMe().getName().equals(name)) {
+                responses.put(name, response);
+            } else {
+                silent.add(name);
+            }
+        }
+        return new Round(responses, silent);
+    }
+
+    private @Nullable HelloResponse call(String address) throws StartRefusedException, InterruptedException {
+        try {
+            return hello.call(address);
+        } catch (PeerRefusalException e) {
+            throw new StartRefusedException("rejected by the peer at " + address + ": " + e.getMessage());
+        }
+    }
+
+    /** Waits for the next round, and logs the reason now and then. */
+    void pause(String waitingFor) throws InterruptedException {
+        if (clock.nanoTime() - nextLog > 0) {
+            LOG.info("waiting for {}", waitingFor);
+            nextLog = clock.nanoTime() + LOG_INTERVAL.toNanos();
+        }
+        clock.sleep(RETRY_INTERVAL);
+    }
+}

@@ -1,0 +1,45 @@
+package io.cairn.consensus.bootstrap;
+
+import io.cairn.common.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * That a majority agreed on other data than this peer had. The peer's store and snapshots then have valid checksums and wrong
+ * contents, so this is kept in a file until they are replaced.
+ *
+ * @param index the entry after which the data was compared
+ * @param majority the ids of the members that agreed
+ */
+record Outvote(long index, Set<Long> majority) {
+    /** The index and the ids, in decimal, separated by spaces. */
+    void write(Path file) throws IOException {
+        String text = Stream.concat(Stream.of(index), majority.stream())
+                .map(String::valueOf)
+                .collect(Collectors.joining(" "));
+        DurableFiles.replace(file, ".tmp", text.getBytes(StandardCharsets.US_ASCII));
+        DurableFiles.sync(DurableFiles.parent(file));
+    }
+
+    /** Returns null if there is no such file. */
+    static @Nullable Outvote read(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            return null;
+        }
+        try {
+            List<Long> numbers = Stream.of(Files.readString(file).split(" ", -1))
+                    .map(Long::valueOf)
+                    .toList();
+            return new Outvote(numbers.get(0), Set.copyOf(numbers.subList(1, numbers.size())));
+        } catch (NumberFormatException e) {
+            throw new IOException(file + " is damaged", e);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.cairn.consensus.bootstrap;
+
+import io.cairn.common.concurrent.Clock;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delays opening the client port at startup. Clients must not see state older than what was acknowledged before, so the
+ * peer first gets the leader's commit index and applies up to it. Only a peer that cannot reach a majority serves the
+ * state that it had before it stopped. Blocks.
+ */
+public final class StartBarrier {
+    private static final Logger LOG = LoggerFactory.getLogger(StartBarrier.class);
+
+    /** As long as an etcd member waits for its cluster; enough for an election and another peer's startup. */
+    static final Duration ALONE_AFTER = Duration.ofSeconds(5);
+
+    /** Timeout in case a response is lost; allows for the leader's confirmation round. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
+
+    private final Supplier<CompletableFuture<Long>> committed;
+    private final Supplier<CompletableFuture<Boolean>> reachesMajority;
+    private final LongSupplier applied;
+    private final Clock clock;
+
+    /**
+     * @param committed requests an index that covers every write acknowledged so far
+     * @param reachesMajority probes whether a majority responds
+     * @param applied last index applied here
+     */
+    public StartBarrier(
+            Supplier<CompletableFuture<Long>> committed,
+            Supplier<CompletableFuture<Boolean>> reachesMajority,
+            LongSupplier applied,
+            Clock clock) {
+        this.committed = committed;
+        this.reachesMajority = reachesMajority;
+        this.applied = applied;
+        this.clock = clock;
+    }
+
+    /**
+     * Returns true once this peer has caught up, or false if no majority was reachable for several seconds.
+     *
+     * @param storedCommit what this peer had committed before it stopped; it is applied in either case
+     */
+    public boolean await(long storedCommit) throws InterruptedException {
+        Long target = null;
+        long now = clock.nanoTime();
+        long reached = now;
+        long nextProbe = now + PROBE_INTERVAL.toNanos();
+        long nextLog = now + LOG_INTERVAL.toNanos();
+        while (true) {
+            target = target == null ? resultOrNull(committed.get()) : target;
+            if (target != null && applied.getAsLong() >= Math.max(target, storedCommit)) {
+                return true;
+            }
+            now = clock.nanoTime();
+            if (now - nextProbe >= 0) {
+                if (Boolean.TRUE.equals(resultOrNull(reachesMajority.get()))) {
+                    target = lowerTarget(target);
+                    reached = clock.nanoTime();
+                } else if (now - reached >= ALONE_AFTER.toNanos() && applied.getAsLong() >= storedCommit) {
+                    // Uses the time from before the probe: a machine that was paused since then contacted no one.
+                    return false;
+                }
+                nextProbe = clock.nanoTime() + PROBE_INTERVAL.toNanos();
+            }
+            if (now - nextLog >= 0) {
+                LOG.info("catching up: applied {} of {}", applied.getAsLong(), target == null ? "unknown" : target);
+                nextLog = now + LOG_INTERVAL.toNanos();
+            }
+            clock.sleep(POLL_INTERVAL);
+        }
+    }
+
+    /** A read index may include entries that are lost with their leader, and a quiet cluster would never reach it. */
+    private @Nullable Long lowerTarget(@Nullable Long target) throws InterruptedException {
+        if (target == null) {
+            return null;
+        }
+        return Math.min(target, Objects.requireNonNullElse(resultOrNull(committed.get()), target));
+    }
+
+    /** Null on failure or timeout; a retry may find another leader. */
+    private static <T> @Nullable T resultOrNull(CompletableFuture<T> request) throws InterruptedException {
+        try {
+            return request.get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("no response yet: {}", e.toString());
+            return null;
+        }
+    }
+}

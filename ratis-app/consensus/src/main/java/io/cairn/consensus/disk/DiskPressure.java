@@ -1,0 +1,235 @@
+package io.cairn.consensus.disk;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.DiskHeadroom;
+import io.cairn.consensus.DiskSpace;
+import io.cairn.consensus.DiskSpace.Level;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
+import io.cairn.consensus.peer.PeerService;
+import io.cairn.consensus.raft.MemberChanges;
+import io.cairn.protocol.DiskRequest;
+import io.cairn.protocol.DiskResponse;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.protocol.Refusal;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a peer with a nearly full disk from stalling the cluster. Such a peer transfers leadership, and stops accepting
+ * entries when space drops further. It is needed only if no majority has space without such peers: it then participates
+ * as long as it can, and the cluster rejects writes that grow the store. The leader decides this from the periodic
+ * reports of peers that are low on space. Nothing is sent while no disk is nearly full.
+ */
+public final class DiskPressure implements DiskHeadroom, PeerService.Call {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskPressure.class);
+
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
+
+    /** Tolerates two lost reports. A new leader waits this long before deciding, so that all reports have arrived. */
+    private static final Duration REPORT_TIMEOUT = REPORT_INTERVAL.multipliedBy(3);
+
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Clients wait during a leadership transfer, so a failed one is not retried immediately. */
+    private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(10);
+
+    private final long ownId;
+
+    private final MemberChanges log;
+    private final PeerCalls calls;
+    private final long silenceMaxMillis;
+    private final Clock clock;
+
+    /** Each peer's latest report to this leader. */
+    private final Map<Long, Report> reports = new ConcurrentHashMap<>();
+
+    private volatile DiskSpace space = new DiskSpace(0, 0, 0, Level.OK);
+
+    /** Whether the cluster depends on this peer although its disk is nearly full. */
+    private volatile boolean needed;
+
+    /** The leader as known to this peer, and since when. */
+    private volatile Leader leader;
+
+    private boolean reportedFull;
+    private long nextReport;
+    private long nextTransfer;
+
+    private record Report(long atNanos, boolean full, boolean needed) {}
+
+    private record Leader(long id, long sinceNanos) {}
+
+    /** @param silenceMax a follower that is unresponsive for this long counts as not accepting entries */
+    public DiskPressure(long ownId, MemberChanges log, PeerCalls calls, Duration silenceMax, Clock clock) {
+        this.ownId = ownId;
+        this.log = log;
+        this.calls = calls;
+        this.silenceMaxMillis = silenceMax.toMillis();
+        this.clock = clock;
+        this.leader = new Leader(0, clock.nanoTime());
+        this.nextReport = leader.sinceNanos();
+        this.nextTransfer = leader.sinceNanos();
+    }
+
+    @Override
+    public boolean rejectsWrites() {
+        return needed;
+    }
+
+    @Override
+    public boolean isLow() {
+        return space.level() != Level.OK;
+    }
+
+    @Override
+    public boolean hasFree(long bytes) {
+        return space.freeBytes() >= bytes;
+    }
+
+    /** Whether this peer currently rejects entries. Thread-safe. */
+    public boolean rejectsEntries() {
+        return rejectsEntries(ownId);
+    }
+
+    /** Whether a peer currently rejects entries. Known for this peer, and for others while this peer is leader. */
+    public boolean rejectsEntries(long peer) {
+        if (peer == ownId) {
+            // A peer that knows no leader may be needed to establish a new one.
+            return space.level() == Level.FULL && !needed && leader.id() != ownId && leader.id() != 0;
+        }
+        Report last = lastReport(peer);
+        return last != null && last.full() && !last.needed();
+    }
+
+    private @Nullable Report lastReport(long peer) {
+        Report last = reports.get(peer);
+        return last != null && clock.nanoTime() - last.atNanos() < REPORT_TIMEOUT.toNanos() ? last : null;
+    }
+
+    /** Call after each disk check. Single-threaded; never blocks. */
+    public void update(DiskSpace measured) {
+        space = measured;
+        long now = clock.nanoTime();
+        if (log.leader() != leader.id()) {
+            leader = new Leader(log.leader(), now);
+            nextReport = now;
+        }
+        if (!measured.isNearlyFull()) {
+            needed = false;
+            return;
+        }
+        boolean full = measured.level() == Level.FULL;
+        if (now - nextReport < 0 && full == reportedFull) {
+            return;
+        }
+        nextReport = now + REPORT_INTERVAL.toNanos();
+        reportedFull = full;
+        if (leader.id() == ownId) {
+            lead(now);
+        } else if (leader.id() != 0) {
+            report(leader.id(), full);
+        }
+    }
+
+    private void report(long to, boolean full) {
+        PeerRequest.Builder request =
+                PeerRequest.newBuilder().setDisk(DiskRequest.newBuilder().setFull(full));
+        calls.call(to, request, REPORT_INTERVAL).whenComplete((response, failure) -> {
+            if (failure == null) {
+                // A stale response is corrected by the next one.
+                needed = response.getDisk().getNeeded() && space.isNearlyFull();
+            } else {
+                LOG.debug("could not report to the leader that the disk is nearly full: {}", failure.toString());
+            }
+        });
+    }
+
+    @Override
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
+        long sender = request.getSender();
+        boolean full = request.getDisk().getFull();
+        Report before = lastReport(sender);
+        reports.put(sender, new Report(clock.nanoTime(), full, before != null && before.needed()));
+        if (!hasAllReports()) {
+            throw new PeerRefusalException(Refusal.Reason.NOT_READY, "not the leader, or elected too recently");
+        }
+        boolean senderNeeded = !hasHealthyMajority();
+        reports.put(sender, new Report(clock.nanoTime(), full, senderNeeded));
+        return CompletableFuture.completedFuture(
+                PeerResponse.newBuilder().setDisk(DiskResponse.newBuilder().setNeeded(senderNeeded)));
+    }
+
+    private boolean hasAllReports() {
+        Leader current = leader;
+        return current.id() == ownId && clock.nanoTime() - current.sinceNanos() >= REPORT_TIMEOUT.toNanos();
+    }
+
+    private void lead(long now) {
+        if (!hasAllReports()) {
+            return;
+        }
+        needed = !hasHealthyMajority();
+        if (!needed && now - nextTransfer >= 0) {
+            nextTransfer = now + TRANSFER_INTERVAL.toNanos();
+            log.configuration().current().stream()
+                    .filter(p -> p.voter() && p.id() != ownId && hasSpace(p.id()) && isResponsive(p.id()))
+                    .max(Comparator.comparingLong(p -> log.commitOf(p.id())))
+                    .ifPresent(this::transferLeadership);
+        }
+    }
+
+    private void transferLeadership(Participant successor) {
+        String name = Long.toHexString(successor.id());
+        LOG.warn("transferring leadership to {}: the local disk is nearly full", name);
+        log.transfer(successor.id(), TRANSFER_TIMEOUT).whenComplete((done, failure) -> {
+            if (failure != null) {
+                LOG.warn("could not transfer leadership to {}: {}", name, failure.toString());
+            }
+        });
+    }
+
+    /**
+     * Whether a majority has space without the nearly full peers, and a majority accepts entries without the full ones.
+     */
+    private boolean hasHealthyMajority() {
+        Configuration configuration = log.configuration();
+        return hasHealthyMajority(configuration.current())
+                && (configuration.isStable() || hasHealthyMajority(configuration.previous()));
+    }
+
+    private boolean hasHealthyMajority(List<Participant> participants) {
+        List<Long> voters = participants.stream()
+                .filter(Participant::voter)
+                .map(Participant::id)
+                .toList();
+        long withSpace = voters.stream().filter(this::hasSpace).count();
+        long accepting =
+                voters.stream().filter(v -> !isFull(v) && isResponsive(v)).count();
+        return 2 * Math.min(withSpace, accepting) > voters.size();
+    }
+
+    /** Whether a peer's disk is not nearly full, as far as is known here. Thread-safe. */
+    public boolean hasSpace(long voter) {
+        return voter == ownId ? !space.isNearlyFull() : lastReport(voter) == null;
+    }
+
+    private boolean isFull(long voter) {
+        Report last = lastReport(voter);
+        return voter == ownId ? space.level() == Level.FULL : last != null && last.full();
+    }
+
+    private boolean isResponsive(long voter) {
+        return voter == ownId || log.silentMillis(voter) <= silenceMaxMillis;
+    }
+}

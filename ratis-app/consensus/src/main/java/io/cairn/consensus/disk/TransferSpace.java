@@ -1,0 +1,37 @@
+package io.cairn.consensus.disk;
+
+import io.cairn.consensus.DiskWatermarks;
+import io.cairn.consensus.disk.FreeSpace.DirectoryDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * How much of the data directory's disk a transfer may use. The rest is the reserve, or headroom so that this peer
+ * neither runs out of space nor makes the cluster reject writes. Thread-safe.
+ */
+public record TransferSpace(FreeSpace disk, DiskWatermarks marks, Path dataDir) {
+
+    public static TransferSpace of(DiskWatermarks marks, Path dataDir) {
+        return new TransferSpace(DirectoryDisk.of(dataDir), marks, dataDir);
+    }
+
+    /** The bytes available now, or {@link Long#MAX_VALUE} if unknown. */
+    public long bytes() {
+        long usable = disk.usableBytes();
+        if (usable == FreeSpace.UNKNOWN) {
+            return Long.MAX_VALUE;
+        }
+        long kept = Math.max(LevelRule.clearBytes(marks.refuseBytes()), StartSpace.NEEDED_BYTES);
+        return Math.max(0, usable - kept - reserveMissing());
+    }
+
+    /** The reserve may have been released, or not built yet. */
+    private long reserveMissing() {
+        try {
+            return Math.max(0, marks.reserveBytes() - Files.size(dataDir.resolve(Reserve.NAME)));
+        } catch (IOException none) {
+            return marks.reserveBytes();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.cairn.consensus.membership;
+
+import io.cairn.consensus.raft.MemberChanges;
+import io.cairn.store.model.Configuration.Participant;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Transfers leadership before this peer stops, so that the cluster need not wait for an election timeout.
+ *
+ * @param hasSpace whether a peer has enough disk space; peers without it are tried last
+ * @param electionTimeout timeout per attempt; followers silent for this long are skipped
+ */
+public record LeaderHandover(long ownId, MemberChanges log, LongPredicate hasSpace, Duration electionTimeout) {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderHandover.class);
+
+    /** Blocks until another peer is the leader or no successor is left. Writes wait during a transfer. */
+    public void run() {
+        try {
+            for (long successor : successors()) {
+                if (log.leader() != ownId || transfer(successor)) {
+                    return;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Responsive voters, most up to date first: they catch up fastest, and a peer that just died lags behind. */
+    private List<Long> successors() {
+        return log.configuration().current().stream()
+                .filter(p -> p.voter() && p.id() != ownId)
+                .map(Participant::id)
+                .filter(id -> log.silentMillis(id) < electionTimeout.toMillis())
+                .sorted(Comparator.<Long, Boolean>comparing(hasSpace::test)
+                        .thenComparing(log::commitOf)
+                        .reversed())
+                .toList();
+    }
+
+    private boolean transfer(long successor) throws InterruptedException {
+        try {
+            log.transfer(successor, electionTimeout).get(electionTimeout.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.info("could not transfer leadership to {}: {}", Long.toHexString(successor), e.toString());
+            return false;
+        }
+    }
+}

@@ -1,0 +1,335 @@
+package io.cairn.consensus.membership;
+
+import io.cairn.consensus.MemberControl.MemberChange;
+import io.cairn.consensus.MemberControl.MemberChangeException;
+import io.cairn.consensus.MemberControl.MemberChangeException.Reason;
+import io.cairn.consensus.MemberControl.MemberProgress;
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Requester;
+import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.bootstrap.PeerUrls;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
+import io.cairn.consensus.raft.MemberChanges;
+import io.cairn.consensus.raft.RefusedException;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.Refusal;
+import io.cairn.protocol.RemovedRequest;
+import io.cairn.store.ReplicatedState;
+import io.cairn.store.command.ClusterCommand;
+import io.cairn.store.command.ClusterCommand.AddMember;
+import io.cairn.store.command.ClusterCommand.RemoveMember;
+import io.cairn.store.command.ClusterCommand.UpdateMember;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.Member;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Executes membership changes on the leader, one at a time. Blocks, with timeouts. Single-threaded unless noted. */
+record LeaderMembers(
+        MemberChanges log,
+        ReplicatedState store,
+        Proposals proposals,
+        PeerCalls calls,
+        int learnersMax,
+        Duration electionTimeout) {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderMembers.class);
+
+    /** Leaves the rest of the 7 s request timeout for finding the leader. */
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(2);
+
+    /** As in etcd: the fraction of the leader's log that a learner needs for promotion. */
+    private static final double IN_SYNC_FRACTION = 0.9;
+
+    /** Peers that are silent for this many election timeouts count as down. */
+    private static final int ALIVE_ELECTION_TIMEOUTS = 2;
+
+    /**
+     * @return an index at which the change is visible
+     * @throws MemberChangeException if etcd would reject the change
+     * @throws PeerRefusalException if nothing changed and a retry, later or on another peer, may succeed
+     * @throws UnavailableException if the outcome is unknown
+     */
+    long execute(MemberChange change) {
+        if (!log.leadsReady()) {
+            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "not the leader");
+        }
+        if (!log.configuration().isStable()) {
+            throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "another configuration change is in progress");
+        }
+        if (change instanceof MemberChange.Add add) {
+            add(add);
+        } else if (change instanceof MemberChange.Remove remove) {
+            remove(remove.id());
+        } else if (change instanceof MemberChange.Promote promote) {
+            promote(promote.id());
+        } else if (change instanceof MemberChange.Replace replace) {
+            replace(replace.id(), replace.by());
+        } else if (change instanceof MemberChange.Update update) {
+            update(update);
+        }
+        return log.commit();
+    }
+
+    /** Thread-safe. */
+    List<MemberProgress> progress() {
+        if (!log.leadsReady()) {
+            return List.of();
+        }
+        long self = log.leader();
+        return log.configuration().current().stream()
+                .map(p -> new MemberProgress(
+                        p.id(),
+                        p.voter(),
+                        p.id() == self || log.silentMillis(p.id()) <= aliveMillis(),
+                        p.id() == self ? log.commit() : log.commitOf(p.id())))
+                .toList();
+    }
+
+    private long aliveMillis() {
+        return ALIVE_ELECTION_TIMEOUTS * electionTimeout.toMillis();
+    }
+
+    private List<Member> members() {
+        return store.cluster().members();
+    }
+
+    private QuorumRules rules() {
+        return new QuorumRules(log, members(), aliveMillis());
+    }
+
+    private void add(MemberChange.Add add) {
+        if (!add.learner()) {
+            rules().checkAdd();
+        }
+        propose(new AddMember(add.id(), add.peerUrls(), add.learner(), learnersMax));
+        LOG.info("{} {} at {} may join", add.learner() ? "learner" : "member", hex(add.id()), add.peerUrls());
+    }
+
+    private void remove(long id) {
+        Configuration now = log.configuration();
+        if (!now.includes(id)) {
+            if (log.silentMillis(id) != Long.MAX_VALUE) {
+                // The leader is replicating to it: it was admitted and joins once it has caught up.
+                throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "the member is about to join");
+            }
+            propose(new RemoveMember(id));
+            return;
+        }
+        Participant leaving = participant(now, id);
+        if (leaving.voter()) {
+            rules().checkRemove(id);
+        }
+        if (id == log.leader()) {
+            transferLeadership(now);
+        }
+        drop(leaving);
+    }
+
+    private static Participant participant(Configuration configuration, long id) {
+        return configuration.current().stream()
+                .filter(p -> p.id() == id)
+                .findFirst()
+                .orElseThrow(() -> new MemberChangeException(Reason.NOT_FOUND));
+    }
+
+    /** A leader that removed itself could not ensure that the others learn of the change. */
+    private void transferLeadership(Configuration now) {
+        Participant successor = now.current().stream()
+                .filter(p -> p.voter() && p.id() != log.leader() && log.silentMillis(p.id()) <= aliveMillis())
+                .findFirst()
+                .orElseThrow(() -> new MemberChangeException(Reason.UNHEALTHY));
+        LOG.info("transferring leadership to {} before leaving", hex(successor.id()));
+        await(log.transfer(successor.id(), STEP_TIMEOUT).exceptionally(failure -> {
+            throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, String.valueOf(failure));
+        }));
+        throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "no longer the leader");
+    }
+
+    private void promote(long id) {
+        requireCaughtUp(id);
+        rules().checkPromote();
+        makeVoter(id);
+    }
+
+    /**
+     * Takes two changes if a voter is replaced, in the order that never tolerates fewer failures than before: a voter that is
+     * down leaves first, and one that responds leaves last. So it needs no quorum check.
+     */
+    private void replace(long id, long by) {
+        Configuration now = log.configuration();
+        boolean done =
+                !now.includes(id) && now.includes(by) && participant(now, by).voter();
+        if (done) {
+            return;
+        }
+        Participant leaving = participant(now, id);
+        requireCaughtUp(by);
+        if (id == log.leader()) {
+            transferLeadership(now);
+        }
+        if (!leaving.voter()) {
+            drop(leaving);
+        } else if (log.silentMillis(id) > aliveMillis()) {
+            drop(leaving);
+            finish(() -> makeVoter(by));
+        } else {
+            makeVoter(by);
+            finish(() -> drop(leaving));
+        }
+    }
+
+    /** The first change has taken effect, so a refusal of the second must not be reported as one without effect. */
+    private static void finish(Runnable secondChange) {
+        try {
+            secondChange.run();
+        } catch (PeerRefusalException refusal) {
+            LOG.warn("a replacement stopped after its first change: {}", refusal.getMessage());
+            throw new UnavailableException(UnavailableException.Reason.TIMED_OUT);
+        }
+    }
+
+    private void drop(Participant leaving) {
+        Configuration now = log.configuration();
+        reconfigure(
+                now, now.current().stream().filter(p -> p.id() != leaving.id()).toList());
+        notifyRemoved(leaving);
+    }
+
+    private void makeVoter(long id) {
+        Configuration now = log.configuration();
+        List<Participant> next = new ArrayList<>(now.current());
+        next.replaceAll(p -> p.id() == id ? new Participant(id, p.address(), true) : p);
+        reconfigure(now, next);
+    }
+
+    /**
+     * Once the configuration changes, others connect to the new address, where the peer may not be listening yet. So
+     * the moving peer must not be the leader or be needed for a quorum.
+     */
+    private void update(MemberChange.Update update) {
+        Configuration now = log.configuration();
+        String address = PeerUrls.address(update.peerUrls());
+        Participant moving = now.current().stream()
+                .filter(p ->
+                        p.id() == update.id() && address != null && !p.address().equals(address))
+                .findFirst()
+                .orElse(null);
+        if (moving != null && moving.voter()) {
+            rules().checkMove(moving.id());
+            if (moving.id() == log.leader() && !isAlone(now)) {
+                transferLeadership(now);
+            }
+        }
+        propose(new UpdateMember(update.id(), update.peerUrls()));
+        if (moving != null && address != null) {
+            List<Participant> next = new ArrayList<>(now.current());
+            next.replaceAll(p -> p.id() == moving.id() ? new Participant(p.id(), address, p.voter()) : p);
+            reconfigure(now, next);
+        }
+    }
+
+    private static boolean isAlone(Configuration configuration) {
+        return configuration.current().stream().filter(Participant::voter).count() == 1;
+    }
+
+    private void requireCaughtUp(long id) {
+        Member row = members().stream()
+                .filter(m -> m.id() == id)
+                .findFirst()
+                .orElseThrow(() -> new MemberChangeException(Reason.NOT_FOUND));
+        Configuration now = log.configuration();
+        if (!now.includes(id)) {
+            throw new MemberChangeException(row.voter() ? Reason.NOT_A_LEARNER : Reason.NOT_IN_SYNC);
+        }
+        Participant learner = participant(now, id);
+        if (learner.voter()) {
+            throw new MemberChangeException(Reason.NOT_A_LEARNER);
+        }
+        boolean inSync = log.silentMillis(id) <= aliveMillis() && log.commitOf(id) >= IN_SYNC_FRACTION * log.commit();
+        if (!inSync || row.name().isEmpty()) {
+            throw new MemberChangeException(Reason.NOT_IN_SYNC);
+        }
+    }
+
+    private void reconfigure(Configuration now, List<Participant> next) {
+        LOG.info("changing the configuration from {} to {}", now.current(), next);
+        await(log.reconfigure(now, next));
+    }
+
+    private void propose(ClusterCommand command) {
+        Outcome outcome = await(proposals.propose(command, Requester.CLUSTER));
+        if (outcome instanceof Outcome.Rejected rejected) {
+            throw switch (rejected.reason()) {
+                case MEMBER_ID_EXISTS -> new MemberChangeException(Reason.ID_EXISTS);
+                case PEER_URL_EXISTS -> new MemberChangeException(Reason.URL_EXISTS);
+                case TOO_MANY_LEARNERS -> new MemberChangeException(Reason.TOO_MANY_LEARNERS);
+                case MEMBER_NOT_FOUND -> new MemberChangeException(Reason.NOT_FOUND);
+                // The member joined while the request was in flight; retry.
+                case MEMBER_JOINED -> new PeerRefusalException(Refusal.Reason.TOO_BUSY, "the member has just joined");
+                default -> new IllegalStateException("rejected: " + rejected.reason());
+            };
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> future) {
+        try {
+            return future.get(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw translate(Objects.requireNonNullElse(e.getCause(), e));
+        } catch (TimeoutException e) {
+            throw new UnavailableException(UnavailableException.Reason.TIMED_OUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UnavailableException(UnavailableException.Reason.TIMED_OUT);
+        }
+    }
+
+    private static RuntimeException translate(Throwable failure) {
+        if (failure instanceof PeerRefusalException refusal) {
+            return refusal;
+        }
+        if (failure instanceof UnavailableException unavailable && !changedNothing(unavailable)) {
+            return unavailable;
+        }
+        if (failure instanceof RefusedException || failure instanceof UnavailableException) {
+            return new PeerRefusalException(Refusal.Reason.TOO_BUSY, String.valueOf(failure.getMessage()));
+        }
+        LOG.info("the outcome of a membership change is unknown: {}", failure.toString());
+        return new UnavailableException(UnavailableException.Reason.TIMED_OUT);
+    }
+
+    /** Whether the local proposer never sent the command. */
+    private static boolean changedNothing(UnavailableException failure) {
+        return switch (failure.reason()) {
+            case TOO_MANY_REQUESTS, NO_SPACE, NOT_READY, NOT_SENT -> true;
+            default -> false;
+        };
+    }
+
+    /** Best effort: otherwise the peer learns of its removal when it misses its leader and calls the members. */
+    private void notifyRemoved(Participant removed) {
+        PeerRequest.Builder request = PeerRequest.newBuilder().setRemoved(RemovedRequest.getDefaultInstance());
+        calls.callAt(removed.address(), removed.id(), request, NOTIFY_TIMEOUT).whenComplete((response, failure) -> {
+            if (failure != null) {
+                LOG.info("could not notify {} that it was removed: {}", hex(removed.id()), failure.toString());
+            }
+        });
+    }
+
+    private static String hex(long id) {
+        return Long.toHexString(id);
+    }
+}

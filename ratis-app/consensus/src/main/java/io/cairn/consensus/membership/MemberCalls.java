@@ -1,0 +1,130 @@
+package io.cairn.consensus.membership;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.consensus.MemberControl;
+import io.cairn.consensus.MemberControl.MemberChange;
+import io.cairn.consensus.MemberControl.MemberChangeException;
+import io.cairn.consensus.MemberControl.MemberProgress;
+import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
+import io.cairn.consensus.raft.AppliedIndex;
+import io.cairn.consensus.raft.RaftState;
+import io.cairn.protocol.MemberChangeResponse;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.store.ReplicatedState;
+import io.cairn.store.cluster.ClusterState;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Forwards membership changes from any peer to the leader and waits until they are visible locally.
+ *
+ * @param local handles changes while this peer is the leader
+ */
+public record MemberCalls(
+        long ownId,
+        RaftState log,
+        MemberService local,
+        PeerCalls calls,
+        AppliedIndex applied,
+        ReplicatedState store,
+        Clock clock,
+        Scheduler scheduler)
+        implements MemberControl {
+    /** Same as etcd's request timeout: 5 s plus two election timeouts. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
+
+    /** Ends retries early, so that a change that was never submitted is not reported as having an unknown outcome. */
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(6);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+
+    @Override
+    public CompletableFuture<ClusterState> change(MemberChange change) {
+        long deadline = clock.nanoTime() + RETRY_TIMEOUT.toNanos();
+        CompletableFuture<ClusterState> done = new CompletableFuture<>();
+        CompletableFuture<Void> visible =
+                sendWithRetries(change, deadline).thenCompose(index -> awaitApplied(change, index));
+        Future<?> timer =
+                scheduler.schedule(REQUEST_TIMEOUT, () -> visible.completeExceptionally(new TimeoutException()));
+        visible.whenComplete((index, failure) -> {
+            timer.cancel(false);
+            if (failure == null) {
+                done.complete(store.cluster());
+            } else {
+                done.completeExceptionally(translate(failure));
+            }
+        });
+        return done;
+    }
+
+    @Override
+    public List<MemberProgress> progress() {
+        return local.progress();
+    }
+
+    private CompletionStage<Void> awaitApplied(MemberChange change, long index) {
+        // A removed peer may never receive the entry that removes it.
+        boolean leaves = change instanceof MemberChange.Remove || change instanceof MemberChange.Replace;
+        boolean leaving = leaves && change.id() == ownId;
+        return leaving ? CompletableFuture.completedFuture(null) : applied.reach(index);
+    }
+
+    private CompletableFuture<Long> sendWithRetries(MemberChange change, long deadline) {
+        return send(change).thenApply(MemberCalls::index).exceptionallyCompose(failure -> {
+            boolean noEffect = cause(failure) instanceof PeerRefusalException;
+            if (!noEffect || clock.nanoTime() - deadline > 0) {
+                return CompletableFuture.failedFuture(cause(failure));
+            }
+            Executor later = task -> scheduler.schedule(RETRY_INTERVAL, task);
+            return CompletableFuture.supplyAsync(() -> change, later).thenCompose(c -> sendWithRetries(c, deadline));
+        });
+    }
+
+    private CompletableFuture<PeerResponse> send(MemberChange change) {
+        long leader = log.leader();
+        PeerRequest.Builder request = PeerRequest.newBuilder().setMemberChange(MemberService.write(change));
+        if (leader == ownId) {
+            try {
+                return local.handle(request.build()).thenApply(PeerResponse.Builder::build);
+            } catch (PeerRefusalException refusal) {
+                return CompletableFuture.failedFuture(refusal);
+            }
+        }
+        return calls.call(leader, request, REQUEST_TIMEOUT);
+    }
+
+    private static long index(PeerResponse response) {
+        MemberChangeResponse result = response.getMemberChange();
+        if (!result.getRefusal().isEmpty()) {
+            throw new MemberChangeException(MemberChangeException.Reason.valueOf(result.getRefusal()));
+        }
+        return result.getIndex();
+    }
+
+    private Throwable translate(Throwable failure) {
+        Throwable cause = cause(failure);
+        if (cause instanceof MemberChangeException || cause instanceof UnavailableException) {
+            return cause;
+        }
+        boolean leaderless = cause instanceof PeerRefusalException && log.leader() == 0;
+        boolean timedOut = cause instanceof TimeoutException || cause instanceof PeerRefusalException;
+        return leaderless
+                ? new UnavailableException(UnavailableException.Reason.NO_LEADER)
+                : new UnavailableException(
+                        timedOut ? UnavailableException.Reason.TIMED_OUT : UnavailableException.Reason.OUTCOME_LOST);
+    }
+
+    private static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+}

@@ -1,0 +1,97 @@
+package io.cairn.consensus.node;
+
+import io.cairn.common.CloseStack;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.StepLoop;
+import io.cairn.consensus.ConsensusOptions;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.apply.ApplyMeter;
+import io.cairn.consensus.apply.ApplyProgress;
+import io.cairn.consensus.apply.OwnIdentity;
+import io.cairn.consensus.bootstrap.DataDirectory;
+import io.cairn.consensus.bootstrap.Identity;
+import io.cairn.consensus.bootstrap.OpenedState;
+import io.cairn.consensus.bootstrap.SnapshotInstall;
+import io.cairn.consensus.metrics.ConsensusMetrics;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.peer.PeerNetwork;
+import io.cairn.consensus.peer.PeerService;
+import io.cairn.consensus.ratis.RatisLog;
+import io.cairn.consensus.transport.PeerTransport;
+import io.cairn.protocol.PeerRequest.CallCase;
+import io.cairn.store.ReplicatedState;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.function.LongSupplier;
+
+/**
+ * What every part of a {@link RaftNode} builds on.
+ *
+ * @param identity this process among all that ever ran as this member
+ * @param proposerLoop on the event loop of the calls to other peers
+ */
+record Core(
+        ConsensusOptions options,
+        Clock clock,
+        DataDirectory directory,
+        OwnIdentity identity,
+        OpenedState state,
+        ApplyProgress progress,
+        RatisLog log,
+        PeerNetwork network,
+        StepLoop proposerLoop,
+        ConsensusMetrics metrics,
+        FailStop failStop) {
+
+    static Core open(ConsensusOptions options, RaftNode.Host host, CloseStack resources)
+            throws IOException, StartRefusedException {
+        DataDirectory directory = host.directory();
+        OpenedState state = StateLoader.open(options, host);
+        resources.push(state.store());
+        PeerTransport transport = resources.push(host.loops().transport(host.tls()));
+
+        Clock clock = Clock.SYSTEM;
+        Identity identity = directory.identity();
+        RatisLog log = new RatisLog();
+        LongSupplier clusterId = () -> directory.identity().clusterId();
+        PeerCalls calls = new PeerCalls(
+                transport::call,
+                identity.id(),
+                clusterId,
+                id -> log.configuration().address(id).orElse(null));
+        ConsensusMetrics metrics = new ConsensusMetrics(host.metrics());
+        return new Core(
+                options,
+                clock,
+                directory,
+                new OwnIdentity(identity.id(), identity.incarnation(), new SecureRandom().nextLong()),
+                state,
+                new ApplyProgress(state.store(), state.from(), new ApplyMeter(metrics, clock)),
+                log,
+                new PeerNetwork(identity.id(), log::configuration, calls, new PeerService(identity.id(), clusterId)),
+                transport.newStepLoop(),
+                metrics,
+                host.failStop());
+    }
+
+    long id() {
+        return identity.id();
+    }
+
+    ReplicatedState store() {
+        return state.store();
+    }
+
+    SnapshotInstall install() {
+        return new SnapshotInstall(directory, state.store(), state.snapshots());
+    }
+
+    PeerCalls calls() {
+        return network.calls();
+    }
+
+    void serve(CallCase kind, PeerService.Call call) {
+        network.service().serve(kind, call);
+    }
+}

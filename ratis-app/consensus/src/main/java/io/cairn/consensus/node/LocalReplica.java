@@ -1,0 +1,215 @@
+package io.cairn.consensus.node;
+
+import io.cairn.consensus.AppliedRaftLog;
+import io.cairn.consensus.DiskHeadroom;
+import io.cairn.consensus.DiskSpace.Level;
+import io.cairn.consensus.Replica;
+import io.cairn.consensus.ReplicaStatus;
+import io.cairn.consensus.Role;
+import io.cairn.consensus.SnapshotControl;
+import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.peer.PeerNetwork;
+import io.cairn.consensus.propose.ProposalLimits;
+import io.cairn.consensus.raft.AppliedIndex;
+import io.cairn.consensus.ratis.RatisLog;
+import io.cairn.consensus.read.ReadIndex;
+import io.cairn.consensus.time.ClusterClock;
+import io.cairn.store.command.Versions;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Gathers this peer's state from the parts of its node.
+ *
+ * @param supported the highest versions that this peer can run
+ * @param waitingFor what bootstrap waits for; empty once it is done
+ */
+record LocalReplica(
+        Core core,
+        Storage storage,
+        ReadIndex readIndex,
+        Lag lag,
+        ClusterClock clock,
+        Versions supported,
+        Supplier<String> waitingFor,
+        AppliedRaftLog committed,
+        Provenance provenance)
+        implements Replica {
+    /** Maximum number of committed but unapplied entries for a peer to count as ready. */
+    private static final long READY_LAG_MAX = 1000;
+
+    @Override
+    public long memberId() {
+        return core.id();
+    }
+
+    @Override
+    public long clusterId() {
+        return core.calls().clusterId();
+    }
+
+    @Override
+    public Role role() {
+        return raft().role();
+    }
+
+    @Override
+    public RatisLog raft() {
+        return core.log();
+    }
+
+    @Override
+    public long followedLeader() {
+        return hasNoSpace() ? 0 : raft().leader();
+    }
+
+    @Override
+    public AppliedIndex appliedIndex() {
+        return core.progress().appliedIndex();
+    }
+
+    @Override
+    public CompletableFuture<Long> confirmLeadership() {
+        return readIndex.index().thenCompose(this::applied);
+    }
+
+    /** An index that was committed early may never be reached if this peer has lost its leadership since. */
+    private CompletableFuture<Long> applied(long index) {
+        return appliedIndex()
+                .reach(index)
+                .thenApply(reached -> index)
+                .orTimeout(ProposalLimits.REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionallyCompose(late -> CompletableFuture.failedFuture(
+                        new UnavailableException(UnavailableException.Reason.LEADER_CHANGED)));
+    }
+
+    @Override
+    public long termBefore(long term) {
+        return core.progress().termBefore(term);
+    }
+
+    @Override
+    public long silentMillis(long member) {
+        return raft().silentMillis(member);
+    }
+
+    @Override
+    public PeerNetwork network() {
+        return core.network();
+    }
+
+    @Override
+    public DiskHeadroom disk() {
+        return storage.pressure();
+    }
+
+    @Override
+    public SnapshotStore snapshotFiles() {
+        return core.state().snapshots();
+    }
+
+    @Override
+    public ReplicaStatus status() {
+
+        return new ReplicaStatus(
+                new SnapshotControl.RaftLogExtent(
+                        firstIndex(),
+                        raft().lastIndex(),
+                        storage.snapshots().schedule().logBytes()),
+                raft().clusterCommit(),
+                core.progress().delivered().index(),
+                storage.snapshots().control().list().stream().findFirst().orElse(null),
+                toleratedFailures(),
+                notReady(),
+                storage.disk().space(),
+                storage.snapshots().transfers(),
+                core.store().cluster().versions(),
+                supported,
+                clockSkewMillis());
+    }
+
+    @Override
+    public long timeMillis() {
+        return core.clock().currentTimeMillis() - clockSkewMillis();
+    }
+
+    /** The log's time counts too, since it stands still until clocks that were set back have caught up. */
+    private long clockSkewMillis() {
+        OptionalLong agreed = clock.millis();
+        return agreed.isEmpty()
+                ? 0
+                : core.clock().currentTimeMillis()
+                        - Math.max(agreed.getAsLong(), core.store().cluster().timeMillis());
+    }
+
+    private long firstIndex() {
+        try {
+            return raft().isOpen() ? raft().files().firstIndex() : 0;
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    private String notReady() {
+        String noSpace = storage.snapshots().fetcher().noSpace();
+        if (!noSpace.isEmpty()) {
+            return noSpace;
+        }
+        if (!waitingFor.get().isEmpty()) {
+            return "waits for " + waitingFor.get();
+        }
+        if (!raft().isOpen() || raft().leader() == 0) {
+            return "knows no leader";
+        }
+        if (hasNoSpace()) {
+            return "has a full disk and rejects entries until space is freed";
+        }
+        if (raft().leads() && !raft().leadsReady()) {
+            return "has just been elected";
+        }
+        return lagReason(lag.entries());
+    }
+
+    /** Whether this peer rejects entries, so that its state no longer advances. */
+    private boolean hasNoSpace() {
+        return storage.disk().space().level() == Level.FULL && lag.entries() == Lag.UNKNOWN;
+    }
+
+    /** Empty if the lag is too small for clients to notice. */
+    static String lagReason(long lag) {
+        if (lag == Lag.UNKNOWN) {
+            return "fetches a snapshot";
+        }
+        return lag > READY_LAG_MAX ? "has " + lag + " entries to apply" : "";
+    }
+
+    /** In a joint configuration, the lower value of the two halves. */
+    private int toleratedFailures() {
+        if (!raft().leads()) {
+            return -1;
+        }
+        var configuration = raft().configuration();
+        int now = tolerated(configuration.current());
+        return configuration.isStable() ? now : Math.min(now, tolerated(configuration.previous()));
+    }
+
+    private int tolerated(List<Participant> participants) {
+        long silentMillis = 2 * core.options().electionTimeoutMax().toMillis();
+        int voters = 0;
+        int alive = 0;
+        for (Participant p : participants) {
+            if (p.voter()) {
+                voters++;
+                alive += p.id() == memberId() || raft().silentMillis(p.id()) <= silentMillis ? 1 : 0;
+            }
+        }
+        return Math.max(0, alive - (voters / 2 + 1));
+    }
+}

@@ -1,0 +1,471 @@
+package io.cairn.consensus.node;
+
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.common.CloseStack;
+import io.cairn.common.HostPort;
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.SharedScheduler;
+import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.consensus.AppliedRaftLog;
+import io.cairn.consensus.Consensus;
+import io.cairn.consensus.ConsensusOptions;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.LeaderTransfer;
+import io.cairn.consensus.LocalMachine;
+import io.cairn.consensus.MemberControl;
+import io.cairn.consensus.MemoryPlan;
+import io.cairn.consensus.Replica;
+import io.cairn.consensus.Requester;
+import io.cairn.consensus.SnapshotControl;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.UpgradeControl;
+import io.cairn.consensus.WriteTrace;
+import io.cairn.consensus.apply.Applier;
+import io.cairn.consensus.apply.ApplyProgress;
+import io.cairn.consensus.bootstrap.Bootstrap;
+import io.cairn.consensus.bootstrap.DataDirectory;
+import io.cairn.consensus.bootstrap.Identity;
+import io.cairn.consensus.bootstrap.JoinProgress;
+import io.cairn.consensus.bootstrap.JoinService;
+import io.cairn.consensus.bootstrap.MemberWatch;
+import io.cairn.consensus.bootstrap.RestoredFounding;
+import io.cairn.consensus.bootstrap.StartBarrier;
+import io.cairn.consensus.disk.DiskWatch;
+import io.cairn.consensus.membership.LeaderHandover;
+import io.cairn.consensus.membership.LeaderMoves;
+import io.cairn.consensus.membership.MemberCalls;
+import io.cairn.consensus.membership.MemberService;
+import io.cairn.consensus.membership.Removal;
+import io.cairn.consensus.metrics.SlowRequests;
+import io.cairn.consensus.peer.HelloClient;
+import io.cairn.consensus.peer.MemberFeatures;
+import io.cairn.consensus.propose.Forwarder;
+import io.cairn.consensus.propose.GroupCommit;
+import io.cairn.consensus.propose.ProposeService;
+import io.cairn.consensus.propose.Proposer;
+import io.cairn.consensus.ratis.RatisServer;
+import io.cairn.consensus.ratis.metrics.RatisRegistries;
+import io.cairn.consensus.ratis.repair.RatisInternals;
+import io.cairn.consensus.ratis.storage.SegmentReader;
+import io.cairn.consensus.read.LinearizableReads;
+import io.cairn.consensus.read.QuorumProbe;
+import io.cairn.consensus.read.ReadIndex;
+import io.cairn.consensus.read.ReadIndexService;
+import io.cairn.consensus.snapshot.SnapshotFetcher;
+import io.cairn.consensus.time.ClusterClock;
+import io.cairn.consensus.time.Ticker;
+import io.cairn.consensus.transport.EventLoops;
+import io.cairn.consensus.version.Finalizer;
+import io.cairn.consensus.version.VersionGate;
+import io.cairn.protocol.PeerRequest.CallCase;
+import io.cairn.store.ReplicatedState;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Command.PublishEntryLimit;
+import io.cairn.store.command.Outcome;
+import io.cairn.tls.endpoint.TlsEndpoint;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One peer's {@link Consensus}. Its owner calls {@link #open}, {@link #start}, {@link #join}, {@link #catchUp} and
+ * {@link #publish} in this order, and at the end {@link #leave}, {@link #stop} and {@link #close}.
+ */
+public final class RaftNode implements Consensus, AutoCloseable {
+    /**
+     * What the process provides, and closes after the node.
+     *
+     * @param states opens the store, which the node closes
+     * @param tls the credentials for the peer port; null for plaintext
+     * @param machine the machine that the store will run; null if there is none
+     */
+    public record Host(
+            DataDirectory directory,
+            ReplicatedState.Factory states,
+            EventLoops loops,
+            @Nullable TlsEndpoint tls,
+            MetricRegistry metrics,
+            @Nullable LocalMachine machine,
+            FailStop failStop) {}
+
+    private final CloseStack resources;
+    private final Core core;
+    private final Storage storage;
+    private final MemberFeatures features;
+    private final ClusterClock clock;
+    private final Proposer proposer;
+    private final VersionGate gate;
+    private final ReadIndex readIndex;
+    private final LinearizableReads reads;
+    private final ConsensusListeners listeners;
+    private final Applier applier;
+    private final RatisServer ratis;
+    private final MemberCalls members;
+    private final Bootstrap bootstrap;
+    private final MemberWatch memberWatch;
+    private final LocalReplica replica;
+    private volatile boolean joined;
+
+    /** What this peer knew to be committed when it started. */
+    private volatile long storedCommit;
+
+    /** Loads the data directory, and repairs it from other peers if it has to. Opens no port. Blocks. */
+    public static RaftNode open(ConsensusOptions options, Host host) throws IOException, StartRefusedException {
+        RatisInternals.resolve();
+        CloseStack resources = new CloseStack();
+        try {
+            return new RaftNode(Core.open(options, host, resources), host, resources);
+        } catch (IOException | StartRefusedException | RuntimeException | Error e) {
+            resources.close();
+            throw e;
+        }
+    }
+
+    private RaftNode(Core core, Host host, CloseStack resources) throws IOException {
+        this.core = core;
+        this.resources = resources;
+        storage = Storage.open(core, resources);
+        features = new MemberFeatures(core.id(), core.log()::configuration, core.calls(), host.machine());
+        core.serve(CallCase.FEATURES, features);
+
+        SlowRequests slow = new SlowRequests(core.options().slowRequest(), core.clock());
+        Lag lag = new Lag(
+                core.log()::clusterCommit, () -> core.progress().delivered().index(), storage::isCutOff, core.clock());
+        listeners = new ConsensusListeners(core.log(), core.metrics(), core.proposerLoop());
+        clock = resources.push(new ClusterClock(
+                core.id(), core.log()::configuration, core.calls(), core.clock(), SharedScheduler.newScheduler()));
+        core.serve(CallCase.CLOCK, clock);
+        proposer = resources.push(proposer(lag, slow));
+        readIndex = new ReadIndex(core.id(), core.log(), core.progress(), core.calls());
+        reads = resources.push(reads(slow));
+
+        gate = new VersionGate(this::clusterVersion, reads::linearizable, proposer);
+        listeners.add(resources.push(ticker()));
+        applier = applier();
+        resources.push(RatisRegistries.export(core.id(), host.metrics()));
+        ratis = resources.push(ratis(host.tls()));
+        // Ratis closing unannounced counts as a fault.
+        resources.push(applier::stopping);
+
+        members = memberCalls();
+        bootstrap = bootstrap();
+        memberWatch = resources.push(memberWatch());
+        replica = new LocalReplica(
+                core,
+                storage,
+                readIndex,
+                lag,
+                clock,
+                features.supported(),
+                bootstrap::waitingFor,
+                committedLog(core),
+                core.directory().provenance());
+    }
+
+    private Proposer proposer(Lag lag, SlowRequests slow) {
+        MemoryPlan memory = core.options().memory();
+        Scheduler timer = resources.push(new ThreadScheduler("proposer-timer"));
+        GroupCommit groupCommit = new GroupCommit(
+                core.log(),
+                clock::millis,
+                memory,
+                storage.snapshots().schedule()::writeDelayNanos,
+                core.clock(),
+                timer,
+                core.proposerLoop()::wake);
+        core.serve(CallCase.PROPOSE, new ProposeService(groupCommit));
+        return new Proposer(
+                core.identity(),
+                new Forwarder(core.id(), groupCommit, core.calls(), timer, core.proposerLoop()::wake),
+                new WriteAdmission(() -> joined, storage.snapshots().schedule()::isLogFull, lag::entries, core.clock()),
+                slow,
+                traces(),
+                memory,
+                core.clock(),
+                core.proposerLoop());
+    }
+
+    private int clusterVersion() {
+        return core.store().cluster().versions().cluster();
+    }
+
+    private Ticker ticker() {
+        ReplicatedState store = core.store();
+        LongSupplier now =
+                () -> Math.max(store.cluster().timeMillis(), clock.millis().orElse(0));
+        return new Ticker(core.log()::leads, store::nextDueMillis, now, proposer, new ThreadScheduler("ticker"));
+    }
+
+    private WriteTrace.Source traces() {
+        LongSupplier applyBegan = core.progress().meter()::begunAt;
+        return () -> listeners.trace(applyBegan);
+    }
+
+    private LinearizableReads reads(SlowRequests slow) {
+        new ReadIndexService(core.log(), readIndex).register(core.network().service());
+        return new LinearizableReads(
+                core.progress().appliedIndex(),
+                readIndex,
+                storage.pressure()::rejectsEntries,
+                slow,
+                core.clock(),
+                new ThreadScheduler("read-timer"));
+    }
+
+    private Applier applier() {
+        var notified = new Applier.Listeners(proposer, storage.snapshots().fetcher(), listeners, core.log()::commit);
+        return new Applier(core.store(), core.identity(), core.progress(), notified, core.failStop());
+    }
+
+    private RatisServer ratis(@Nullable TlsEndpoint tls) throws IOException {
+        ConsensusOptions options = core.options();
+        HostPort listen = options.address().listen();
+        Identity identity = core.directory().identity();
+
+        return RatisServer.open(
+                new RatisServer.Options(
+                        core.directory().raft(),
+                        core.id(),
+                        options.address().open() ? new InetSocketAddress(listen.host(), listen.port()) : null,
+                        options.electionTimeout(),
+                        tls,
+                        options.memory()),
+                new RatisServer.Connections(
+                        core.log(), applier, core.network().service(), storage.pressure()::rejectsEntries),
+                identity.clusterId(),
+                identity.initialConfiguration());
+    }
+
+    private MemberCalls memberCalls() {
+        Duration silenceMax = core.options().electionTimeoutMax();
+        MemberService service = resources.push(new MemberService(
+                core.log(), core.store(), proposer, core.calls(), core.options().maxLearners(), silenceMax));
+        core.serve(CallCase.MEMBER_CHANGE, service);
+        core.serve(CallCase.JOIN, new JoinService(core.log(), core.store(), proposer, silenceMax));
+        core.serve(CallCase.REMOVED, new Removal(this::removed, SharedScheduler.newScheduler()));
+        return new MemberCalls(
+                core.id(),
+                core.log(),
+                service,
+                core.calls(),
+                core.progress().appliedIndex(),
+                core.store(),
+                core.clock(),
+                SharedScheduler.newScheduler());
+    }
+
+    /** Stopping writes to the disk, which the callers' threads must not wait for. */
+    private void removed() {
+        DaemonThreads.start("removed", applier::removed);
+    }
+
+    private MemberWatch memberWatch() {
+        HelloClient hello = core.directory()
+                .identity()
+                .helloClient(core.calls(), core.options().address().advertised());
+        return new MemberWatch(
+                hello,
+                core.log(),
+                core.store(),
+                core.options().electionTimeout(),
+                this::removed,
+                SharedScheduler.newScheduler());
+    }
+
+    private Bootstrap bootstrap() throws IOException {
+        DataDirectory directory = core.directory();
+        SnapshotFetcher fetcher = storage.snapshots().fetcher();
+        JoinProgress catchUp = new JoinProgress(
+                core.progress().appliedIndex(),
+                fetcher::fetchedBytes,
+                () -> !fetcher.noSpace().isEmpty(),
+                core.clock());
+        RestoredFounding restored = resources.push(new RestoredFounding(
+                directory,
+                core.state().snapshots(),
+                snapshot -> core.progress().startFrom(core.install().of(snapshot)),
+                core.clock()));
+        Bootstrap created = new Bootstrap(
+                core.options(),
+                directory,
+                ratis,
+                core.calls(),
+                core.store(),
+                catchUp,
+                restored,
+                core.failStop(),
+                core.clock());
+        core.serve(CallCase.HELLO, created.hello());
+        return created;
+    }
+
+    /** Opens the peer port. Commands are queued until this peer has joined its cluster, or they time out. */
+    public void start() throws IOException {
+        ratis.start(replica.clusterId());
+        storedCommit = core.log().commit();
+        if (!core.options().address().open()
+                && core.log().configuration().current().size() > 1) {
+            throw new IOException("the other members of this peer's cluster must reach it; set listen-peer-urls");
+        }
+        proposer.start();
+    }
+
+    /** Blocks until this peer has founded or joined its cluster. */
+    public void join() throws IOException, StartRefusedException, InterruptedException {
+        bootstrap.run();
+        storage.start();
+        clock.start();
+        memberWatch.start(core.directory().identity());
+        joined = true;
+        core.proposerLoop().wake();
+    }
+
+    /**
+     * Blocks until this peer has applied everything that was acknowledged before it started.
+     *
+     * @return false if no majority is reachable, so that its state may be stale
+     */
+    public boolean catchUp() throws InterruptedException {
+        if (!awaitBarrier()) {
+            return false;
+        }
+        // Before this peer's clients can send a command that it has no memory for.
+        entryLimit().tryPublish();
+        return true;
+    }
+
+    private boolean awaitBarrier() throws InterruptedException {
+        QuorumProbe probe = new QuorumProbe(core.id(), core.log(), core.calls());
+        return new StartBarrier(
+                        readIndex::fromLeader, probe::reachesMajority, replica.appliedIndex()::get, core.clock())
+                .await(storedCommit);
+    }
+
+    /** Whether this peer is back at the state that it had before it stopped. Until then, its state must not be served. */
+    public boolean hasReplayed() {
+        return replica.appliedIndex().get() >= storedCommit;
+    }
+
+    /** Blocks until the replicated state has this peer's name, URLs and limits. */
+    public void publish(List<String> clientUrls) throws InterruptedException {
+        new MemberPublisher(core.options(), clientUrls, core.id(), proposer, core.store()).publish();
+        entryLimit().publish();
+    }
+
+    private EntryLimitPublisher entryLimit() {
+        PublishEntryLimit own =
+                new PublishEntryLimit(core.id(), core.options().memory().entryBytes());
+        return new EntryLimitPublisher(own, core.store()::entryLimits, proposer);
+    }
+
+    @Override
+    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
+        return gate.propose(command, requester);
+    }
+
+    @Override
+    public CompletableFuture<Long> linearizable() {
+        return reads.linearizable();
+    }
+
+    @Override
+    public CompletableFuture<Long> fresh(Duration atMost) {
+        return reads.fresh(atMost);
+    }
+
+    @Override
+    public SnapshotControl snapshots() {
+        return storage.snapshots().control();
+    }
+
+    @Override
+    public MemberControl members() {
+        return members;
+    }
+
+    @Override
+    public LeaderTransfer leadership() {
+        return new LeaderMoves(core.id(), core.log(), core.clock(), SharedScheduler.newScheduler());
+    }
+
+    @Override
+    public UpgradeControl upgrades() {
+        return new Finalizer(
+                () -> reads.linearizable().thenApply(index -> core.store().cluster()), features::query, proposer);
+    }
+
+    private static AppliedRaftLog committedLog(Core core) {
+        ApplyProgress progress = core.progress();
+        return new SegmentReader(
+                core.log()::files,
+                () -> progress.reported().index(),
+                () -> progress.delivered().index());
+    }
+
+    @Override
+    public Replica replica() {
+        return replica;
+    }
+
+    @Override
+    public void register(Listener listener) {
+        listeners.add(listener);
+    }
+
+    /** Finds out which commands the members can apply. */
+    public MemberFeatures features() {
+        return features;
+    }
+
+    /** For tests: rejects the messages of these members. The predicate runs on network threads. */
+    public void refuse(LongPredicate senders) {
+        ratis.rejectCallsFrom(senders);
+        core.network().service().refuse(senders);
+    }
+
+    /** For tests: lets the disk seem full. */
+    public DiskWatch disk() {
+        return storage.disk();
+    }
+
+    /**
+     * Begins the shutdown. Requests in progress can still complete. Blocks, with a timeout.
+     *
+     * @param graceful true to transfer leadership; false to drop off the network as in a crash
+     */
+    public void leave(boolean graceful) {
+        applier.stopping();
+        if (graceful) {
+            new LeaderHandover(
+                            core.id(),
+                            core.log(),
+                            storage.pressure()::hasSpace,
+                            core.options().electionTimeout())
+                    .run();
+        } else {
+            refuse(sender -> true);
+        }
+        if (!joined) {
+            // Queued commands were never sent and never will be, so fail them now.
+            proposer.close();
+        }
+    }
+
+    /** Fails the pending commands and takes a last snapshot, so that the next start has nothing to replay. Blocks. */
+    public void stop() {
+
+        CloseStack.inOrder(storage.disk(), proposer, storage.snapshots()::stop);
+    }
+
+    /** Takes no snapshot. Stops the log's users before Ratis, which would leave a purge in progress to time out. */
+    @Override
+    public void close() {
+        CloseStack.inOrder(applier::stopping, storage.disk(), proposer, storage.snapshots(), resources);
+    }
+}

@@ -1,0 +1,66 @@
+package io.cairn.consensus.node;
+
+import io.cairn.common.CloseStack;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.consensus.ConsensusOptions;
+import io.cairn.consensus.disk.DiskPressure;
+import io.cairn.consensus.disk.DiskWatch;
+import io.cairn.consensus.disk.EarlyPurge;
+import io.cairn.consensus.disk.FreeSpace.DirectoryDisk;
+import io.cairn.consensus.snapshot.LocalState;
+import io.cairn.consensus.snapshot.Snapshotting;
+import io.cairn.protocol.PeerRequest.CallCase;
+import java.io.IOException;
+
+/** What keeps a peer's disk from filling up: its snapshots, and its reactions to low free space. */
+record Storage(Snapshotting snapshots, DiskWatch disk, DiskPressure pressure) {
+
+    static Storage open(Core core, CloseStack resources) throws IOException {
+        ConsensusOptions options = core.options();
+        Clock clock = core.clock();
+        LocalState state = new LocalState(
+                core.store(),
+                core.progress(),
+                core.state().snapshots(),
+                core.calls()::clusterId,
+                core.directory().provenance(),
+                core.install()::ofReceived);
+        Snapshotting snapshots = resources.push(new Snapshotting(
+                options,
+                state,
+                core.directory().incoming(),
+                core.log(),
+                core.network(),
+                core.metrics(),
+                core.failStop(),
+                clock));
+        DiskPressure pressure =
+                new DiskPressure(core.id(), core.log(), core.calls(), options.electionTimeoutMax(), clock);
+        DiskWatch disk = resources.push(new DiskWatch(
+                options.disk(),
+                options.dataDir(),
+                DirectoryDisk.of(options.dataDir()),
+                new EarlyPurge(
+                        snapshots.control()::create,
+                        () -> core.store().cluster().lastEntry().index(),
+                        clock),
+                pressure::update,
+                core.failStop(),
+                clock,
+                new ThreadScheduler("disk-watch")));
+        core.serve(CallCase.DISK, pressure);
+        return new Storage(snapshots, disk, pressure);
+    }
+
+    /** Call once the log exists. */
+    void start() {
+        snapshots.start();
+        disk.start();
+    }
+
+    /** Whether replication to this peer is suspended, for a snapshot transfer or for lack of disk space. */
+    boolean isCutOff() {
+        return snapshots.fetcher().inProgress() || pressure.rejectsEntries();
+    }
+}

@@ -1,0 +1,78 @@
+package io.cairn.consensus.node;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.UnavailableException.Reason;
+import io.cairn.consensus.propose.ProposalLimits;
+import io.cairn.consensus.propose.Proposer.Admission;
+import io.cairn.store.command.ClusterCommand.SetAlarm;
+import io.cairn.store.command.Command;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admission control for client writes. A write rejected here was never sent, so the client can retry elsewhere. Writes
+ * wait while the log is full, since a snapshot is usually about to free space. They also wait until this peer has
+ * joined a cluster, as they would for a leader. Thread-safe.
+ */
+final class WriteAdmission implements Admission {
+    /** Once the log has been full for a whole request timeout, new writes are unlikely to succeed by waiting. */
+    static final long WAIT_NANOS = ProposalLimits.REQUEST_TIMEOUT.toNanos();
+
+    private final BooleanSupplier hasJoined;
+    private final BooleanSupplier logFull;
+    private final LongSupplier lag;
+    private final Clock clock;
+
+    /** Clock time at which the log became full; null if it is not full. */
+    private volatile @Nullable Long fullSince;
+
+    /**
+     * @param hasJoined the peer is in a cluster, and has caught up if it had to
+     * @param logFull the log could outgrow its bound
+     * @param lag entries that this peer has yet to apply, see {@link Lag}
+     */
+    WriteAdmission(BooleanSupplier hasJoined, BooleanSupplier logFull, LongSupplier lag, Clock clock) {
+        this.hasJoined = hasJoined;
+        this.logFull = logFull;
+        this.lag = lag;
+        this.clock = clock;
+    }
+
+    @Override
+    public @Nullable Reason rejection(Command command) {
+        if (fullNanos() >= WAIT_NANOS) {
+            return Reason.NO_SPACE;
+        }
+        // The response comes from the local apply, which is too late on a lagging peer. Alarms are exempt: they need no
+        // response, and a lagging peer must be able to stop the others.
+        long behind = command instanceof SetAlarm ? 0 : lag.getAsLong();
+        if (behind == Lag.UNKNOWN) {
+            return Reason.NOT_READY;
+        }
+        return behind > ProposalLimits.LAG_MAX ? Reason.TOO_MANY_REQUESTS : null;
+    }
+
+    @Override
+    public @Nullable Reason hold() {
+        if (!hasJoined.getAsBoolean()) {
+            return Reason.NO_LEADER;
+        }
+        return fullNanos() >= 0 ? Reason.NO_SPACE : null;
+    }
+
+    /** How long the log has been full; negative if it is not. */
+    private long fullNanos() {
+        if (!logFull.getAsBoolean()) {
+            fullSince = null;
+            return -1;
+        }
+        Long since = fullSince;
+        long now = clock.nanoTime();
+        if (since == null) {
+            fullSince = now;
+            return 0;
+        }
+        return now - since;
+    }
+}

@@ -1,0 +1,124 @@
+package io.cairn.consensus.peer;
+
+import io.cairn.consensus.LocalMachine;
+import io.cairn.protocol.FeaturesRequest;
+import io.cairn.protocol.FeaturesResponse;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.command.Versions;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out which commands the members can apply, so that the log gets none that would stop one of them. Thread-safe. */
+public final class MemberFeatures implements PeerService.Call {
+    /** Enough for a new connection. A peer's first commands may wait this long for an unresponsive member. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    private final long ownId;
+    private final Supplier<Configuration> members;
+    private final PeerCalls calls;
+    private final FeaturesResponse own;
+
+    public MemberFeatures(
+            long ownId, Supplier<Configuration> members, PeerCalls calls, @Nullable LocalMachine machine) {
+        this.ownId = ownId;
+        this.members = members;
+        this.calls = calls;
+        this.own = ofThisBuild(machine);
+    }
+
+    /** What a peer of this build responds. */
+    public static FeaturesResponse ofThisBuild(@Nullable LocalMachine machine) {
+        FeaturesResponse.Builder features = FeaturesResponse.newBuilder().setClusterVersion(ClusterVersion.latest());
+        if (machine != null) {
+            features.setMachineName(machine.id().name())
+                    .setMachineVersion(machine.id().version())
+                    .setMachineChecksum(machine.checksum());
+        }
+        return features.build();
+    }
+
+    /** @param received by member id; has this peer's own features, and lacks those of members that did not respond */
+    public record Responses(List<Participant> members, Map<Long, FeaturesResponse> received) {
+        /** A member that did not respond counts as not having the feature. */
+        public boolean allHave(Predicate<FeaturesResponse> feature) {
+            return members.stream()
+                    .map(member -> received.get(member.id()))
+                    .allMatch(one -> one != null && feature.test(one));
+        }
+
+        /** Whether a majority of the voters responded. */
+        public boolean hasMajority() {
+            List<Participant> voters =
+                    members.stream().filter(Participant::voter).toList();
+            return 2
+                            * voters.stream()
+                                    .filter(voter -> received.containsKey(voter.id()))
+                                    .count()
+                    > voters.size();
+        }
+    }
+
+    /** The highest versions that this peer can run. */
+    public Versions supported() {
+        return new Versions(ClusterVersion.latest(), machine(own));
+    }
+
+    /** Returns null if the member has no state machine. */
+    public static Versions.@Nullable Machine machine(FeaturesResponse features) {
+        return features.getMachineVersion() == 0
+                ? null
+                : new Versions.Machine(features.getMachineName(), features.getMachineVersion());
+    }
+
+    /** A machine of an embedding program has no checksum. */
+    public static boolean haveSameMachine(FeaturesResponse one, FeaturesResponse other) {
+        String first = one.getMachineChecksum();
+        String second = other.getMachineChecksum();
+        return Objects.equals(machine(one), machine(other))
+                && (first.equals(second) || first.isEmpty() || second.isEmpty());
+    }
+
+    public static String describeMachine(FeaturesResponse features) {
+        String checksum = features.getMachineChecksum();
+        return machine(features) == null
+                ? "no state machine"
+                : features.getMachineName() + " version " + features.getMachineVersion()
+                        + (checksum.isEmpty() ? "" : " (SHA-256 " + checksum + ")");
+    }
+
+    /** Queries all members. Never fails. */
+    public CompletableFuture<Responses> query() {
+        Configuration now = members.get();
+        List<Participant> all = Stream.concat(now.current().stream(), now.previous().stream())
+                .distinct()
+                .toList();
+        Map<Long, FeaturesResponse> received = new ConcurrentHashMap<>(Map.of(ownId, own));
+        CompletableFuture<?>[] queries = all.stream()
+                .filter(member -> member.id() != ownId)
+                .map(member -> query(member.id()).thenAccept(features -> received.put(member.id(), features)))
+                .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(queries).handle((done, failure) -> new Responses(all, Map.copyOf(received)));
+    }
+
+    private CompletableFuture<FeaturesResponse> query(long member) {
+        PeerRequest.Builder request = PeerRequest.newBuilder().setFeatures(FeaturesRequest.getDefaultInstance());
+        return calls.quickCall(member, request, TIMEOUT).thenApply(PeerResponse::getFeatures);
+    }
+
+    @Override
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
+        return CompletableFuture.completedFuture(PeerResponse.newBuilder().setFeatures(own));
+    }
+}

@@ -1,0 +1,162 @@
+package io.cairn.consensus.propose;
+
+import io.cairn.consensus.ClientId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue in which clients take turns by cost, so that one with a long backlog does not delay the others. Each client's
+ * items stay in order. As in weighted fair queueing, an item is due at the virtual time at which
+ * it would finish if all clients were served at the same rate.
+ *
+ * <p>The owner bounds it, with {@link #pollLongest}. Not thread-safe. Adding and polling take logarithmic time in the
+ * number of clients that wait.
+ */
+public final class FairQueue<T> {
+    private record Entry<T>(T item, long cost, long finish, long arrival) {}
+
+    private static final class Backlog<T> {
+        final ClientId client;
+        final ArrayDeque<Entry<T>> entries = new ArrayDeque<>(2);
+        long cost;
+
+        Backlog(ClientId client) {
+            this.client = client;
+        }
+
+        Entry<T> first() {
+            return entries.getFirst();
+        }
+    }
+
+    private final Map<ClientId, Backlog<T>> backlogs = new HashMap<>();
+
+    /** Ordered by their first entries; a backlog leaves this set before its first entry changes. */
+    private final TreeSet<Backlog<T>> turns =
+            new TreeSet<>(Comparator.<Backlog<T>>comparingLong(b -> b.first().finish())
+                    .thenComparingLong(b -> b.first().arrival()));
+
+    private long virtualTime;
+    private long arrivals;
+    private int size;
+    private long cost;
+
+    /** @param cost above 0, in any unit that is the same for all items */
+    public void add(ClientId client, T item, long cost) {
+        Backlog<T> backlog = backlogs.computeIfAbsent(client, Backlog::new);
+        Entry<T> last = backlog.entries.peekLast();
+        long start = last == null ? virtualTime : last.finish();
+        backlog.entries.add(new Entry<>(item, cost, start + cost, arrivals++));
+        count(backlog, 1, cost);
+        if (last == null) {
+            turns.add(backlog);
+        }
+    }
+
+    /** The item whose turn is next, or null if the queue is empty. */
+    public @Nullable T peek() {
+        return turns.isEmpty() ? null : turns.first().first().item();
+    }
+
+    /** Removes the item whose turn is next; null if the queue is empty. */
+    public @Nullable T poll() {
+        Backlog<T> backlog = turns.pollFirst();
+        if (backlog == null) {
+            return null;
+        }
+        Entry<T> entry = backlog.entries.removeFirst();
+        advance(entry);
+        count(backlog, -1, -entry.cost());
+        requeue(backlog);
+        return entry.item();
+    }
+
+    /**
+     * Removes the newest item of the client whose backlog costs most; null if the queue is empty. Takes linear time in
+     * the number of clients.
+     */
+    public @Nullable T pollLongest() {
+        Backlog<T> longest = null;
+        for (Backlog<T> backlog : turns) {
+            if (longest == null || backlog.cost >= longest.cost) {
+                longest = backlog;
+            }
+        }
+        if (longest == null) {
+            return null;
+        }
+        turns.remove(longest);
+        Entry<T> entry = longest.entries.removeLast();
+        count(longest, -1, -entry.cost());
+        requeue(longest);
+        return entry.item();
+    }
+
+    /** Removes and returns the items that match, in linear time. */
+    public List<T> removeIf(Predicate<T> filter) {
+        List<T> removed = new ArrayList<>();
+        List<Backlog<T>> all = List.copyOf(turns);
+        turns.clear();
+        for (Backlog<T> backlog : all) {
+            backlog.entries.removeIf(entry -> {
+                if (!filter.test(entry.item())) {
+                    return false;
+                }
+                removed.add(entry.item());
+                count(backlog, -1, -entry.cost());
+                return true;
+            });
+            requeue(backlog);
+        }
+        return removed;
+    }
+
+    /** Whether the client has an item in the queue. */
+    public boolean has(ClientId client) {
+        return backlogs.containsKey(client);
+    }
+
+    public int size() {
+        return size;
+    }
+
+    public boolean isEmpty() {
+        return size == 0;
+    }
+
+    /** The sum of the costs of all items. */
+    public long cost() {
+        return cost;
+    }
+
+    /**
+     * All backlogs share the progress. If the clock jumped to the entry's finish, a cheap newcomer would be due after
+     * one costly item of every other client.
+     */
+    private void advance(Entry<T> served) {
+        long shared = virtualTime + 1 + (served.cost() - 1) / backlogs.size();
+        long start = served.finish() - served.cost();
+        virtualTime = Math.max(virtualTime, Math.min(Math.max(shared, start), served.finish()));
+    }
+
+    private void count(Backlog<T> backlog, int items, long itemCost) {
+        size += items;
+        cost += itemCost;
+        backlog.cost += itemCost;
+    }
+
+    private void requeue(Backlog<T> backlog) {
+        if (backlog.entries.isEmpty()) {
+            backlogs.remove(backlog.client);
+        } else {
+            turns.add(backlog);
+        }
+    }
+}

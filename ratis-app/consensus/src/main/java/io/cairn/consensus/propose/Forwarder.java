@@ -1,0 +1,113 @@
+package io.cairn.consensus.propose;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
+import io.cairn.consensus.raft.ProposalTarget;
+import io.cairn.consensus.raft.Proposed;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.protocol.ProposeRequest;
+import io.cairn.protocol.Refusal;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Sends copies of a batch to the leader, local or remote. Called on the proposer thread. */
+public final class Forwarder {
+    private final long ownId;
+    private final ProposalTarget log;
+    private final PeerCalls calls;
+    private final Scheduler timer;
+    private final Runnable wake;
+
+    /** Of the copies that have no response yet. The next one may have to wait for them on the network. */
+    private final AtomicLong forwardingBytes = new AtomicLong();
+
+    private volatile long reportedRoundTripNanos;
+
+    /** @param wake wakes the proposer, shortly after a copy was rejected or lost */
+    public Forwarder(long ownId, ProposalTarget log, PeerCalls calls, Scheduler timer, Runnable wake) {
+        this.timer = timer;
+        this.wake = wake;
+        this.ownId = ownId;
+        this.log = log;
+        this.calls = calls;
+    }
+
+    boolean knowsLeader() {
+        return log.leader() != 0;
+    }
+
+    /** The network's part in the latency of this peer's writes, as the last leader reported it; 0 if none did. */
+    long roundTripNanos() {
+        return log.leader() == ownId ? log.roundTripNanos(ownId) : reportedRoundTripNanos;
+    }
+
+    /**
+     * Sends a copy if the leader has none.
+     *
+     * @param after see {@link Proposed#after}
+     * @return nanoseconds until the next check
+     */
+    long send(InFlight batch, long after) {
+        long term = log.term();
+        long leader = log.leader();
+        if (leader == 0 || !batch.needsCopyFor(term)) {
+            return ProposalLimits.POLL_INTERVAL.toNanos();
+        }
+        int copy = batch.sending(term);
+        Proposed proposed = new Proposed(term, after, batch.batch(), batch.bytes());
+        if (leader == ownId) {
+            log.append(proposed).whenComplete((done, rejected) -> {
+                if (rejected == null) {
+                    batch.appended(copy);
+                } else {
+                    batch.failed(copy);
+                }
+            });
+            return batch.needsCopyFor(term)
+                    ? ProposalLimits.RETRY_AFTER.toNanos()
+                    : ProposalLimits.POLL_INTERVAL.toNanos();
+        }
+        forward(leader, proposed).whenComplete((response, failure) -> {
+            forwardingBytes.addAndGet(-batch.bytes().length);
+            if (failure == null) {
+                reportedRoundTripNanos = response.getPropose().getRoundTripNanos();
+                batch.appended(copy);
+            } else {
+                batch.failed(copy);
+                timer.schedule(pause(failure), wake);
+            }
+        });
+        return ProposalLimits.POLL_INTERVAL.toNanos();
+    }
+
+    private CompletableFuture<PeerResponse> forward(long leader, Proposed proposed) {
+        PeerRequest.Builder request = PeerRequest.newBuilder()
+                .setPropose(ProposeRequest.newBuilder()
+                        .setTerm(proposed.term())
+                        .setAfter(proposed.after())
+                        .setBatch(UnsafeByteOperations.unsafeWrap(proposed.bytes())));
+        int bytes = proposed.bytes().length;
+        Duration timeout = ProposalLimits.forwardTimeout(forwardingBytes.addAndGet(bytes));
+        return bytes <= ProposalLimits.QUICK_BATCH_BYTES_MAX
+                ? calls.quickCall(leader, request, timeout)
+                : calls.call(leader, request, timeout);
+    }
+
+    /** Backs off longer if a leader on an older build cannot decode the batch: only a new leader can help. */
+    private static Duration pause(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        boolean unreadable =
+                cause instanceof PeerRefusalException refusal && refusal.reason() == Refusal.Reason.INVALID;
+        return unreadable ? ProposalLimits.POLL_INTERVAL : ProposalLimits.RETRY_AFTER;
+    }
+
+    /** Other peers' batches may wait for this thread to append them. */
+    void pump() {
+        log.pump();
+    }
+}

@@ -1,0 +1,178 @@
+package io.cairn.consensus.propose;
+
+import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.WriteTrace;
+import io.cairn.store.command.Batch;
+import io.cairn.store.command.Outcome;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * A batch in flight. Its sequence number and bytes stay the same across retries. Only its execution decides
+ * the outcome: a leader's response, or lack of one, says nothing about the copies already sent.
+ */
+final class InFlight {
+    /** State of the latest copy. */
+    private enum State {
+        /** Needs sending: no copy was sent, or the latest is not in any log. */
+        UNSENT,
+        /** Sent; no response yet. */
+        SENT,
+        /** In the log of the leader of its term. */
+        APPENDED
+    }
+
+    /** @param term the term of the leader that the copy was sent to */
+    private record Copy(State state, long term, int number) {}
+
+    private final Batch batch;
+    private final byte[] bytes;
+    private final List<PendingCommand> waiting;
+    private final List<WriteTrace> traces = new ArrayList<>();
+    private final long sinceNanos;
+    private final AtomicReference<Copy> copy = new AtomicReference<>(new Copy(State.UNSENT, 0, 0));
+    private volatile int waitingAtEnd;
+    private volatile boolean done;
+
+    InFlight(Batch batch, byte[] bytes, List<PendingCommand> waiting, long sinceNanos) {
+        this.sinceNanos = sinceNanos;
+        this.batch = batch;
+        this.bytes = bytes;
+        this.waiting = waiting;
+        for (PendingCommand one : waiting) {
+            WriteTrace trace = one.trace();
+            if (trace != null) {
+                trace.batched(waiting.size(), bytes.length);
+                traces.add(trace);
+            }
+        }
+    }
+
+    Batch batch() {
+        return batch;
+    }
+
+    byte[] bytes() {
+        return bytes;
+    }
+
+    long sequence() {
+        return batch.sequence();
+    }
+
+    /** When its commands left the queue. */
+    long sinceNanos() {
+        return sinceNanos;
+    }
+
+    /** The command that has waited longest. */
+    PendingCommand oldest() {
+        return Collections.min(waiting, (a, b) -> Long.signum(a.deadlineNanos() - b.deadlineNanos()));
+    }
+
+    private Copy latest() {
+        return Objects.requireNonNull(copy.get());
+    }
+
+    /** How often it was sent. */
+    int copies() {
+        return latest().number();
+    }
+
+    boolean done() {
+        return done;
+    }
+
+    /** Whether a copy must be sent to this term's leader because it has none. */
+    boolean needsCopyFor(long term) {
+        Copy newest = latest();
+        return newest.state() == State.UNSENT || newest.term() < term;
+    }
+
+    /** Numbers the copy that is about to be sent. */
+    int sending(long term) {
+        int number = latest().number() + 1;
+        copy.set(new Copy(State.SENT, term, number));
+        traces.forEach(trace -> trace.sent(term));
+        return number;
+    }
+
+    void appended(int number) {
+        traces.forEach(WriteTrace::accepted);
+        copy.updateAndGet(c -> c.number() == number ? new Copy(State.APPENDED, c.term(), number) : c);
+    }
+
+    /** The copy may have been lost; resending is safe. */
+    void failed(int number) {
+        copy.updateAndGet(c -> c.number() == number && c.state() == State.SENT ? lost(c) : c);
+    }
+
+    /** An entry of a higher term was applied and the batch was not executed: its older copies are in no log. */
+    void reachedTerm(long term) {
+        copy.updateAndGet(c -> c.term() < term ? lost(c) : c);
+    }
+
+    /**
+     * The batch before this one is done and will not be sent again. Unless it reached the log of the same leader, that
+     * leader holds this one's copy back in vain.
+     */
+    void predecessorDone(InFlight predecessor) {
+        Copy before = predecessor.latest();
+        copy.updateAndGet(c -> {
+            boolean released = before.state() == State.APPENDED && before.term() == c.term();
+            return c.state() == State.SENT && !released ? lost(c) : c;
+        });
+    }
+
+    private static Copy lost(Copy c) {
+        return new Copy(State.UNSENT, c.term(), c.number());
+    }
+
+    /** The commands that had queued up when it was executed, before its own clients could send again. */
+    int waitingAtEnd() {
+        return waitingAtEnd;
+    }
+
+    /** @param queued the number of commands that wait for later batches */
+    void executed(List<Outcome> outcomes, int queued) {
+        waitingAtEnd = queued;
+        done = true;
+        traces.forEach(WriteTrace::applied);
+        for (int i = 0; i < outcomes.size(); i++) {
+            waiting.get(i).outcome().complete(outcomes.get(i));
+        }
+    }
+
+    /** Fails all commands: the batch will not be executed here, or its outcomes are unavailable. */
+    void giveUp(UnavailableException.Reason reason) {
+        done = true;
+        waiting.forEach(w -> w.fail(reason));
+    }
+
+    /** Fails all commands at shutdown. Their outcome is unknown unless no copy was ever sent. */
+    void stop() {
+        giveUp(latest().number() == 0 ? UnavailableException.Reason.STOPPED : UnavailableException.Reason.TIMED_OUT);
+    }
+
+    /**
+     * Times out expired commands. The batch stays in flight, unless it was never sent: then it is in no log and ends
+     * with its last command. Sending thread only.
+     *
+     * @return the number of commands that this call timed out
+     */
+    int expire(long nowNanos) {
+        int expired = 0;
+        for (PendingCommand w : waiting) {
+            if (w.expired(nowNanos) && w.fail(UnavailableException.Reason.TIMED_OUT)) {
+                expired++;
+            }
+        }
+        if (latest().number() == 0 && waiting.stream().allMatch(w -> w.outcome().isDone())) {
+            done = true;
+        }
+        return expired;
+    }
+}

@@ -1,0 +1,92 @@
+package io.cairn.consensus.propose;
+
+import io.cairn.consensus.raft.Pipelining;
+import java.time.Duration;
+
+/** Limits and timeouts of the write path. */
+public final class ProposalLimits {
+    /** As in etcd: 5 s plus two election timeouts. */
+    public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
+
+    /** Maximum queued commands per peer. At 20,000 writes a second, less than half a second of work. */
+    static final int WAITING_MAX = 8192;
+
+    /** What a command costs besides its bytes when clients take turns: about what its call holds on the heap. */
+    static final int COMMAND_OVERHEAD_BYTES = 1 << 10;
+
+    /** Commands of one batch: enough for any number of clients in practice, small enough to apply in milliseconds. */
+    static final int BATCH_COMMANDS_MAX = 2048;
+
+    /** Target batch size. A single command of the maximum size is still accepted. */
+    static final int BATCH_BYTES_GOAL = 1 << 20;
+
+    /**
+     * Target batch size while a quiet client writes beside a backlog. Its write waits for the batch in flight and then for
+     * its own, so their size is its latency. The backlog pays for more entries.
+     */
+    static final int SHORT_BATCH_BYTES_GOAL = 256 << 10;
+
+    /** How many batches are short after a quiet client's write: some seconds' worth. */
+    static final int SHORT_BATCHES = 128;
+
+    /** Clients that send larger writes, even one at a time, gain more from full batches than from short ones. */
+    static final int QUIET_WRITE_BYTES_MAX = 16 << 10;
+
+    /** The longest that a batch or an entry waits for more commands. docs/benchmarks.md has the measurements. */
+    static final Duration LINGER = Duration.ofMillis(8);
+
+    /** Nor does it wait longer than this many times what the last one took, so that a fast cluster stays fast. */
+    static final int LINGER_ROUND_TRIPS = 2;
+
+    /** With fewer clients than this, an extra entry is cheaper than lingering. */
+    static final int LINGER_FROM = 4;
+
+    /** With this many commands, the fixed cost of an entry no longer matters. */
+    static final int LINGER_COMMANDS_MAX = 256;
+
+    /** The same in bytes. */
+    static final int LINGER_BYTES_MAX = 256 << 10;
+
+    /** Lingering pauses once it has run out of time this much more often than not. A collection causes one or two misses. */
+    static final int LINGER_MISSES_MAX = 4;
+
+    /** About a hundred entries, so that few writes pay for the next attempt. */
+    static final Duration LINGER_PAUSE = Duration.ofMillis(250);
+
+    /** Target entry size when combining batches. */
+    static final int ENTRY_BYTES_GOAL = 2 << 20;
+
+    /** Maximum batches queued on the leader. Half of it holds the full windows of eight peers. */
+    static final int WAITING_BATCHES_MAX = 16 * Pipelining.DEPTH_MAX;
+
+    /** Maximum encoded command size; above the largest that the API accepts (10 MiB). */
+    static final int COMMAND_BYTES_MAX = 21 << 19;
+
+    /** A batch of up to this size is forwarded as a quick call: appending it takes less time than a thread switch. */
+    static final int QUICK_BATCH_BYTES_MAX = 32 << 10;
+
+    /** Timeout after which a forwarded batch is resent to the leader or its successor. */
+    static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Minimum supported bandwidth between peers; used to extend the timeout for large batches. */
+    private static final long LINE_BYTES_PER_SECOND = 1L << 20;
+
+    /** Pause after a rejection: an election or a full queue needs a moment, not a busy loop. */
+    static final Duration RETRY_AFTER = Duration.ofMillis(5);
+
+    /** How often deadlines and leadership are checked in the absence of wakeups. */
+    static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    /** The check interval when idle; any new command wakes the proposer. */
+    static final Duration IDLE_POLL_INTERVAL = Duration.ofMillis(250);
+
+    /** Maximum committed but unapplied entries; beyond this, responses would be too late. As in etcd. */
+    public static final long LAG_MAX = 5000;
+
+    private ProposalLimits() {}
+
+    /** Round-trip timeout for forwarding a batch; the bytes include those of the batches ahead of it. */
+    static Duration forwardTimeout(long bytes) {
+        return FORWARD_TIMEOUT.plusMillis(1000L * bytes / LINE_BYTES_PER_SECOND);
+    }
+}

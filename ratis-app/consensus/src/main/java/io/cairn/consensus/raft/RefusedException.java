@@ -1,0 +1,33 @@
+package io.cairn.consensus.raft;
+
+/** The log rejected a proposal or configuration change; this attempt appended nothing. */
+public final class RefusedException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    /** The reason for the rejection. */
+    public enum Reason {
+        NOT_LEADER,
+        /** This peer is the leader, but not in the proposal's term. */
+        WRONG_TERM,
+        /** This peer is the leader, but has not yet applied an entry of its term. */
+        NOT_READY,
+        TOO_BUSY,
+        TOO_LARGE
+    }
+
+    private final Reason reason;
+
+    public RefusedException(Reason reason) {
+        super(reason.name(), null, false, false);
+        this.reason = reason;
+    }
+
+    public RefusedException(Reason reason, Throwable cause) {
+        super(reason.name() + ": " + cause.getMessage(), null, false, false);
+        this.reason = reason;
+    }
+
+    public Reason reason() {
+        return reason;
+    }
+}

@@ -1,0 +1,89 @@
+package io.cairn.consensus.ratis;
+
+import io.cairn.consensus.ratis.rpc.RaftRpcType;
+import io.cairn.consensus.ratis.storage.OneDirectoryProperties;
+import io.cairn.consensus.ratis.storage.RaftLogFiles;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys.LeaderElection;
+import org.apache.ratis.server.RaftServerConfigKeys.Log;
+import org.apache.ratis.server.RaftServerConfigKeys.RetryCache;
+import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
+import org.apache.ratis.server.RaftServerConfigKeys.Snapshot;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
+
+/** Every Ratis knob that differs from its default, with the reason. */
+final class RaftSettings {
+    /** Purging deletes whole files, so small ones keep the log close to what is needed. */
+    static final long SEGMENT_BYTES = 8L << 20;
+
+    private RaftSettings() {}
+
+    static RaftProperties properties(RatisServer.Options options) {
+        RaftProperties p = new OneDirectoryProperties(options.directory());
+        // Also set as a string, or a copy of these properties would fall back to a temporary directory.
+        RaftServerConfigKeys.setStorageDir(p, List.of(options.directory().toFile()));
+        p.set(RaftConfigKeys.Rpc.TYPE_KEY, RaftRpcType.class.getName());
+        elections(p, options.electionTimeout());
+        log(p, Math.min(SEGMENT_BYTES, options.memory().logSegmentBytes()));
+        replication(p);
+        snapshots(p);
+        return p;
+    }
+
+    private static void elections(RaftProperties p, Duration timeout) {
+        Rpc.setTimeoutMin(p, millis(timeout.toMillis()));
+        Rpc.setTimeoutMax(p, millis(2 * timeout.toMillis()));
+        // At the first start there is no leader to wait for. Do not go lower: votes must also arrive within this
+        // timeout, and each takes several fsyncs.
+        Rpc.setFirstElectionTimeoutMin(p, millis(timeout.toMillis() / 2));
+        Rpc.setFirstElectionTimeoutMax(p, millis(timeout.toMillis()));
+        // The default of 10 s keeps an ex-leader from campaigning when it may be the only one that can win.
+        LeaderElection.setLeaderStepDownWaitTime(p, millis(timeout.toMillis()));
+        // A long pause must not close the server; what a resumed leader may do is guarded by terms.
+        RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(1, TimeUnit.DAYS));
+        // A joiner may take a long time to fetch a snapshot; the timeout applies to its replies, not the total.
+        RaftServerConfigKeys.setStagingTimeout(p, TimeDuration.valueOf(60, TimeUnit.SECONDS));
+    }
+
+    private static void log(RaftProperties p, long segmentBytes) {
+        Log.setSegmentSizeMax(p, SizeInBytes.valueOf(segmentBytes));
+        // Preallocate whole segments: an fsync into preallocated space takes 60% as long as one after an append.
+        Log.setPreallocatedSize(p, SizeInBytes.valueOf(segmentBytes));
+        // The longest entry must fit, with its length and checksum.
+        Log.setWriteBufferSize(p, SizeInBytes.valueOf(RaftLogFiles.ENTRY_BYTES_MAX + (1 << 10)));
+        Log.setForceSyncNum(p, 1024);
+        Log.setSegmentCacheNumMax(p, 2);
+        // Followers learn of commits from heartbeats; a log entry for each commit would double the log.
+        Log.setLogMetadataEnabled(p, false);
+        Log.setReadLockEnabled(p, false);
+        Log.setPurgeUptoSnapshotIndex(p, true);
+        Log.setPurgeGap(p, 1);
+        Log.setCorruptionPolicy(p, Log.CorruptionPolicy.EXCEPTION);
+        Log.setUnsafeFlushEnabled(p, false);
+        Log.setAsyncFlushEnabled(p, false);
+        // Every in-process request has a new id, so the retry cache only wastes memory.
+        RetryCache.setExpiryTime(p, TimeDuration.valueOf(5, TimeUnit.SECONDS));
+    }
+
+    private static void replication(RaftProperties p) {
+        Log.Appender.setBufferByteLimit(p, SizeInBytes.valueOf(RaftLogFiles.ENTRY_BYTES_MAX));
+        // RaftCallGuard admits one append at a time, so Ratis need not queue them on another thread.
+        p.setBoolean("raft.server.log.append-entries.compose.enabled", false);
+    }
+
+    private static void snapshots(RaftProperties p) {
+        Snapshot.setAutoTriggerEnabled(p, false);
+        // Notification mode: we transfer snapshots ourselves; Ratis moves no files and swaps no directories.
+        Log.Appender.setInstallSnapshotEnabled(p, false);
+    }
+
+    private static TimeDuration millis(long millis) {
+        return TimeDuration.valueOf(millis, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,381 @@
+package io.cairn.consensus.ratis;
+
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.consensus.Role;
+import io.cairn.consensus.SnapshotControl.RaftLogExtent;
+import io.cairn.consensus.raft.LeaderRaftLog;
+import io.cairn.consensus.raft.MemberChanges;
+import io.cairn.consensus.raft.RefusedException;
+import io.cairn.consensus.ratis.convert.RaftGroups;
+import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.consensus.ratis.repair.LeaderContact;
+import io.cairn.consensus.ratis.rpc.Replicators;
+import io.cairn.consensus.ratis.storage.PurgeableRaftLog;
+import io.cairn.consensus.ratis.storage.RaftLogFiles;
+import io.cairn.store.command.Entry;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
+import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This peer's replica of the Raft log. It is empty and knows no leader until a {@link RatisServer} has opened it.
+ * Thread-safe; methods do not block unless documented.
+ */
+public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRaftLog {
+    /** Ratis' entry size limit, minus headroom for its framing. */
+    public static final int ENTRY_BYTES_MAX = RaftLogFiles.ENTRY_BYTES_MAX - (1 << 20);
+
+    /** The largest size of a log segment, which is fully preallocated. */
+    public static final long SEGMENT_BYTES = RaftSettings.SEGMENT_BYTES;
+
+    /** Cached because every read round and peer call needs the configuration. */
+    private record Converted(RaftConfiguration from, Configuration to) {}
+
+    /**
+     * The parts of a running log. During an install they are closed, and then replaced.
+     *
+     * @param closed completes when the division begins to close
+     */
+    record Running(
+            Division division, Replicators replicators, FollowerMonitor followers, CompletableFuture<?> closed) {}
+
+    private final ClientId clientId = ClientId.randomId();
+    private final AtomicLong callId = new AtomicLong();
+    private final HighWaterMark clusterCommit = new HighWaterMark(this::clusterCommitNow);
+    private volatile @Nullable Running running;
+    private volatile @Nullable Converted converted;
+
+    void open(Running parts) {
+        running = parts;
+    }
+
+    private Running running() {
+        Running current = running;
+        if (current == null) {
+            throw new IllegalStateException("the Raft log is not open yet");
+        }
+        return current;
+    }
+
+    /** Null until the log is open. */
+    @Nullable
+    Division division() {
+        Running current = running;
+        return current == null ? null : current.division();
+    }
+
+    private RaftServer server() {
+        return running().division().getRaftServer();
+    }
+
+    public static Path directory(Path directory, long clusterId) {
+        return directory
+                .resolve(RaftIds.groupId(clusterId).getUuid().toString())
+                .resolve("current");
+    }
+
+    /** The files of a cluster's log, whether or not it is open. */
+    public static RaftLogFiles files(Path directory, long clusterId) {
+        return new RaftLogFiles(directory(directory, clusterId));
+    }
+
+    /** Whether the log exists yet. */
+    public boolean isOpen() {
+        return running != null;
+    }
+
+    @Override
+    public long term() {
+        Division current = division();
+        return current == null ? 0 : current.getInfo().getCurrentTerm();
+    }
+
+    @Override
+    public long leader() {
+        Division current = division();
+        RaftPeerId leader = current == null ? null : current.getInfo().getLeaderId();
+        return leader == null ? 0 : RaftIds.id(leader);
+    }
+
+    public boolean leads() {
+        Division current = division();
+        return current != null && current.getInfo().isLeader();
+    }
+
+    @Override
+    public boolean leadsReady() {
+        Division current = division();
+        return current != null && current.getInfo().isLeaderReady();
+    }
+
+    public Role role() {
+        Division current = division();
+        if (current == null) {
+            return Role.CANDIDATE;
+        }
+        return switch (current.getInfo().getCurrentRole()) {
+            case LEADER -> Role.LEADER;
+            case FOLLOWER -> Role.FOLLOWER;
+            case LISTENER -> Role.LISTENER;
+            default -> Role.CANDIDATE;
+        };
+    }
+
+    @Override
+    public long commit() {
+        Division current = division();
+        return current == null ? 0 : current.getRaftLog().getLastCommittedIndex() + 1;
+    }
+
+    /**
+     * The highest commit index seen from any peer. During catch-up it exceeds {@link #commit}, which is limited to the
+     * local log.
+     */
+    public long clusterCommit() {
+        return clusterCommit.value();
+    }
+
+    private long clusterCommitNow() {
+        Division current = division();
+        long highest = commit();
+        if (current != null) {
+            for (CommitInfoProto info : current.getCommitInfos()) {
+                highest = Math.max(highest, info.getCommitIndex() + 1);
+            }
+        }
+        return highest;
+    }
+
+    @Override
+    public long lastIndex() {
+        Division current = division();
+        TermIndex last = current == null ? null : lastEntry(current.getRaftLog());
+        return last == null ? commit() : last.getIndex() + 1;
+    }
+
+    private static @Nullable TermIndex lastEntry(RaftLog entries) {
+        try {
+            return entries.getLastEntryTermIndex();
+        } catch (IllegalStateException closedForInstall) {
+            return null;
+        }
+    }
+
+    /** Whether this peer follows a leader that it has heard from within the election timeout. */
+    public boolean hearsLeader() {
+        Division current = division();
+        return current != null && LeaderContact.isRecent(current);
+    }
+
+    @Override
+    public Configuration configuration() {
+        Division current = division();
+        if (current == null) {
+            return Configuration.EMPTY;
+        }
+        RaftConfiguration present = current.getRaftConf();
+        Converted last = converted;
+        if (last == null || last.from() != present) {
+            last = new Converted(present, RaftGroups.configuration(present));
+            converted = last;
+        }
+        return last.to();
+    }
+
+    @Override
+    public CompletableFuture<?> append(long term, Entry entry, byte[] bytes) throws RefusedException {
+        Division current = division();
+        if (current == null || !current.getInfo().isLeader()) {
+            throw new RefusedException(RefusedException.Reason.NOT_LEADER);
+        }
+        if (!current.getInfo().isLeaderReady()) {
+            throw new RefusedException(RefusedException.Reason.NOT_READY);
+        }
+        if (bytes.length > ENTRY_BYTES_MAX) {
+            throw new RefusedException(RefusedException.Reason.TOO_LARGE);
+        }
+        RaftClientRequest request = RaftClientRequest.newBuilder()
+                .setClientId(clientId)
+                .setServerId(current.getId())
+                .setGroupId(groupId())
+                .setCallId(callId.incrementAndGet())
+                .setMessage(new Proposal(term, entry, bytes))
+                .setType(RaftClientRequest.writeRequestType())
+                .build();
+        try {
+            // An immediate reply means the entry was not appended. Later outcomes come from apply, not this reply.
+            CompletableFuture<RaftClientReply> reply =
+                    ((RaftClientAsynchronousProtocol) current).submitClientRequestAsync(request);
+            if (reply.isDone()) {
+                throwRejection(reply.join().getException());
+            }
+            long index = lastIndex();
+            for (Participant member : configuration().current()) {
+                if (entry.isAwaitedAt(member.id())) {
+                    expediteCommit(member.id(), index);
+                }
+            }
+            return reply;
+        } catch (IOException | CompletionException e) {
+            throwRejection(e instanceof CompletionException ? e.getCause() : e);
+            throw new RefusedException(RefusedException.Reason.TOO_BUSY);
+        }
+    }
+
+    private static void throwRejection(@Nullable Throwable cause) throws RefusedException {
+        if (cause == null) {
+            return;
+        }
+        if (cause instanceof StateMachineException && cause.getCause() instanceof RefusedException refused) {
+            throw refused;
+        }
+        if (cause instanceof NotLeaderException) {
+            throw new RefusedException(RefusedException.Reason.NOT_LEADER);
+        }
+        throw new RefusedException(
+                cause instanceof LeaderNotReadyException
+                        ? RefusedException.Reason.NOT_READY
+                        : RefusedException.Reason.TOO_BUSY);
+    }
+
+    @Override
+    public void expediteCommit(long follower, long index) {
+        Running current = running;
+        if (current != null) {
+            current.replicators().expedite(follower, index);
+        }
+    }
+
+    @Override
+    public long earlyCommit() {
+        Running current = running;
+        return current == null ? 0 : current.replicators().earlyCommit(term());
+    }
+
+    @Override
+    public long roundTripNanos(long peer) {
+        Running current = running;
+        return current == null ? 0 : current.replicators().roundTripNanos(peer, configuration());
+    }
+
+    @Override
+    public CompletableFuture<?> purge(Duration timeout) {
+        SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
+                clientId, server().getId(), groupId(), callId.incrementAndGet(), timeout.toMillis(), 1);
+        // Ratis would let the request time out when it closes. An install supersedes the purge anyway.
+        return CompletableFuture.anyOf(running().closed(), succeeded(server().snapshotManagementAsync(request)));
+    }
+
+    /** Ratis reports a rejection as a normal reply; converts it to a failure. */
+    private static CompletableFuture<?> succeeded(CompletableFuture<RaftClientReply> reply) {
+        return reply.thenApply(r -> {
+            if (!r.isSuccess()) {
+                throw new CompletionException(r.getException());
+            }
+            return r;
+        });
+    }
+
+    /** With a null target, steps down without choosing a successor. */
+    @Override
+    public CompletableFuture<?> transfer(@Nullable Long target, Duration timeout) {
+        RaftPeerId newLeader = target == null ? null : RaftIds.peerId(target);
+        try {
+            return succeeded(server().transferLeadershipAsync(new TransferLeadershipRequest(
+                    clientId, server().getId(), groupId(), callId.incrementAndGet(), newLeader, timeout.toMillis())));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public CompletableFuture<?> reconfigure(Configuration from, List<Participant> to) {
+        requireOneVoterAtMost(from.current(), to);
+        SetConfigurationRequest.Arguments arguments =
+                RaftGroups.change(running().division().getRaftConf(), from, to);
+        try {
+            return succeeded(server().setConfigurationAsync(new SetConfigurationRequest(
+                            clientId, server().getId(), groupId(), callId.incrementAndGet(), arguments)))
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ChangeFailures.classify(failure)))
+                    // Ratis replies under its monitor, where a caller that goes on to the next change would deadlock.
+                    .whenCompleteAsync((done, failure) -> {}, task -> DaemonThreads.start("reconfigured", task));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * A leader that Ratis elects during joint consensus drops the old members at once, committed or not. That is safe only if
+     * every majority of the old voters overlaps every majority of the new ones (Ongaro's dissertation, section 4.1).
+     */
+    private static void requireOneVoterAtMost(List<Participant> from, List<Participant> to) {
+        Set<Long> changed = new HashSet<>();
+        for (Participant member : Stream.concat(from.stream(), to.stream()).toList()) {
+            if (member.voter() && !changed.add(member.id())) {
+                changed.remove(member.id());
+            }
+        }
+        if (changed.size() > 1) {
+            throw new IllegalArgumentException("more than one voter changes from " + from + " to " + to);
+        }
+    }
+
+    @Override
+    public long silentMillis(long peer) {
+        Running current = running;
+        return current == null ? Long.MAX_VALUE : current.followers().silentMillis(RaftIds.peerId(peer));
+    }
+
+    @Override
+    public long commitOf(long peer) {
+        Running current = running;
+        return current == null ? 0 : current.followers().commitOf(RaftIds.peerId(peer));
+    }
+
+    private RaftGroupId groupId() {
+        return running().division().getMemberId().getGroupId();
+    }
+
+    @Override
+    public RaftLogExtent extent() throws IOException {
+        return files().extent(lastIndex());
+    }
+
+    @Override
+    public RaftLogFiles files() {
+        return new RaftLogFiles(running()
+                .division()
+                .getRaftStorage()
+                .getStorageDir()
+                .getCurrentDir()
+                .toPath());
+    }
+}

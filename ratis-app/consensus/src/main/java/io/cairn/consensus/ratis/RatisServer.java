@@ -1,0 +1,315 @@
+package io.cairn.consensus.ratis;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.consensus.MemoryPlan;
+import io.cairn.consensus.raft.CommitListener;
+import io.cairn.consensus.ratis.convert.RaftGroups;
+import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.consensus.ratis.repair.ApplySignal;
+import io.cairn.consensus.ratis.repair.CacheEviction;
+import io.cairn.consensus.ratis.repair.CandidateOrder;
+import io.cairn.consensus.ratis.repair.DeadLeader;
+import io.cairn.consensus.ratis.repair.ElectionTimer;
+import io.cairn.consensus.ratis.repair.EntryPause;
+import io.cairn.consensus.ratis.repair.GrantedVotes;
+import io.cairn.consensus.ratis.repair.InstallRequests;
+import io.cairn.consensus.ratis.repair.QuorumWatchdog;
+import io.cairn.consensus.ratis.repair.RaftCallGuard;
+import io.cairn.consensus.ratis.repair.VoteRequests;
+import io.cairn.consensus.ratis.repair.VoterRole;
+import io.cairn.consensus.ratis.rpc.PeerTraffic;
+import io.cairn.consensus.ratis.rpc.RaftRpc;
+import io.cairn.consensus.ratis.rpc.RaftRpcType;
+import io.cairn.consensus.ratis.rpc.RaftService;
+import io.cairn.consensus.ratis.rpc.Replicators;
+import io.cairn.consensus.ratis.storage.TermDurability;
+import io.cairn.consensus.transport.PeerHandler;
+import io.cairn.store.model.Configuration;
+import io.cairn.tls.endpoint.TlsEndpoint;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongPredicate;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs Ratis behind the peer port, with Cairn's repairs around it. Thread-safe. */
+public final class RatisServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RatisServer.class);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+
+    /**
+     * @param directory Ratis' storage directory
+     * @param id this peer's Raft id
+     * @param listen the peer port; null for none
+     * @param tls null for plaintext
+     */
+    public record Options(
+            Path directory,
+            long id,
+            @Nullable InetSocketAddress listen,
+            Duration electionTimeout,
+            @Nullable TlsEndpoint tls,
+            MemoryPlan memory) {
+        Options(Path directory, long id, String host, int port, Duration electionTimeout) {
+            this(directory, id, new InetSocketAddress(host, port), electionTimeout, null, MemoryPlan.DEFAULT);
+        }
+    }
+
+    /**
+     * What Ratis is connected to.
+     *
+     * @param log shows Ratis' state once there is a cluster
+     * @param handler serves the calls on the peer port that are not Raft's
+     * @param paused whether a peer, this one included, accepts no entries for lack of disk space; called for every message
+     */
+    public record Connections(RatisLog log, CommitListener consumer, PeerHandler handler, LongPredicate paused) {}
+
+    private final Options options;
+    private final RatisLog log;
+    private final RaftServer server;
+    private final TermDurability durability;
+    private final CommitListener consumer;
+    private final EntryPause pause;
+    private final RaftCallGuard guard;
+    private final Replicators replicators;
+    private final RaftRpc rpc;
+    private final PeerTraffic traffic;
+
+    /** Null unless the log is open. */
+    private volatile @Nullable Opened opened;
+
+    private boolean closed;
+
+    /**
+     * What ends with a division.
+     *
+     * @param timers one thread serves both: the watchdog acts only on a leader, the election timer only on a follower
+     */
+    private record Opened(RatisLog.Running running, ElectionTimer timer, Scheduler timers) {}
+
+    RatisServer(
+            Options options, Connections connections, long clusterId, Configuration members, TermDurability durability)
+            throws IOException {
+        this.options = options;
+        this.log = connections.log();
+        this.durability = durability;
+        this.pause = new EntryPause(connections.paused());
+        this.consumer = connections.consumer();
+        CandidateOrder order = new CandidateOrder(log::term, options.electionTimeout());
+        InstallRequests install = new InstallRequests(consumer, this::install);
+        GrantedVotes votes = new GrantedVotes();
+        traffic = new PeerTraffic(options.id());
+        guard = new RaftCallGuard(log::division, durability, install, order, () -> pause.isPaused(options.id()));
+        replicators = new Replicators(pause, Clock.SYSTEM);
+        rpc = new RaftRpc(
+                options.listen(),
+                options.tls(),
+                new RaftService(
+                        guard,
+                        connections.handler(),
+                        new DeadLeader(new Followed(), options.electionTimeout()),
+                        traffic),
+                new VoteRequests(this::division, durability, order, votes),
+                replicators,
+                traffic);
+        RaftServer.Builder builder = RaftServer.newBuilder()
+                .setServerId(RaftIds.peerId(options.id()))
+                .setProperties(RaftSettings.properties(options))
+                .setParameters(RaftRpcType.parameters(rpc))
+                .setOption(RaftStorage.StartupOption.RECOVER)
+                .setStateMachineRegistry(gid -> new RatisStateMachine(consumer, log, durability, votes, install));
+        if (clusterId != 0) {
+            durability.watch(RatisLog.directory(options.directory(), clusterId));
+            builder.setGroup(RaftGroups.group(clusterId, members));
+        }
+        this.server = builder.build();
+    }
+
+    /**
+     * Prepares the log.
+     *
+     * @param clusterId 0 if this peer has no cluster yet; {@link #createLog} supplies it later
+     * @param members the initial configuration, if there is a cluster
+     */
+    public static RatisServer open(Options options, Connections connections, long clusterId, Configuration members)
+            throws IOException {
+        return new RatisServer(
+                options, connections, clusterId, members, new TermDurability(connections.consumer()::failed));
+    }
+
+    public RatisLog log() {
+        return log;
+    }
+
+    /** Opens the peer port and, when there is a cluster, the log. Raft calls are rejected until {@link #acceptRaftCalls}. */
+    public void start(long clusterId) throws IOException {
+        server.start();
+        if (clusterId != 0) {
+            openLog(RaftIds.groupId(clusterId));
+        }
+    }
+
+    /** Creates the log for this peer's new cluster. Blocks. Raft calls are rejected until {@link #acceptRaftCalls}. */
+    public void createLog(long clusterId, Configuration members) throws IOException {
+        durability.watch(RatisLog.directory(options.directory(), clusterId));
+        addGroup(RaftGroups.group(clusterId, members));
+    }
+
+    private void addGroup(RaftGroup group) throws IOException {
+        await(server.groupManagementAsync(
+                GroupManagementRequest.newAdd(ClientId.randomId(), server.getId(), 1, group, false)));
+        openLog(group.getGroupId());
+    }
+
+    /** Starts accepting Raft calls. Everything written so far must already be crash-safe. */
+    public void acceptRaftCalls() {
+        durability.open();
+    }
+
+    /** Rejects Raft messages from these peers, by Raft id. For tests. */
+    public void rejectCallsFrom(LongPredicate senders) {
+        guard.rejectCallsFrom(senders);
+    }
+
+    /** Lets a test stand in for the other peers without sockets: it calls the returned guard in their name. */
+    RaftCallGuard connect(RaftRpc.Network others) {
+        rpc.sendThrough(others);
+        return guard;
+    }
+
+    /** Acts as if the leader's process had exited. For tests without sockets. */
+    void leaderDied(long leader) {
+        new Followed().died(RaftIds.peerId(leader));
+    }
+
+    /** Adds the repairs that need a running division, and opens the log to the rest of the peer. */
+    private void openLog(RaftGroupId group) throws IOException {
+        Division division = server.getDivision(group);
+        Duration timeout = options.electionTimeout();
+        ApplySignal.install(division);
+        VoterRole.start(division);
+        FollowerMonitor followers = new FollowerMonitor(division, pause, successor -> log.transfer(successor, timeout));
+        RatisLog.Running running = new RatisLog.Running(division, replicators, followers, new CompletableFuture<>());
+        log.open(running);
+        division.getRaftLog().updateCommitIndex(machine(division).storedCommit() - 1, log.term(), false);
+        Scheduler timers = new ThreadScheduler("raft-timers");
+        new QuorumWatchdog(followers, timeout, Clock.SYSTEM).start(timers);
+        ElectionTimer timer = new ElectionTimer(division, guard::betweenAppends, timeout, Clock.SYSTEM);
+        timer.start(timers);
+        opened = new Opened(running, timer, timers);
+    }
+
+    private Division division(RaftGroupId group) throws IOException {
+        return server.getDivision(group);
+    }
+
+    private static RatisStateMachine machine(Division division) {
+        return (RatisStateMachine) division.getStateMachine();
+    }
+
+    /**
+     * Takes on a fetched snapshot the way a start does: with Ratis closed, so that it reads log and configuration afresh.
+     * The peer port stays open, but no Raft message passes meanwhile.
+     */
+    private synchronized void install() throws IOException {
+        if (closed) {
+            throw new IOException("this peer is stopping");
+        }
+        Division division = Objects.requireNonNull(log.division());
+
+        durability.close();
+        try {
+            removeGroup(division);
+            consumer.install();
+            // The store has a configuration by now, which takes the place of the initial one.
+            addGroup(RaftGroup.valueOf(division.getMemberId().getGroupId()));
+        } catch (IOException | RuntimeException | Error e) {
+            consumer.failed("the install of a snapshot", e);
+            throw e;
+        }
+        durability.open();
+    }
+
+    private void removeGroup(Division division) throws IOException {
+        machine(division).closing();
+        stopRepairs();
+        await(server.groupManagementAsync(GroupManagementRequest.newRemove(
+                ClientId.randomId(), server.getId(), 1, division.getMemberId().getGroupId(), false, false)));
+        // Ratis closes without its monitor, under which a heartbeat may still be writing a new term.
+        synchronized (division) {
+            LOG.debug("closed the log in term {}", division.getInfo().getCurrentTerm());
+        }
+    }
+
+    private void stopRepairs() {
+        Opened last = opened;
+        opened = null;
+        if (last != null) {
+            last.timers().close();
+            last.running().closed().complete(null);
+            CacheEviction.stop(last.running().division());
+        }
+    }
+
+    private final class Followed implements DeadLeader.Followed {
+        @Override
+        public @Nullable String addressOf(RaftPeerId peer) {
+            Division current = log.division();
+            if (current == null || !peer.equals(current.getInfo().getLeaderId())) {
+                return null;
+            }
+            RaftPeer leader = current.getRaftConf().getPeer(peer);
+            return leader == null ? null : leader.getAddress();
+        }
+
+        @Override
+        public boolean died(RaftPeerId leader) {
+            Opened current = opened;
+            return current == null || current.timer().leaderDied(leader);
+        }
+    }
+
+    private static void await(CompletableFuture<?> future) throws IOException {
+        try {
+            future.get(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause());
+        } catch (TimeoutException e) {
+            throw new IOException("Ratis did not open or close the Raft log within " + START_TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted");
+        }
+    }
+
+    /** Closes the log once all committed entries are applied. Blocks. */
+    @Override
+    public synchronized void close() throws IOException {
+        closed = true;
+        stopRepairs();
+        try {
+            server.close();
+        } finally {
+            traffic.close();
+        }
+    }
+}

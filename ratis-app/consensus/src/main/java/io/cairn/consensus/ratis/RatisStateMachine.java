@@ -1,0 +1,294 @@
+package io.cairn.consensus.ratis;
+
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.consensus.raft.CommitListener;
+import io.cairn.consensus.raft.RaftState;
+import io.cairn.consensus.raft.RefusedException;
+import io.cairn.consensus.ratis.convert.RaftGroups;
+import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.consensus.ratis.repair.GrantedVotes;
+import io.cairn.consensus.ratis.repair.InstallRequests;
+import io.cairn.consensus.ratis.storage.CommitIndexFile;
+import io.cairn.consensus.ratis.storage.RaftLogDurability;
+import io.cairn.consensus.ratis.storage.TermDurability;
+import io.cairn.store.command.AuthCommand;
+import io.cairn.store.command.Batch;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Entry;
+import io.cairn.store.command.EntryCodec;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.model.FaultException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.JavaUtils;
+import org.jspecify.annotations.Nullable;
+
+/** Turns Ratis' callbacks into calls of a {@link CommitListener} and of the repairs. */
+final class RatisStateMachine extends BaseStateMachine {
+    private static final CompletableFuture<Void> FLUSHED = CompletableFuture.completedFuture(null);
+    private static final CompletableFuture<Message> DONE = CompletableFuture.completedFuture(Message.EMPTY);
+
+    /** Bounds how far a power loss can set a peer back, for as long as it finds no majority. */
+    private static final Duration COMMIT_SYNC_INTERVAL = Duration.ofSeconds(1);
+
+    private final CommitListener consumer;
+    private final RaftState log;
+    private final TermDurability durability;
+    private final GrantedVotes votes;
+    private final RaftLogDurability logFiles;
+    private final InstallRequests install;
+    private final Scheduler commitSync = new ThreadScheduler("commit-sync");
+    private volatile @Nullable CommitIndexFile commitIndex;
+    private volatile boolean closing;
+
+    RatisStateMachine(
+            CommitListener consumer,
+            RaftState log,
+            TermDurability durability,
+            GrantedVotes votes,
+            InstallRequests install) {
+        this.consumer = consumer;
+        this.log = log;
+        this.durability = durability;
+        this.votes = votes;
+        this.logFiles = new RaftLogDurability(durability.sync());
+        this.install = install;
+    }
+
+    /** Ratis only needs a snapshot's last position; Cairn manages the files. */
+    private record LastIncluded(TermIndex termIndex) implements SnapshotInfo {
+        @Override
+        public TermIndex getTermIndex() {
+            return termIndex;
+        }
+
+        @Override
+        public List<FileInfo> getFiles() {
+            return List.of();
+        }
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
+        super.initialize(server, groupId, storage);
+        Path current = storage.getStorageDir().getCurrentDir().toPath();
+        commitIndex = CommitIndexFile.open(current);
+        commitSync.every(COMMIT_SYNC_INTERVAL, this::syncCommitIndex);
+        logFiles.watch(current);
+        getLifeCycle().startAndTransition(() -> {});
+    }
+
+    /** The last index that this peer has recorded as committed, in this run or an earlier one. */
+    long storedCommit() {
+        return commitIndex().index();
+    }
+
+    private CommitIndexFile commitIndex() {
+        return Objects.requireNonNull(commitIndex, "the Raft log has not been opened");
+    }
+
+    private void syncCommitIndex() {
+        try {
+            commitIndex().sync();
+        } catch (IOException e) {
+            // Closing interrupts a sync.
+            if (!closing) {
+                consumer.failed("write of the commit index", e);
+            }
+        }
+    }
+
+    /** Records the commit index before anyone can see an entry's effect. One write covers all that is committed by now. */
+    private EntryId committed(long term, long raftIndex) throws IOException {
+        EntryId entryId = RaftIds.entryId(term, raftIndex);
+        if (entryId.index() > storedCommit()) {
+            commitIndex().raise(Math.max(entryId.index(), log.commit()));
+        }
+        return entryId;
+    }
+
+    /** Access that this peer has withdrawn must not return, even after a power loss. */
+    private static boolean changesAccess(Entry entry) {
+        for (Batch batch : entry.batches()) {
+            for (Command command : batch.commands()) {
+                if (command instanceof AuthCommand) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Called by Ratis' log thread before it fsyncs and acknowledges its writes. */
+    @Override
+    public CompletableFuture<Void> flush(long index) {
+        try {
+            logFiles.ensure();
+            return FLUSHED;
+        } catch (IOException failure) {
+            return CompletableFuture.failedFuture(failure);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> truncate(long index) {
+        return logFiles.truncation();
+    }
+
+    @Override
+    public TermIndex getLastAppliedTermIndex() {
+        return RaftIds.termIndex(consumer.delivered());
+    }
+
+    @Override
+    public @Nullable SnapshotInfo getLatestSnapshot() {
+        EntryId reported = consumer.reported();
+        return reported.index() == 0 ? null : new LastIncluded(RaftIds.termIndex(reported));
+    }
+
+    /** Takes none: Cairn has done that already. Ratis purges the log up to the index that this returns. */
+    @Override
+    public long takeSnapshot() {
+        return consumer.report().index() - 1;
+    }
+
+    @Override
+    public TransactionContext startTransaction(RaftClientRequest request) {
+        Proposal proposal = (Proposal) request.getMessage();
+        return TransactionContext.newBuilder()
+                .setStateMachine(this)
+                .setClientRequest(request)
+                .setLogData(proposal.content())
+                .setStateMachineContext(proposal)
+                .build();
+    }
+
+    /** Runs under the server's monitor, so the current term is the term that the entry gets. */
+    @Override
+    public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
+        if (transaction.getStateMachineContext() instanceof Proposal proposal && proposal.term() != log.term()) {
+            throw new StateMachineException(
+                    "made for term " + proposal.term(),
+                    new RefusedException(RefusedException.Reason.WRONG_TERM),
+                    false);
+        }
+        return transaction;
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        try {
+            ByteString data = entry.getStateMachineLogEntry().getLogData();
+            Entry contents = transaction.getStateMachineContext() instanceof Proposal proposal
+                    ? proposal.entry()
+                    : EntryCodec.decode(data.asReadOnlyByteBuffer());
+            EntryId entryId = committed(entry.getTerm(), entry.getIndex());
+            if (changesAccess(contents)) {
+                commitIndex().sync();
+            }
+            consumer.apply(entryId, contents, data.size());
+            return DONE;
+        } catch (Throwable unexpected) {
+            throw fatal("apply of entry " + entry.getIndex(), unexpected);
+        }
+    }
+
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        try {
+            consumer.configuration(committed(term, index), RaftIds.configuration(configuration));
+        } catch (Throwable unexpected) {
+            throw fatal("apply of configuration " + index, unexpected);
+        }
+    }
+
+    @Override
+    public void notifyTermIndexUpdated(long term, long index) {
+        try {
+            consumer.advance(RaftIds.entryId(term, index));
+        } catch (Throwable unexpected) {
+            throw fatal("apply of entry " + index, unexpected);
+        }
+    }
+
+    private FaultException fatal(String what, Throwable cause) {
+        consumer.failed(what, cause);
+        return new FaultException(what, cause);
+    }
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        if (member.getPeerId().equals(leader)) {
+            requireElected(member);
+            durability.ensureOwn(log.term());
+        }
+        install.leaderChanged(log.term());
+        consumer.leadershipChanged();
+    }
+
+    /** Ratis has not sent anything as the leader yet, and will not if this throws. */
+    private void requireElected(RaftGroupMemberId self) {
+        // Not through the log: an only voter may be elected before that has been opened.
+        Division division = JavaUtils.callAsUnchecked(() -> getServer().join().getDivision(self.getGroupId()));
+        long term = division.getInfo().getCurrentTerm();
+        if (!votes.elect(RaftIds.id(self.getPeerId()), term, RaftGroups.configuration(division.getRaftConf()))) {
+            throw fatal("the election", new IllegalStateException("about to lead term " + term + " without its votes"));
+        }
+    }
+
+    @Override
+    public void notifyLeaderReady() {
+        consumer.leadershipChanged();
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, LogEntryProto failed) {
+        consumer.failed("write of the Raft log", cause);
+    }
+
+    @Override
+    public void notifyServerShutdown(RoleInfoProto role, boolean all) {
+        consumer.failed("the Raft server was shut down", new IOException(all ? "server closed" : "election failed"));
+    }
+
+    /** Announces that the division is about to be closed on purpose. */
+    void closing() {
+        closing = true;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (!closing) {
+            consumer.failed("the Raft server closed", new IOException("division closed"));
+        }
+        commitSync.close();
+        CommitIndexFile file = commitIndex;
+        if (file != null) {
+            file.close();
+        }
+    }
+}

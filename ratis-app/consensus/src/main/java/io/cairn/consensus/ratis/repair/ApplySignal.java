@@ -1,0 +1,53 @@
+package io.cairn.consensus.ratis.repair;
+
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.util.AwaitForSignal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Wakes the apply thread for every commit. Ratis 3.3.0 forgets a signal that arrives between that thread's check of the
+ * commit index and its wait, so the entry's clients wait 100 ms for the next check.
+ */
+public final class ApplySignal extends AwaitForSignal {
+    private static final Logger LOG = LoggerFactory.getLogger(ApplySignal.class);
+
+    private final Semaphore signals = new Semaphore(0);
+
+    ApplySignal() {
+        super("apply");
+    }
+
+    /** Puts a signal in the place of Ratis' own. */
+    interface Slot {
+        void set(AwaitForSignal signal) throws IllegalAccessException;
+    }
+
+    /** Replaces the signal of a division's apply thread, or logs a warning if the JVM does not allow that. */
+    public static void install(Division division) {
+        install(signal -> RatisInternals.get().setApplySignal(division, signal));
+    }
+
+    static void install(Slot slot) {
+        try {
+            slot.set(new ApplySignal());
+        } catch (IllegalAccessException denied) {
+            LOG.warn("this JVM denies writes to final fields, so some commands will be applied up to 100 ms late;"
+                    + " start it with --enable-final-field-mutation=ALL-UNNAMED");
+        }
+    }
+
+    @Override
+    public boolean await(long time, TimeUnit unit) throws InterruptedException {
+        boolean signalled = signals.tryAcquire(time, unit);
+        signals.drainPermits();
+        return signalled;
+    }
+
+    @Override
+    public void signal() {
+        signals.release();
+    }
+}

@@ -1,0 +1,232 @@
+package io.cairn.consensus.ratis.repair;
+
+import io.cairn.consensus.StartRefusedException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLConnection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.AwaitToRun;
+import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Every private member of Ratis that Cairn uses; docs/ratis.md says why. All are resolved when the first peer starts,
+ * so that an unsupported Ratis is refused then, and does not fail at the first failover. Thread-safe.
+ */
+public final class RatisInternals {
+    /** The repairs depend on behavior as well as on names, so no other version is accepted. */
+    static final String VERSION = "3.3.0";
+
+    private static final String IMPL = "org.apache.ratis.server.impl.";
+    private static final String SEGMENTED_LOG = "org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog";
+
+    /** One class each of ratis-server, ratis-server-api and ratis-common; a program's build may mix their versions. */
+    private static final List<String> ONE_CLASS_PER_JAR =
+            List.of(IMPL + "RaftServerImpl", "org.apache.ratis.server.RaftServer", "org.apache.ratis.util.Timestamp");
+
+    private static @Nullable RatisInternals resolved;
+
+    private final Method changeToCandidate;
+    private final Method getRole;
+    private final Method getFollowerState;
+    private final Method transitionRole;
+    private final Method startAsPeer;
+    private final Method changeToFollower;
+    private final Method grantVote;
+    private final Method removeConfigurations;
+    private final Method addConfiguration;
+    private final Field lastRpcTime;
+    private final Method catchUp;
+    private final Method getState;
+    private final Method getStateMachineUpdater;
+    private final Field awaitForSignal;
+    private final Field cacheEviction;
+
+    RatisInternals(ClassLoader loader) throws StartRefusedException {
+        try {
+            for (String name : ONE_CLASS_PER_JAR) {
+                requireVersion(loader, name);
+            }
+            changeToCandidate = method(loader, "RaftServerImpl", "changeToCandidate", boolean.class);
+            getRole = method(loader, "RaftServerImpl", "getRole");
+            getFollowerState = method(loader, "RoleInfo", "getFollowerState");
+            transitionRole =
+                    method(loader, "RoleInfo", "transitionRole", loader.loadClass(RaftPeerRole.class.getName()));
+            startAsPeer = method(loader, "RaftServerImpl", "startAsPeer", transitionRole.getParameterTypes());
+            changeToFollower = method(
+                    loader,
+                    "RaftServerImpl",
+                    "changeToFollowerAndPersistMetadata",
+                    long.class,
+                    boolean.class,
+                    Object.class);
+            grantVote = method(loader, "ServerState", "grantVote", loader.loadClass(RaftPeerId.class.getName()));
+            removeConfigurations = method(loader, "ServerState", "truncate", long.class);
+            addConfiguration =
+                    method(loader, "ServerState", "setRaftConf", loader.loadClass(RaftConfiguration.class.getName()));
+            lastRpcTime = field(loader, IMPL + "FollowerState", "lastRpcTime");
+            catchUp = method(loader, "FollowerInfoImpl", "catchUp");
+            getState = method(loader, "RaftServerImpl", "getState");
+            getStateMachineUpdater = method(loader, "ServerState", "getStateMachineUpdater");
+            awaitForSignal = field(loader, IMPL + "StateMachineUpdater", "awaitForSignal");
+            cacheEviction = field(loader, SEGMENTED_LOG, "cacheEviction");
+        } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError e) {
+            throw new StartRefusedException(
+                    "Cairn needs an unmodified Apache Ratis " + VERSION + " on the class path: " + e, e);
+        }
+    }
+
+    /** Checks the Ratis that is on the class path. Call before a peer opens anything. */
+    public static synchronized RatisInternals resolve() throws StartRefusedException {
+        if (resolved == null) {
+            resolved = new RatisInternals(RatisInternals.class.getClassLoader());
+        }
+        return resolved;
+    }
+
+    /** Like {@link #resolve}, for a peer that has started. */
+    static RatisInternals get() {
+        try {
+            return resolve();
+        } catch (StartRefusedException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        }
+    }
+
+    /** Reads Ratis' own version file: a jar that bundles several libraries keeps that, but not their manifests. */
+    private static void requireVersion(ClassLoader loader, String className)
+            throws IOException, ClassNotFoundException, StartRefusedException {
+        URL classFile = loader.getResource(className.replace('.', '/') + ".class");
+        if (classFile == null) {
+            throw new ClassNotFoundException(className);
+        }
+        URL root = new URL(classFile, "../".repeat(className.split("\\.").length - 1));
+        URLConnection file = new URL(root, "ratis-version.properties").openConnection();
+        // The cache would keep the jar open.
+        file.setUseCaches(false);
+        Properties properties = new Properties();
+        try (InputStream in = file.getInputStream()) {
+            properties.load(in);
+        }
+        String found = properties.getProperty("version");
+        if (!VERSION.equals(found)) {
+            throw new StartRefusedException(
+                    "Cairn needs Apache Ratis " + VERSION + ", but found " + found + " in " + root);
+        }
+    }
+
+    private static Method method(ClassLoader loader, String owner, String name, Class<?>... parameters)
+            throws ReflectiveOperationException {
+        Method method = loader.loadClass(IMPL + owner).getDeclaredMethod(name, parameters);
+        method.setAccessible(true);
+        return method;
+    }
+
+    private static Field field(ClassLoader loader, String owner, String name) throws ReflectiveOperationException {
+        Field field = loader.loadClass(owner).getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+
+    /** Makes a follower start a pre-vote. The public {@code startLeaderElection} would skip that. */
+    void startPreVote(Division follower) {
+        call(changeToCandidate, follower, false);
+    }
+
+    /** The thread that times elections; empty unless the division is a follower or a listener. */
+    Optional<Thread> followerThread(Division division) {
+        return ((Optional<?>) call(getFollowerState, call(getRole, division))).map(Thread.class::cast);
+    }
+
+    /** Sets the time at which a {@link #followerThread} last heard from its leader. */
+    void setLastContact(Thread followerThread, Timestamp time) {
+        try {
+            lastRpcTime.set(followerThread, time);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** When a {@link #followerThread} last heard from its leader. */
+    Timestamp lastContact(Thread followerThread) {
+        try {
+            return (Timestamp) lastRpcTime.get(followerThread);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Switches between follower and listener, which differ in nothing but the role. */
+    void setRole(Division division, RaftPeerRole role) {
+        call(transitionRole, call(getRole, division), role);
+    }
+
+    /** Completes the start of a division that did not find itself in its configuration. */
+    void startAs(Division division, RaftPeerRole role) {
+        call(startAsPeer, division, role);
+    }
+
+    /**
+     * Raises the term, and ends a candidacy or leadership.
+     *
+     * @return completes when the threads of the old role have ended; do not wait for it under the division's monitor
+     */
+    CompletableFuture<?> follow(Division division, long term) {
+        return (CompletableFuture<?>) call(changeToFollower, division, term, true, "a vote");
+    }
+
+    /** Records a vote in memory. */
+    void grantVote(Division division, RaftPeerId candidate) {
+        call(grantVote, call(getState, division), candidate);
+    }
+
+    /** Replaces the configuration in memory at its index, and drops all later ones. Call under the division's monitor. */
+    void setConfiguration(Division division, RaftConfiguration configuration) {
+        Object state = call(getState, division);
+        call(removeConfigurations, state, configuration.getLogEntryIndex());
+        call(addConfiguration, state, configuration);
+    }
+
+    void markCaughtUp(FollowerInfo follower) {
+        call(catchUp, follower);
+    }
+
+    /**
+     * Replaces the signal that wakes the apply thread.
+     *
+     * @throws IllegalAccessException if the JVM denies writes to final fields (JEP 500)
+     */
+    void setApplySignal(Division division, AwaitForSignal signal) throws IllegalAccessException {
+        awaitForSignal.set(call(getStateMachineUpdater, call(getState, division)), signal);
+    }
+
+    /** The thread that evicts segments from the log's cache. */
+    AwaitToRun cacheEviction(Division division) {
+        try {
+            return (AwaitToRun) cacheEviction.get(division.getRaftLog());
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static Object call(Method method, Object target, Object... arguments) {
+        try {
+            return method.invoke(target, arguments);
+        } catch (IllegalAccessException | InvocationTargetException e) {
+            throw new IllegalStateException("Ratis' " + method.getName() + " failed", e);
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.cairn.consensus.ratis.rpc;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BinaryOperator;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/**
+ * Lets a distant follower commit entries without waiting for the leader to do so, which saves its clients a round trip.
+ * With up to three voters, the leader and one follower are a majority. So an entry of this term that the leader has on
+ * disk is committed as soon as the follower has it on disk too, and the leader may say so beforehand.
+ *
+ * <p>The follower may then acknowledge a write that the leader does not know to be committed, so read indices must
+ * include {@link #index}. Indices are in Ratis' numbering. Thread-safe.
+ */
+final class EarlyCommit {
+    private static final long NONE = RaftLog.INVALID_LOG_INDEX;
+    private static final int VOTERS_MAX = 3;
+
+    private final AtomicReference<TermIndex> highest = new AtomicReference<>(TermIndex.valueOf(0, NONE));
+
+    /** The highest index offered in this term; -1 if there is none. */
+    long index(long term) {
+        TermIndex offered = Objects.requireNonNull(highest.get());
+        return offered.getTerm() == term ? offered.getIndex() : NONE;
+    }
+
+    /** The index up to which the follower may commit what it has on disk, if that is beyond the leader's commit; else -1. */
+    long offer(Division leader, long term, RaftPeerId follower) throws IOException {
+        RaftLog log = leader.getRaftLog();
+        long durable = log.getFlushIndex();
+        LogEntryProto entry = durable > log.getLastCommittedIndex() ? log.get(durable) : null;
+        // Ratis adopts a configuration after appending it, but before appending the next entry.
+        if (entry == null
+                || entry.getTerm() != term
+                || !entry.hasStateMachineLogEntry()
+                || !isMajority(leader, follower)) {
+            return NONE;
+        }
+        highest.accumulateAndGet(TermIndex.valueOf(entry), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        return durable;
+    }
+
+    /** Whether the two are a majority of the only configuration that can apply to an uncommitted entry. */
+    static boolean isMajority(Division leader, RaftPeerId follower) {
+        RaftConfiguration configuration = leader.getRaftConf();
+        return configuration.getLogEntryIndex() <= leader.getRaftLog().getLastCommittedIndex()
+                && configuration.getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty()
+                && configuration.getCurrentPeers(RaftPeerRole.FOLLOWER).size() <= VOTERS_MAX
+                && configuration.getPeer(leader.getMemberId().getPeerId(), RaftPeerRole.FOLLOWER) != null
+                && configuration.getPeer(follower, RaftPeerRole.FOLLOWER) != null;
+    }
+}

@@ -1,0 +1,190 @@
+package io.cairn.consensus.ratis.rpc;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.client.impl.ClientProtoUtils;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
+
+/** What one follower needs next, and what its replies say about its log. Indices are in Ratis' numbering. */
+final class FollowerProgress {
+    /** Target size of a request: two seconds on a 16 Mbit/s link. A larger entry is sent alone. */
+    static final long REQUEST_BYTES_GOAL = 4L << 20;
+
+    /** Lets followers recognize a delayed request. Shared, because Ratis may replace an appender within a term. */
+    private static final AtomicLong CALL_IDS = new AtomicLong();
+
+    private final LogAppender appender;
+    private final FollowerInfo follower;
+    private final RaftLog log;
+
+    /** The ids and the term, which are the same in every request. */
+    private final AppendEntriesRequestProto template;
+
+    /** A follower that has begun to fetch a snapshot installs it only when it is asked again. */
+    private @Nullable InstallSnapshotRequestProto unfinishedInstall;
+
+    /** The highest index from {@link EarlyCommit}. */
+    private volatile long offered = RaftLog.INVALID_LOG_INDEX;
+
+    /** Ratis creates appenders under the server's monitor, so the current term is the leader's. */
+    FollowerProgress(LogAppender appender) {
+        this.appender = appender;
+        this.follower = appender.getFollower();
+        this.log = appender.getRaftLog();
+        Division leader = appender.getServer();
+        this.template = AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(leader.getMemberId(), follower.getId()))
+                .setLeaderTerm(leader.getInfo().getCurrentTerm())
+                .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
+                .build();
+    }
+
+    /** The highest commit index that the follower could accept once it has the entries before {@code next}. Thread-safe. */
+    long commit(long next) {
+        return Math.min(Math.max(log.getLastCommittedIndex(), offered), next - 1);
+    }
+
+    /** Lets the follower commit as much as is safe before the leader does. */
+    void offer(EarlyCommit early) throws IOException {
+        offered = Math.max(offered, early.offer(appender.getServer(), template.getLeaderTerm(), follower.getId()));
+    }
+
+    /** The request to fetch a snapshot, or null if the log has what the follower needs. */
+    @Nullable
+    InstallSnapshotRequestProto install() {
+        TermIndex first = appender.shouldNotifyToInstallSnapshot();
+        if (first != null && !continuesSnapshot()) {
+            unfinishedInstall = appender.newInstallSnapshotNotificationRequest(first);
+        }
+        return unfinishedInstall == null
+                ? null
+                : unfinishedInstall.toBuilder().setServerRequest(nextHeader()).build();
+    }
+
+    private RaftRpcRequestProto nextHeader() {
+        return template.getServerRequest().toBuilder()
+                .setCallId(CALL_IDS.incrementAndGet())
+                .build();
+    }
+
+    /** Such a follower needs no previous entry, and would reject another snapshot. */
+    private boolean continuesSnapshot() {
+        long next = follower.getNextIndex();
+        return follower.hasAttemptedToInstallSnapshot()
+                && next == follower.getSnapshotIndex() + 1
+                && next == log.getStartIndex();
+    }
+
+    /** May overtake entries, so its early commit covers only what the follower is known to have on disk. */
+    AppendEntriesRequestProto heartbeat() {
+        long durable = Math.max(follower.getMatchIndex(), follower.getCommitIndex());
+        return request(follower.getNextIndex(), List.of(), Math.min(offered, durable));
+    }
+
+    /** A request without entries, for a follower that has those before {@code next}. */
+    AppendEntriesRequestProto empty(long next) {
+        return request(next, List.of(), offered);
+    }
+
+    /**
+     * A request with entries from {@code next} on, and before {@code end}.
+     *
+     * @throws IOException if the entries are unreadable or were purged just now
+     */
+    AppendEntriesRequestProto entries(long next, long end) throws IOException {
+        List<LogEntryProto> entries = new ArrayList<>();
+        long bytes = 0;
+        for (long index = next; index < end; index++) {
+            LogEntryProto entry = log.get(index);
+            if (entry == null) {
+                throw new IOException("the entries that it needs were purged");
+            }
+            bytes += entry.getSerializedSize();
+            if (bytes > REQUEST_BYTES_GOAL && !entries.isEmpty()) {
+                break;
+            }
+            entries.add(entry);
+        }
+        return request(next, entries, offered);
+    }
+
+    private AppendEntriesRequestProto request(long next, List<LogEntryProto> entries, long early) {
+        AppendEntriesRequestProto.Builder request = template.toBuilder()
+                .setServerRequest(nextHeader())
+                .setInitializing(appender.getLeaderState().isFollowerBootstrapping(follower))
+                .addAllEntries(entries);
+        long commit = log.getLastCommittedIndex();
+        TermIndex previous = appender.getPrevious(next);
+        if (previous != null) {
+            // The follower may commit only as far as this request verifies its log.
+            request.setPreviousLog(previous.toProto())
+                    .setLeaderCommit(Math.min(Math.max(commit, early), previous.getIndex() + entries.size()));
+        }
+        if (request.getLeaderCommit() < commit) {
+            // Shows the follower how far it lags.
+            request.addCommitInfos(
+                    ProtoUtils.toCommitInfoProto(appender.getServer().getPeer(), commit));
+        }
+        return request.build();
+    }
+
+    /**
+     * Records a reply from a follower that recognizes this leader. Entries that both have committed match. Beyond this
+     * leader's commit index that proves nothing, unless the follower has accepted an early commit: it may just have committed
+     * the entries of a successor.
+     *
+     * @param sentCommit the commit index in the request
+     */
+    void replied(AppendEntriesReplyProto reply, long sentCommit) {
+        long commit = reply.getFollowerCommit();
+        long accepted = reply.getResult() == AppendResult.SUCCESS ? sentCommit : RaftLog.INVALID_LOG_INDEX;
+        long match = Math.max(reply.getMatchIndex(), Math.min(commit, Math.max(accepted, log.getLastCommittedIndex())));
+        follower.updateCommitIndex(commit);
+        follower.updateNextIndex(Math.min(Math.max(match, commit) + 1, log.getNextIndex()));
+        if (follower.updateMatchIndex(match)) {
+            appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
+        }
+    }
+
+    /** Steps back after a rejection. Ratis' hint can be below the follower's commit index, which {@code replied} corrects. */
+    void rejected(AppendEntriesReplyProto reply) {
+        follower.setNextIndex(Math.min(reply.getNextIndex(), follower.getNextIndex()));
+    }
+
+    /** @return whether the follower has installed a snapshot */
+    boolean replied(InstallSnapshotReplyProto reply) {
+        if (reply.getResult() != InstallSnapshotResult.IN_PROGRESS) {
+            unfinishedInstall = null;
+        }
+        switch (reply.getResult()) {
+            case SNAPSHOT_INSTALLED, ALREADY_INSTALLED -> {
+                follower.setSnapshotIndex(reply.getSnapshotIndex());
+                follower.updateCommitIndex(reply.getSnapshotIndex());
+                follower.setAttemptedToInstallSnapshot();
+                appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
+            }
+            case SNAPSHOT_UNAVAILABLE -> follower.setAttemptedToInstallSnapshot();
+            case NOT_LEADER -> appender.onFollowerTerm(reply.getTerm());
+            default -> {
+                // The follower is still fetching.
+            }
+        }
+        return reply.getResult() == InstallSnapshotResult.SNAPSHOT_INSTALLED;
+    }
+}

@@ -1,0 +1,51 @@
+package io.cairn.consensus.ratis.rpc;
+
+import io.cairn.consensus.ratis.repair.VoterRole;
+import java.util.function.ToLongFunction;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+
+/**
+ * Keeps a voter that is being removed from getting the longest log. Ratis does not let it campaign during joint
+ * consensus, and it would refuse its vote to everyone else, so a majority could not elect a leader. It is therefore sent
+ * only what a majority of the new voters has. Indices are in Ratis' numbering. Thread-safe.
+ *
+ * @param matchIndex the match index of a follower of this leader
+ */
+record LeavingVoters(ToLongFunction<RaftPeerId> matchIndex) {
+    /**
+     * The index after the last entry that the follower may be sent.
+     *
+     * @param end the index after the leader's last entry
+     */
+    long end(RaftConfiguration configuration, RaftPeerId leader, long end, RaftPeerId follower) {
+        boolean wasVoter = configuration.getPreviousPeers(RaftPeerRole.FOLLOWER).stream()
+                .anyMatch(voter -> voter.getId().equals(follower));
+        if (!wasVoter || VoterRole.isVoter(configuration, follower)) {
+            return end;
+        }
+        long[] ends = configuration.getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
+                .map(RaftPeer::getId)
+                .mapToLong(voter -> voter.equals(leader) ? end : matchIndex.applyAsLong(voter) + 1)
+                .sorted()
+                .toArray();
+        return Math.min(end, ends[(ends.length - 1) / 2]);
+    }
+
+    /**
+     * Whether a request must wait, because {@link #end} may have been computed for the wrong voters. Ratis appends a configuration
+     * to the leader's log just before it adopts it.
+     */
+    static boolean hasLaterConfiguration(AppendEntriesRequestProto request, RaftConfiguration adopted) {
+        for (LogEntryProto entry : request.getEntriesList()) {
+            if (entry.hasConfigurationEntry() && entry.getIndex() > adopted.getLogEntryIndex()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

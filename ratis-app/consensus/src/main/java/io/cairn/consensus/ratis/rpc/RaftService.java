@@ -1,0 +1,138 @@
+package io.cairn.consensus.ratis.rpc;
+
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.consensus.ratis.repair.DeadLeader;
+import io.cairn.consensus.ratis.repair.RaftCallGuard;
+import io.cairn.consensus.transport.PeerHandler;
+import io.cairn.consensus.transport.PeerPort;
+import io.cairn.consensus.transport.RpcMethod;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.function.CheckedFunction;
+import org.apache.ratis.util.function.CheckedSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Dispatches the requests that arrive at the peer port. Quick calls and routine appends run on the port's thread, because
+ * a thread switch costs more than they do. Whatever may wait for the disk runs on a worker. Thread-safe.
+ */
+public final class RaftService {
+    /** Far more than healthy peers keep busy; reached only while the disk hangs. Further requests fail. */
+    private static final int WORKERS_MAX = 256;
+
+    private static final long WORKER_IDLE_SECONDS = 60;
+
+    /** The entries of such a request are not copied. Those of a small one would keep its header in the log's cache. */
+    private static final int SHARED_REQUEST_BYTES_MIN = 16 << 10;
+
+    private final RaftCallGuard guard;
+    private final PeerHandler calls;
+    private final DeadLeader deadLeader;
+    private final PeerTraffic traffic;
+    private final PendingAppends appends;
+    private final ExecutorService workers = new ThreadPoolExecutor(
+            0,
+            WORKERS_MAX,
+            WORKER_IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            DaemonThreads.named("peer-worker"));
+
+    public RaftService(RaftCallGuard guard, PeerHandler calls, DeadLeader deadLeader, PeerTraffic traffic) {
+        this.guard = guard;
+        this.calls = calls;
+        this.deadLeader = deadLeader;
+        this.traffic = traffic;
+        this.appends = new PendingAppends(request -> handle(request, guard::appendEntries), workers);
+    }
+
+    PeerPort.Responder newResponder() {
+        return new Inbound();
+    }
+
+    private final class Inbound implements PeerPort.Responder {
+        /** The peer that has sent appends on this connection, if any. */
+        private @Nullable RaftPeerId leader;
+
+        @Override
+        public CompletableFuture<byte[]> respond(RpcMethod method, byte[] request) throws IOException {
+            return switch (method) {
+                case QUICK_CALL -> calls.handle(request);
+                case CALL -> onWorker(() -> calls.handle(request)).thenCompose(response -> response);
+                case APPEND_ENTRIES -> encoded(appends.append(fromLeader(request)));
+                case HEARTBEAT -> encoded(handle(fromLeader(request), guard::heartbeat));
+                case REQUEST_VOTE ->
+                    encoded(onWorker(() -> guard.requestVote(parse(RequestVoteRequestProto.parser(), request))));
+                case INSTALL_SNAPSHOT ->
+                    encoded(onWorker(
+                            () -> guard.installSnapshot(parse(InstallSnapshotRequestProto.parser(), request))));
+                case START_ELECTION ->
+                    encoded(onWorker(
+                            () -> guard.startElection(parse(StartLeaderElectionRequestProto.parser(), request))));
+            };
+        }
+
+        private AppendEntriesRequestProto fromLeader(byte[] bytes) throws IOException {
+            AppendEntriesRequestProto request = parse(AppendEntriesRequestProto.parser(), bytes);
+            if (leader == null) {
+                leader = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+            }
+            return request;
+        }
+
+        @Override
+        public void disconnected() {
+            if (leader != null) {
+                deadLeader.disconnected(leader);
+            }
+        }
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> handle(
+            AppendEntriesRequestProto request,
+            CheckedFunction<AppendEntriesRequestProto, CompletableFuture<AppendEntriesReplyProto>, IOException>
+                    method) {
+        try {
+            return guard.isRoutine(request)
+                    ? method.apply(request)
+                    : onWorker(() -> method.apply(request)).thenCompose(reply -> reply);
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private <Q> Q parse(Parser<Q> parser, byte[] request) throws IOException {
+        CodedInputStream in =
+                UnsafeByteOperations.unsafeWrap(traffic.received(request)).newCodedInput();
+        in.enableAliasing(request.length >= SHARED_REQUEST_BYTES_MIN);
+        return parser.parseFrom(in);
+    }
+
+    private CompletableFuture<byte[]> encoded(CompletableFuture<? extends MessageLite> reply) {
+        return reply.thenApply(message -> traffic.sent(message.toByteArray()));
+    }
+
+    private <T> CompletableFuture<T> onWorker(CheckedSupplier<T, IOException> task) {
+        return CompletableFuture.supplyAsync(() -> JavaUtils.callAsUnchecked(task, CompletionException::new), workers);
+    }
+
+    void close() {
+        workers.shutdown();
+    }
+}

@@ -1,0 +1,374 @@
+package io.cairn.consensus.ratis.rpc;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.raft.Pipelining;
+import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.consensus.ratis.repair.EntryPause;
+import io.cairn.consensus.ratis.repair.StagedListener;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replicates the leader's log to one follower. A nearby follower has one request in flight at a time, a distant one as
+ * many as its {@link AppendWindow} allows. The next index advances only with a reply, so a lost request or reply simply
+ * leads to the same entries again. Heartbeats travel beside these requests, and measure the distance.
+ *
+ * <p>Everything runs on the thread of this follower's connections, which may block without delaying other followers.
+ * Other threads only read the volatile fields, to avoid waking it for nothing.
+ */
+public final class Replicator extends LogAppenderBase {
+    private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
+
+    /** Allows for a slow link and a slow disk. Heartbeats detect a dead connection much sooner. */
+    private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(60);
+
+    /** The pause after a request that made no progress; short compared to an election. */
+    private static final Duration RETRY_AFTER = Duration.ofMillis(100);
+
+    /** If no client of the follower is waiting, the next entry gets this long to carry the commit index for free. */
+    private static final Duration COMMIT_DELAY = Duration.ofMillis(3);
+
+    /** Ratis does not report the end of the leader's own fsync, which an early commit has to wait for. */
+    private static final Duration FLUSH_POLL_INTERVAL = Duration.ofNanos(500_000);
+
+    /** The round trip to a follower that does not respond. */
+    static final long UNKNOWN = -1;
+
+    record Shared(EntryPause pause, EarlyCommit earlyCommit, LeavingVoters leaving, Clock clock) {}
+
+    private final FollowerLink link;
+    private final FollowerProgress progress;
+    private final Shared shared;
+    private final long id;
+    private final AppendWindow window = new AppendWindow();
+    private final RoundTrip roundTrip = new RoundTrip();
+
+    /** The highest index that a client of the follower is waiting for. */
+    private final AtomicLong awaited = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
+
+    /** The highest commit index sent. */
+    private volatile long sentCommit = RaftLog.INVALID_LOG_INDEX;
+
+    /** Whether entries are held back: before the start, and until a retry is due. */
+    private volatile boolean held = true;
+
+    /** Cleared by a failed heartbeat, so that no entries are read for a follower that is down. */
+    private volatile boolean reachable = true;
+
+    private Future<?> delayedCommit = CompletableFuture.completedFuture(null);
+
+    private Future<?> flushPoll = delayedCommit;
+    /** Whether a failure was logged since entries last got through. */
+    private boolean reported;
+
+    Replicator(Division division, LeaderState leader, FollowerInfo follower, FollowerLink link, Shared shared) {
+        super(division, leader, follower);
+        this.link = link;
+        this.progress = new FollowerProgress(this);
+        this.shared = shared;
+        this.id = RaftIds.id(follower.getId());
+    }
+
+    /** Ratis gives each appender a thread, and interrupts it to stop. */
+    @Override
+    public void run() throws InterruptedException {
+        startSending();
+        new CountDownLatch(1).await();
+    }
+
+    /** Starts the heartbeats and the replication on the link's thread. */
+    public void startSending() {
+        link.execute(this::tick);
+        link.execute(this::resume);
+    }
+
+    @Override
+    public CompletableFuture<LifeCycle.State> stopAsync() {
+        CompletableFuture<LifeCycle.State> stopped = super.stopAsync();
+        link.close();
+        return stopped;
+    }
+
+    /** Sends the commit index without delay once it reaches this index. Thread-safe. */
+    void expedite(long index) {
+        awaited.accumulateAndGet(index, Math::max);
+        notifyLogAppender();
+    }
+
+    /** In nanoseconds, or {@link #UNKNOWN}. Thread-safe. */
+    long roundTripNanos() {
+        return reachable ? roundTrip.nanos().orElse(UNKNOWN) : UNKNOWN;
+    }
+
+    private boolean isDistant() {
+        return Pipelining.depth(roundTripNanos()) > 1;
+    }
+
+    /** Thread-safe. */
+    boolean commitsEarly() {
+        return isDistant() && EarlyCommit.isMajority(getServer(), getFollowerId());
+    }
+
+    /** Called by Ratis after each append and each commit, on any thread. */
+    @Override
+    public void notifyLogAppender() {
+        if (reachable && (hasRoom() && hasUnsentEntries() || isCommitDue() || isWaitingForFlush())) {
+            link.execute(this::advance);
+        }
+    }
+
+    private boolean hasRoom() {
+        return !held && (window.isEmpty() || isStreaming());
+    }
+
+    private boolean isStreaming() {
+        return !window.isEmpty() && window.canOverlap() && isDistant();
+    }
+
+    private long nextToSend() {
+        return window.next(getFollower().getNextIndex());
+    }
+
+    private boolean hasUnsentEntries() {
+        return nextToSend() < getRaftLog().getNextIndex();
+    }
+
+    private boolean isCommitDue() {
+        long next = isStreaming() ? nextToSend() : getFollower().getNextIndex();
+        return sentCommit < awaited.get() && sentCommit < progress.commit(next);
+    }
+
+    /** Whether a client of the follower waits for an entry that it could commit early. */
+    private boolean isWaitingForFlush() {
+        return isStreaming() && sentCommit < Math.min(awaited.get(), nextToSend() - 1) && commitsEarly();
+    }
+
+    /** Sends two heartbeats per election timeout, and more to a follower that is down, to find it soon after its return. */
+    private void tick() {
+        long period = getServer().properties().minRpcTimeoutMs() / 2;
+        link.schedule(Duration.ofMillis(reachable ? period : Math.min(period, RETRY_AFTER.toMillis())), this::tick);
+        getLeaderState().checkHealth(getFollower());
+        sendHeartbeat();
+    }
+
+    private void resume() {
+        held = false;
+        advance();
+    }
+
+    private void advance() {
+        if (!reachable || !isRunning()) {
+            return;
+        }
+        StagedListener.mark(this);
+        try {
+            if (commitsEarly()) {
+                progress.offer(shared.earlyCommit());
+            }
+            replicate();
+        } catch (IOException | RuntimeException e) {
+            retry(e);
+        }
+        if (isCommitDue()) {
+            sendCommit();
+        }
+        if (isWaitingForFlush()) {
+            flushPoll.cancel(false);
+            flushPoll = link.schedule(FLUSH_POLL_INTERVAL, this::advance);
+        }
+    }
+
+    private void replicate() throws IOException {
+        InstallSnapshotRequestProto install = !held && window.isEmpty() ? progress.install() : null;
+        if (install != null) {
+            sendInstall(install);
+            return;
+        }
+        while (hasRoom() && hasUnsentEntries() && !shared.pause().isPaused(id)) {
+            long next = nextToSend();
+            long logEnd = getRaftLog().getNextIndex();
+            RaftConfiguration members = getServer().getRaftConf();
+            long end = shared.leaving().end(members, getServer().getMemberId().getPeerId(), logEnd, getFollowerId());
+            if (next >= end) {
+                hold();
+                return;
+            }
+            AppendEntriesRequestProto request = progress.entries(next, end);
+            if (LeavingVoters.hasLaterConfiguration(request, members)) {
+                // Ratis notifies this replicator again once it has adopted that configuration.
+                return;
+            }
+            delayedCommit.cancel(false);
+            sendInOrder(request, next);
+        }
+    }
+
+    private void sendInstall(InstallSnapshotRequestProto request) {
+        window.sent(nextToSend(), 0);
+        // The follower accepts nothing else while it installs.
+        window.drain();
+        send(link::install, request, RaftClient.REPLY_TIMEOUT)
+                .whenComplete((reply, failure) -> window.completed(0, false))
+                .thenApply(progress::replied)
+                .whenComplete(this::proceed);
+    }
+
+    /** Behind the entries in flight, the commit index can cover them; a heartbeat might arrive first. */
+    private void sendCommit() {
+        if (isStreaming()) {
+            long next = nextToSend();
+            sendInOrder(progress.empty(next), next);
+        } else {
+            sendHeartbeat();
+        }
+    }
+
+    private void sendInOrder(AppendEntriesRequestProto request, long next) {
+        int bytes = request.getSerializedSize();
+        long commit = request.getLeaderCommit();
+        long end = next + request.getEntriesCount();
+        window.sent(end, bytes);
+        sentCommit = Math.max(sentCommit, commit);
+        send(link::append, request, APPEND_TIMEOUT)
+                .whenComplete((reply, failure) -> window.completed(bytes, failure == null && isAccepted(reply)))
+                .thenApply(reply -> {
+                    reported = false;
+                    record(reply, next, commit);
+                    return isAccepted(reply) || getFollower().getNextIndex() != next;
+                })
+                .whenComplete(this::proceed);
+    }
+
+    private static boolean isAccepted(AppendEntriesReplyProto reply) {
+        return reply.getResult() == AppendResult.SUCCESS;
+    }
+
+    private void proceed(@Nullable Boolean progressed, @Nullable Throwable failure) {
+        if (failure != null) {
+            retry(cause(failure));
+        } else if (Boolean.TRUE.equals(progressed)) {
+            delayedCommit.cancel(false);
+            delayedCommit =
+                    link.schedule(COMMIT_DELAY, () -> expedite(getFollower().getMatchIndex()));
+            advance();
+        } else {
+            hold();
+        }
+    }
+
+    private static Throwable cause(Throwable completion) {
+        return Objects.requireNonNullElse(completion.getCause(), completion);
+    }
+
+    private void retry(Throwable failure) {
+        report(failure);
+        hold();
+    }
+
+    private void hold() {
+        if (!held) {
+            held = true;
+            link.schedule(RETRY_AFTER, this::resume);
+        }
+    }
+
+    private void sendHeartbeat() {
+        long next = getFollower().getNextIndex();
+        sentCommit = Math.max(sentCommit, progress.commit(next));
+        AppendEntriesRequestProto request = progress.heartbeat();
+        long sentNanos = shared.clock().nanoTime();
+        send(link::heartbeat, request, RaftClient.REPLY_TIMEOUT).whenComplete((reply, failure) -> {
+            reachable = failure == null;
+            if (failure == null) {
+                roundTrip.record(sentNanos, shared.clock().nanoTime());
+                record(reply, next, request.getLeaderCommit());
+                advance();
+            } else {
+                heartbeatFailed(cause(failure));
+            }
+        });
+    }
+
+    private void heartbeatFailed(Throwable failure) {
+        report(failure);
+        if (failure instanceof SocketTimeoutException) {
+            // After a partition, a new connection works at once; an old one waits for TCP's next retransmission.
+            link.disconnect(failure);
+        }
+    }
+
+    /**
+     * @param next the index after the request's previous entry; a rejection for any but the next index is out of date
+     * @param commit the commit index in the request
+     */
+    private void record(AppendEntriesReplyProto reply, long next, long commit) {
+        if (reply.getResult() == AppendResult.NOT_LEADER) {
+            onFollowerTerm(reply.getTerm());
+            return;
+        }
+        if (reply.getResult() == AppendResult.INCONSISTENCY
+                && next == getFollower().getNextIndex()) {
+            progress.rejected(reply);
+        }
+        progress.replied(reply, commit);
+        if (!isAccepted(reply)) {
+            sentCommit = Math.min(sentCommit, progress.commit(getFollower().getNextIndex()));
+        }
+    }
+
+    /** Checks leadership after the request was built: a deposed leader's log may already hold its successor's entries. */
+    private <Q, R> CompletableFuture<R> send(
+            BiFunction<Q, Duration, CompletableFuture<R>> method, Q request, Duration timeout) {
+        CompletableFuture<R> sent = isRunning()
+                ? method.apply(request, timeout)
+                : CompletableFuture.failedFuture(new IOException("no longer the leader"));
+        return sent.thenApply(reply -> {
+            getFollower().updateLastRpcResponseTime();
+            return reply;
+        });
+    }
+
+    /** Logs a failure once rather than for every attempt. */
+    private void report(Throwable failure) {
+        if (isRunning()) {
+            link.failed();
+            if (!reported) {
+                reported = true;
+                LOG.info("cannot replicate to {}: {}", getFollowerId(), failure.getMessage());
+            }
+        }
+    }
+
+    /** Only Ratis' linearizable reads need this, and Cairn has its own. */
+    @Override
+    public long getCallId() {
+        return 0;
+    }
+
+    @Override
+    public Comparator<Long> getCallIdComparator() {
+        return Comparator.naturalOrder();
+    }
+}

@@ -1,0 +1,93 @@
+package io.cairn.consensus.ratis.rpc;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.consensus.ratis.repair.EntryPause;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/** The {@link Replicator}s of this peer while it leads, and what they share. Thread-safe. */
+public final class Replicators {
+    private final EntryPause pause;
+    private final Clock clock;
+    private final EarlyCommit earlyCommit = new EarlyCommit();
+    private final Map<Long, Replicator> byFollower = new ConcurrentHashMap<>();
+
+    public Replicators(EntryPause pause, Clock clock) {
+        this.pause = pause;
+        this.clock = clock;
+    }
+
+    /** Replaces the follower's previous replicator, if any. */
+    public Replicator add(Division division, LeaderState leader, FollowerInfo follower, FollowerLink link) {
+        Replicator.Shared shared =
+                new Replicator.Shared(pause, earlyCommit, new LeavingVoters(this::matchIndex), clock);
+        Replicator replicator = new Replicator(division, leader, follower, link, shared);
+        byFollower.put(RaftIds.id(follower.getId()), replicator);
+        return replicator;
+    }
+
+    private long matchIndex(RaftPeerId follower) {
+        Replicator replicator = byFollower.get(RaftIds.id(follower));
+        return replicator == null
+                ? RaftLog.INVALID_LOG_INDEX
+                : replicator.getFollower().getMatchIndex();
+    }
+
+    void clear() {
+        byFollower.clear();
+    }
+
+    /** Notifies a follower as soon as an index is committed. */
+    public void expedite(long follower, long index) {
+        Replicator replicator = byFollower.get(follower);
+        if (replicator != null) {
+            replicator.expedite(index - 1);
+        }
+    }
+
+    /** See {@link io.cairn.consensus.raft.RaftState#earlyCommit}. */
+    public long earlyCommit(long term) {
+        return earlyCommit.index(term) + 1;
+    }
+
+    /** See {@link io.cairn.consensus.raft.LeaderRaftLog#roundTripNanos}. */
+    public long roundTripNanos(long peer, Configuration configuration) {
+        long majority = roundTripToMajority(configuration);
+        Replicator replicator = byFollower.get(peer);
+        if (replicator == null) {
+            return majority;
+        }
+        return Math.max(0, replicator.roundTripNanos()) + (replicator.commitsEarly() ? 0 : majority);
+    }
+
+    private long roundTripToMajority(Configuration configuration) {
+        long[] others = new long[configuration.current().size()];
+        int voters = 0;
+        int responding = 0;
+        for (Participant member : configuration.current()) {
+            voters += member.voter() ? 1 : 0;
+            long nanos = member.voter() ? roundTripNanos(member.id()) : Replicator.UNKNOWN;
+            if (nanos != Replicator.UNKNOWN) {
+                others[responding++] = nanos;
+            }
+        }
+        Arrays.sort(others, 0, responding);
+        // The leader is part of the majority.
+        int needed = Math.min(responding, voters / 2);
+        return needed == 0 ? 0 : others[needed - 1];
+    }
+
+    private long roundTripNanos(long follower) {
+        Replicator replicator = byFollower.get(follower);
+        return replicator == null ? Replicator.UNKNOWN : replicator.roundTripNanos();
+    }
+}

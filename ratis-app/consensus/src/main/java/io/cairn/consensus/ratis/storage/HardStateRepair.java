@@ -1,0 +1,76 @@
+package io.cairn.consensus.ratis.storage;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.consensus.ratis.storage.HardStateFile.CorruptHardStateException;
+import io.cairn.consensus.ratis.storage.HardStateFile.HardState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restores the term and vote before Ratis starts. The copy is written after Ratis' file and before any message reveals
+ * its contents, so the copy wins if they differ: a newer value in Ratis' file was never sent, and an older one means
+ * data loss. Only log entries can have a later term than the copy, from a leader that got no response yet; no vote was
+ * cast in such a term.
+ */
+record HardStateRepair(HardStateFile files, RaftLogFiles log) {
+    private static final Logger LOG = LoggerFactory.getLogger(HardStateRepair.class);
+
+    /**
+     * @param storeTerm term of the last entry in the store
+     * @throws CorruptHardStateException if neither file is readable, so the term and vote are unknown
+     */
+    void repair(long storeTerm) throws IOException {
+        HardState written = null;
+        CorruptHardStateException damage = null;
+        try {
+            written = files.written();
+        } catch (CorruptHardStateException e) {
+            damage = e;
+        }
+        Optional<HardState> copied = Optional.empty();
+        try {
+            copied = files.copied();
+        } catch (CorruptHardStateException e) {
+            LOG.warn("{}; rewriting it", e.getMessage());
+        }
+        if (copied.isPresent()) {
+            restore(copied.get(), written, storeTerm);
+        } else if (damage != null) {
+            throw damage;
+        } else if (written != null) {
+            files.copy(written);
+            DurableFiles.sync(files.directory());
+        }
+    }
+
+    private void restore(HardState copied, @Nullable HardState written, long storeTerm) throws IOException {
+        if (copied.equals(written)) {
+            return;
+        }
+        long seen = Math.max(storeTerm, log.read(Long.MAX_VALUE, null).last().term());
+        HardState restored = seen > copied.term() ? new HardState(seen, "") : copied;
+        if (!restored.equals(written)) {
+            Path file = files.directory().resolve(HardStateFile.RATIS);
+            if (written != null && isAhead(written, restored)) {
+                // A clean stop leaves this too: Ratis runs until the process exits.
+                LOG.info("{} holds {}, which was never sent to another peer: restoring {}", file, written, restored);
+            } else {
+                LOG.warn(
+                        "{} holds {}, which is corrupt: restoring {}",
+                        file,
+                        written == null ? "unreadable data" : written,
+                        restored);
+            }
+            files.write(restored);
+        }
+    }
+
+    private static boolean isAhead(HardState state, HardState other) {
+        return state.term() > other.term()
+                || (state.term() == other.term() && other.vote().isEmpty());
+    }
+}

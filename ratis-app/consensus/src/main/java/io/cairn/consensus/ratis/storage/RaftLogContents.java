@@ -1,0 +1,48 @@
+package io.cairn.consensus.ratis.storage;
+
+import io.cairn.store.model.EntryId;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The readable contents of an on-disk log.
+ *
+ * @param first index of the first entry, or 0 if empty
+ * @param last the last entry, or {@link EntryId#START} if empty
+ * @param terms maps the first index of each term to that term
+ * @param damage the corruption that ended the read early, or null
+ */
+public record RaftLogContents(
+        long first,
+        EntryId last,
+        NavigableMap<Long, Long> terms,
+        @Nullable RaftLogDamage damage) {
+    public RaftLogContents {
+        terms = new TreeMap<>(terms);
+    }
+
+    /** Term of an entry; 0 when it is not in here. */
+    public long term(long index) {
+        Map.Entry<Long, Long> run = terms.floorEntry(index);
+        return run == null || index > last.index() ? 0 : run.getValue();
+    }
+
+    /**
+     * The point at which an on-disk log becomes unreadable.
+     *
+     * @param file the affected file
+     * @param offset offset of the first invalid byte
+     * @param index 1-based index of the entry expected there
+     * @param reason a human-readable description
+     * @param torn whether this is a write torn by a power loss, which was never acknowledged
+     */
+    public record RaftLogDamage(Path file, long offset, long index, String reason, boolean torn) {
+        @Override
+        public String toString() {
+            return file + " at byte " + offset + ", where entry " + index + " should be: " + reason;
+        }
+    }
+}

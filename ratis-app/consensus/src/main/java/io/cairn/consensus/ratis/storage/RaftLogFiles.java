@@ -1,0 +1,239 @@
+package io.cairn.consensus.ratis.storage;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.consensus.SnapshotControl.RaftLogExtent;
+import io.cairn.consensus.raft.EntryConsumer;
+import io.cairn.consensus.ratis.storage.HardStateFile.HardState;
+import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The log's segment files, their contents and sizes. Thread-safe; the methods used while Ratis is running read only
+ * names and sizes.
+ *
+ * @param directory Ratis' "current" directory of the group
+ */
+public record RaftLogFiles(Path directory) {
+    /** Maximum entry size for reads and writes; the same on all peers. */
+    public static final int ENTRY_BYTES_MAX = 12 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RaftLogFiles.class);
+    private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
+    private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
+
+    /**
+     * @param extent indices and bytes on disk, preallocation included; an open file ends at the log's end
+     * @param open still being written
+     */
+    public record Segment(RaftLogExtent extent, boolean open) {}
+
+    /** Oldest first. Skips files deleted by a concurrent purge. */
+    public List<Segment> segments(long lastIndex) throws IOException {
+        List<Segment> found = new ArrayList<>();
+        for (Path file : DurableFiles.list(directory)) {
+            addSegment(file, lastIndex, found);
+        }
+        found.sort(Comparator.comparingLong(s -> s.extent().firstIndex()));
+        return found;
+    }
+
+    private static void addSegment(Path file, long lastIndex, List<Segment> found) throws IOException {
+        String name = file.getFileName().toString();
+        Matcher closed = CLOSED.matcher(name);
+        Matcher open = OPEN.matcher(name);
+        try {
+            if (closed.matches()) {
+                long first = Long.parseLong(closed.group(1)) + 1;
+                long last = Long.parseLong(closed.group(2)) + 1;
+                found.add(new Segment(new RaftLogExtent(first, last, Files.size(file)), false));
+            } else if (open.matches()) {
+                long first = Long.parseLong(open.group(1)) + 1;
+                found.add(
+                        new Segment(new RaftLogExtent(first, Math.max(lastIndex, first - 1), Files.size(file)), true));
+            }
+        } catch (NoSuchFileException purged) {
+            // The file was purged after it was listed.
+            return;
+        }
+    }
+
+    /** Bytes of all log files. */
+    public long bytes() throws IOException {
+        return segments(0).stream().mapToLong(s -> s.extent().bytes()).sum();
+    }
+
+    /** The whole log as one extent; first index 0 when there is none. */
+    public RaftLogExtent extent(long lastIndex) throws IOException {
+        List<Segment> segments = segments(lastIndex);
+        long bytes = segments.stream().mapToLong(s -> s.extent().bytes()).sum();
+        long first = segments.isEmpty() ? 0 : segments.get(0).extent().firstIndex();
+        return new RaftLogExtent(first, lastIndex, bytes);
+    }
+
+    /** First index on disk; 0 when there is no log. */
+    public long firstIndex() throws IOException {
+        return extent(0).firstIndex();
+    }
+
+    Path file(Segment segment) {
+        long first = segment.extent().firstIndex() - 1;
+        return directory.resolve(
+                segment.open()
+                        ? "log_inprogress_" + first
+                        : "log_" + first + "-" + (segment.extent().lastIndex() - 1));
+    }
+
+    /**
+     * Reads the whole log of a stopped peer without modifying it.
+     *
+     * @param covered last index covered by the peer's state; files before a gap below it are purge leftovers
+     * @param consumer receives the readable entries; may be null
+     */
+    public RaftLogContents read(long covered, @Nullable EntryConsumer consumer) throws IOException {
+        List<Segment> all = exists() ? segments(0) : List.of();
+        return new RaftLogReader(this, consumer).read(all.subList(purged(all, covered), all.size()));
+    }
+
+    /**
+     * Completes a purge interrupted by a power loss. Ratis does not sync its deletions, so older files may return and
+     * leave a gap that prevents it from starting. Durable on return. Ratis must not be running.
+     *
+     * @param covered last index covered by this peer's state
+     */
+    public void endPurge(long covered) throws IOException {
+        List<Segment> all = segments(0);
+        List<Segment> left = all.subList(0, purged(all, covered));
+        if (left.isEmpty()) {
+            return;
+        }
+        for (Segment segment : left) {
+            LOG.info("deleting {}, left by an interrupted purge", file(segment));
+            Files.delete(file(segment));
+        }
+        DurableFiles.sync(directory);
+    }
+
+    /** The number of leading files that precede a gap and are obsolete because the state covers that gap. */
+    private static int purged(List<Segment> all, long covered) {
+        for (int i = all.size() - 1; i > 0; i--) {
+            Segment before = all.get(i - 1);
+            long begin = all.get(i).extent().firstIndex();
+            if (!before.open() && begin > before.extent().lastIndex() + 1 && begin - 1 <= covered) {
+                return i;
+            }
+        }
+        return 0;
+    }
+
+    /** Truncates a torn, unacknowledged entry left by a power loss. Durable on return. */
+    public void cut(RaftLogDamage tail) throws IOException {
+        if (!tail.torn()) {
+            throw new IllegalArgumentException("cannot truncate what may have been acknowledged: " + tail);
+        }
+        DurableFiles.truncate(tail.file(), tail.offset());
+    }
+
+    /**
+     * Deletes a log that does not lead to a snapshot. After a gap Ratis would reject all further entries, and it would pass
+     * on those that the snapshot contradicts. Durable on return. Ratis must not be running.
+     *
+     * @param lastIncluded index of the snapshot, which covers all committed entries of the log
+     */
+    public void discard(long lastIncluded) throws IOException {
+        List<Segment> segments = segments(0);
+        if (segments.isEmpty()) {
+            return;
+        }
+        LOG.info("deleting the log in {}: it does not lead to the snapshot at index {}", directory, lastIncluded);
+        // Newest first, so that a crash leaves no log that begins after the snapshot.
+        Collections.reverse(segments);
+        for (Segment segment : segments) {
+            Files.delete(file(segment));
+        }
+        DurableFiles.sync(directory);
+    }
+
+    /** Whether Ratis' metadata file exists. Without it, the directory has no record of its votes. */
+    public boolean exists() {
+        return Files.exists(directory.resolve(HardStateFile.RATIS));
+    }
+
+    /** The last persisted term, or -1 if none. */
+    public long term() throws IOException {
+        return new HardStateFile(directory).written().term();
+    }
+
+    /**
+     * Restores the term and vote if Ratis' file, which has no checksum, is corrupt. Call before Ratis starts.
+     *
+     * @param term term of the last entry in the store
+     * @throws IOException if the term and vote cannot be recovered
+     */
+    public void repairHardState(long term) throws IOException {
+        if (exists()) {
+            new HardStateRepair(new HardStateFile(directory), this).repair(term);
+        }
+    }
+
+    /** Moves a peer that has taken part in an election to this term, without a vote, unless it is there. Ratis must not be running. */
+    public void raiseTerm(long term) throws IOException {
+        if (exists() && term() > 0 && term() < term) {
+            HardStateFile file = new HardStateFile(directory);
+            file.copy(new HardState(term, ""));
+            file.write(new HardState(term, ""));
+        }
+    }
+
+    /** The addresses in the last configuration that was written; none if it cannot be read. They are not verified. */
+    public List<String> addresses() {
+        try {
+            return new ConfigurationFile(directory)
+                    .read().current().stream().map(Participant::address).toList();
+        } catch (IOException | RuntimeException unreadable) {
+            return List.of();
+        }
+    }
+
+    /** The last index that this peer has recorded as committed; 0 if there is none. */
+    public long commitIndex() throws IOException {
+        return CommitIndexFile.read(directory);
+    }
+
+    /**
+     * Makes Ratis start with the store's configuration, and count the store's entries as committed. It then accepts no
+     * append that could bring back an older configuration. Ratis must not be running.
+     *
+     * @param index the index of the last entry in the store
+     */
+    public void startFrom(Configuration applied, long index) throws IOException {
+        new ConfigurationFile(directory).replace(applied, index);
+        try (CommitIndexFile commit = CommitIndexFile.open(directory)) {
+            commit.raise(index);
+        }
+    }
+
+    /**
+     * Makes all files durable. Ratis counts whatever it finds as synced, and would acknowledge entries that a killed process
+     * has left in the page cache. Ratis must not be running.
+     */
+    public void sync() throws IOException {
+        for (Segment segment : segments(0)) {
+            DurableFiles.sync(file(segment));
+        }
+        DurableFiles.sync(directory);
+    }
+}

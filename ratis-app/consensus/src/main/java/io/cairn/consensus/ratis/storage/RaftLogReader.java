@@ -1,0 +1,128 @@
+package io.cairn.consensus.ratis.storage;
+
+import io.cairn.consensus.SnapshotControl.RaftLogExtent;
+import io.cairn.consensus.raft.EntryConsumer;
+import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;
+import io.cairn.consensus.ratis.storage.RaftLogFiles.Segment;
+import io.cairn.store.command.BatchCodec.MalformedBatchException;
+import io.cairn.store.command.EntryCodec;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.model.FaultException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the log of a stopped peer without modifying it. Ratis' own reader drops too much: the rest of a truncated
+ * closed segment, and any segment whose first bytes were lost.
+ */
+final class RaftLogReader {
+    static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
+
+    private final RaftLogFiles files;
+    private final @Nullable EntryConsumer consumer;
+    private final NavigableMap<Long, Long> terms = new TreeMap<>();
+    private long first;
+    private EntryId last = EntryId.START;
+
+    /** @param consumer receives the entries; may be null */
+    RaftLogReader(RaftLogFiles files, @Nullable EntryConsumer consumer) {
+        this.files = files;
+        this.consumer = consumer;
+    }
+
+    RaftLogContents read(List<Segment> segments) throws IOException {
+        RaftLogDamage damage = null;
+        for (int i = 0; i < segments.size() && damage == null; i++) {
+            Segment segment = segments.get(i);
+            Path file = files.file(segment);
+            long begin = segment.extent().firstIndex();
+            if (first != 0 && begin != last.index() + 1) {
+                damage =
+                        new RaftLogDamage(file, 0, last.index() + 1, "the Raft log continues at entry " + begin, false);
+            } else {
+                damage = read(file, segment, i == segments.size() - 1);
+            }
+        }
+        return new RaftLogContents(first, last, terms, damage);
+    }
+
+    private @Nullable RaftLogDamage read(Path path, Segment segment, boolean newest) throws IOException {
+        byte[] file = Files.readAllBytes(path);
+        RaftLogExtent extent = segment.extent();
+        long next = extent.firstIndex();
+        boolean mayBeTorn = segment.open() && newest;
+        int at = HEADER.length;
+        if (!Arrays.equals(file, 0, Math.min(at, file.length), HEADER, 0, at)) {
+            // A new segment contains only zeros until its header is written.
+            boolean begun = mayBeTorn && TornTail.isZero(file, commonWithHeader(file), file.length);
+            return begun ? null : new RaftLogDamage(path, 0, next, "it has no header", false);
+        }
+        while (segment.open() ? !TornTail.isZero(file, at, file.length) : next <= extent.lastIndex()) {
+            SegmentEntry frame = SegmentEntry.at(file, at);
+            String defect = defect(frame, file, next);
+            if (frame == null || defect != null) {
+                boolean torn = mayBeTorn && new TornTail(file, last.term(), next).at(at);
+                return new RaftLogDamage(path, at, next, defect == null ? "there is no entry" : defect, torn);
+            }
+            deliver(frame.entry(file), new EntryId(frame.term(), next));
+            at = frame.end();
+            next++;
+        }
+        return null;
+    }
+
+    private @Nullable String defect(@Nullable SegmentEntry frame, byte[] file, long expected) {
+        if (frame == null) {
+            return "there is no entry";
+        }
+        if (!frame.isIntact(file)) {
+            return "its checksum is wrong";
+        }
+        if (frame.index() != expected || frame.term() < last.term()) {
+            return "there is entry " + frame.index() + " of term " + frame.term();
+        }
+        return null;
+    }
+
+    private static int commonWithHeader(byte[] file) {
+        int same = Arrays.mismatch(file, HEADER);
+        return same < 0 ? HEADER.length : same;
+    }
+
+    private void deliver(LogEntryProto entry, EntryId entryId) {
+        if (first == 0) {
+            first = entryId.index();
+        }
+        if (entryId.term() > last.term()) {
+            terms.put(entryId.index(), entryId.term());
+        }
+        last = entryId;
+        if (consumer != null) {
+            deliver(entry, entryId, consumer);
+        }
+    }
+
+    private static void deliver(LogEntryProto entry, EntryId entryId, EntryConsumer consumer) {
+        if (entry.hasStateMachineLogEntry()) {
+            var data = entry.getStateMachineLogEntry().getLogData();
+            try {
+                consumer.apply(entryId, EntryCodec.decode(data.asReadOnlyByteBuffer()), data.size());
+            } catch (MalformedBatchException e) {
+                throw new FaultException("entry " + entryId + " of the Raft log: " + e.getMessage(), e);
+            }
+        } else if (entry.hasConfigurationEntry()) {
+            consumer.configuration(entryId, RaftIds.configuration(entry.getConfigurationEntry()));
+        } else {
+            consumer.advance(entryId);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package io.cairn.consensus.ratis.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.WireFormat;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An entry in a Ratis log segment: a varint length, the entry, and a CRC-32C of both.
+ *
+ * @param begin file offset of the length
+ * @param entryBegin start offset of the entry
+ * @param entryEnd end offset of the entry; the checksum follows
+ * @param complete whether the term, index and type were readable and consistent with the length
+ */
+record SegmentEntry(int begin, int entryBegin, int entryEnd, long term, long index, boolean complete) {
+    static final int CHECKSUM_BYTES = Integer.BYTES;
+
+    private static final int TERM = LogEntryProto.TERM_FIELD_NUMBER;
+    private static final int INDEX = LogEntryProto.INDEX_FIELD_NUMBER;
+
+    /** Parses as much of the frame header as is readable; null if no entry starts at this offset. */
+    static @Nullable SegmentEntry at(byte[] file, int begin) {
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(file, begin, file.length - begin);
+            int length = in.readRawVarint32();
+            int entryBegin = begin + in.getTotalBytesRead();
+            if (length <= 0 || length > RaftLogFiles.ENTRY_BYTES_MAX) {
+                return null;
+            }
+            return head(file, begin, entryBegin, entryBegin + length);
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    /** The layout is term, index, then one message that fills the rest. Zero-valued fields are omitted. */
+    private static SegmentEntry head(byte[] file, int begin, int entryBegin, int entryEnd) {
+        long term = 0;
+        long index = 0;
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(file, entryBegin, file.length - entryBegin);
+            int tag = in.readTag();
+            if (WireFormat.getTagFieldNumber(tag) == TERM) {
+                term = in.readUInt64();
+                tag = in.readTag();
+            }
+            if (WireFormat.getTagFieldNumber(tag) == INDEX) {
+                index = in.readUInt64();
+                tag = in.readTag();
+            }
+            int body = in.readRawVarint32();
+            boolean fits = WireFormat.getTagFieldNumber(tag) > INDEX
+                    && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED
+                    && entryBegin + in.getTotalBytesRead() + body == entryEnd;
+            return new SegmentEntry(begin, entryBegin, entryEnd, term, index + 1, fits);
+        } catch (IOException e) {
+            return new SegmentEntry(begin, entryBegin, entryEnd, term, index + 1, false);
+        }
+    }
+
+    int end() {
+        return entryEnd + CHECKSUM_BYTES;
+    }
+
+    /** Whether the entire frame is present and its checksum matches. */
+    boolean isIntact(byte[] file) {
+        if (end() > file.length) {
+            return false;
+        }
+        return sum(file) == ByteBuffer.wrap(file).getInt(entryEnd);
+    }
+
+    /** Computes the checksum. The entire entry must be present. */
+    int sum(byte[] file) {
+        CRC32C sum = new CRC32C();
+        sum.update(file, begin, entryEnd - begin);
+        return (int) sum.getValue();
+    }
+
+    LogEntryProto entry(byte[] file) throws IOException {
+        return LogEntryProto.parseFrom(CodedInputStream.newInstance(file, entryBegin, entryEnd - entryBegin));
+    }
+}

@@ -1,0 +1,154 @@
+package io.cairn.consensus.ratis.storage;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.consensus.ratis.storage.HardStateFile.HardState;
+import io.cairn.store.model.CrashPoint;
+import io.cairn.store.model.FaultException;
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes terms and votes durable before they are sent. Ratis renames its metadata file into place without fsyncing the
+ * directory, so a power loss can restore the old vote and let a peer vote twice in a term. Messages of term T wait
+ * here, once per term, until the file holds at least T and the directory is fsynced. A granted vote waits every time,
+ * because it may be written after its term. A checksummed copy ({@link HardStateFile}) is also written, so the copy
+ * covers everything ever sent.
+ */
+public final class TermDurability {
+    private static final long POLL_MILLIS = 1;
+
+    /**
+     * Ratis raises the term in memory and persists it within one fsync, which can take seconds on a busy disk. The
+     * limit counts polls rather than time, because Ratis cannot write while the machine is paused either.
+     */
+    private static final int POLLS_MAX = 30_000;
+
+    /** Makes renames in a directory survive a power loss. */
+    public interface Sync {
+        void of(Path directory) throws IOException;
+    }
+
+    private final BiConsumer<String, Throwable> failed;
+    private final Sync sync;
+    private volatile @Nullable Path directory;
+    private volatile boolean open;
+    private volatile long durable;
+
+    /** @param failed stops the process */
+    public TermDurability(BiConsumer<String, Throwable> failed) {
+        this(failed, DurableFiles::sync);
+    }
+
+    public TermDurability(BiConsumer<String, Throwable> failed, Sync sync) {
+        this.failed = failed;
+        this.sync = sync;
+    }
+
+    /** @param current Ratis' "current" directory of the group; no term is sent until this is set */
+    public void watch(Path current) {
+        directory = current;
+    }
+
+    /** The function that fsyncs Ratis' directory. */
+    public Sync sync() {
+        return sync;
+    }
+
+    /** Allows outgoing Raft messages. */
+    public void open() {
+        open = true;
+    }
+
+    /** Holds Raft messages back until the next {@link #open}. */
+    public void close() {
+        open = false;
+    }
+
+    public boolean isOpen() {
+        return open;
+    }
+
+    public boolean isDurable(long term) {
+        return term <= durable;
+    }
+
+    /** Blocks until the term is durable; stops the process if that fails. */
+    public void ensure(long term) {
+        if (term > durable) {
+            makeDurable(term, false);
+        }
+    }
+
+    /** Like {@link #ensure}, for a vote, which may rewrite the file in a term that is already durable. */
+    public void ensureVote(long term) {
+        makeDurable(term, true);
+    }
+
+    /**
+     * Like {@link #ensure}, for a sole voter, which becomes leader without requesting votes. Its term is already
+     * written, and the term's first entry may be sent to non-voters.
+     *
+     * @param term the leader's term, or 0 if unknown
+     */
+    public void ensureOwn(long term) {
+        if (term != 0 && term <= durable) {
+            return;
+        }
+        // Ratis ends an election by interrupting its thread, even after a win.
+        boolean interrupted = Thread.interrupted();
+        try {
+            Path current = Objects.requireNonNull(directory);
+            makeDurable(current, new HardStateFile(current).written().term(), false);
+        } catch (IOException e) {
+            failed.accept("write of the term", e);
+            throw new FaultException("own term is not durable", e);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void makeDurable(long term, boolean vote) {
+        Path current = directory;
+        if (current == null || !open) {
+            throw new IllegalStateException("this peer takes no part in a cluster yet");
+        }
+        makeDurable(current, term, vote);
+    }
+
+    private synchronized void makeDurable(Path current, long term, boolean vote) {
+        if (term <= durable && !vote) {
+            return;
+        }
+        try {
+            HardStateFile files = new HardStateFile(current);
+            HardState written = files.written();
+            // An election that has been stopped can still write its older term. The copy must never go back to that.
+            for (int polls = 1; written.term() < Math.max(term, durable); polls++) {
+                if (polls > POLLS_MAX) {
+                    throw new IOException("term " + term + " was not written within " + POLLS_MAX + " ms");
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+                written = files.written();
+            }
+            CrashPoint.TERM_WRITTEN.reached();
+            files.copy(written);
+            sync.of(current);
+            CrashPoint.TERM_DURABLE.reached();
+            durable = written.term();
+        } catch (InterruptedException | ClosedByInterruptException e) {
+            // Not an error: Ratis interrupts an election that another peer has won. The message is not sent.
+            Thread.currentThread().interrupt();
+            throw new FaultException("interrupted before term " + term + " was durable", e);
+        } catch (IOException e) {
+            failed.accept("write of the term", e);
+            throw new FaultException("term " + term + " is not durable", e);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.cairn.consensus.read;
+
+import io.cairn.common.concurrent.Clock;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest time at which the published view is known to have been up to date. This is when the read index that the
+ * view has reached was requested, not when the response arrived. Uses the monotonic clock. Thread-safe.
+ */
+final class Freshness {
+    private static final long NEVER = -1;
+
+    private final Clock clock;
+
+    /** Origin for timestamps, so that they can be compared numerically. */
+    private final long start;
+
+    private final AtomicLong known = new AtomicLong(NEVER);
+
+    Freshness(Clock clock) {
+        this.clock = clock;
+        this.start = clock.nanoTime();
+    }
+
+    /** A timestamp for {@link #proved}; take it before sending the request to the leader. */
+    long now() {
+        return clock.nanoTime() - start;
+    }
+
+    /** Records that the view has reached the read index requested at the given time. */
+    void proved(long requested) {
+        known.accumulateAndGet(requested, Math::max);
+    }
+
+    /** The latest proof of freshness. To bound a view's age, call this before taking the view. */
+    long proof() {
+        return known.get();
+    }
+
+    /** Null if there has been no proof yet. */
+    @Nullable
+    Duration age(long proof) {
+        return proof == NEVER ? null : Duration.ofNanos(now() - proof);
+    }
+
+    boolean isWithin(long proof, Duration atMost) {
+        Duration age = age(proof);
+        return age != null && age.compareTo(atMost) <= 0;
+    }
+}

@@ -1,0 +1,158 @@
+package io.cairn.consensus.read;
+
+import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.apply.ApplyProgress;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.raft.RaftState;
+import io.cairn.protocol.BarrierRequest;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.TermRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes a read index on the leader that covers every acknowledged write. It reads the term, checks readiness, reads
+ * the commit index, and only then asks all voters for their terms. If a majority reports the same term, no other leader
+ * can have committed anything before the request. The index includes what followers may have committed early, so it
+ * may be beyond the leader's own commit index, and may not be reached if the term ends.
+ */
+public final class ReadIndex {
+    private record Commit(long own, long early) {}
+
+    private final long self;
+    private final RaftState log;
+    private final ApplyProgress progress;
+    private final PeerCalls calls;
+    private final Rounds<CompletableFuture<Long>> rounds = new Rounds<>(this::run);
+    private final AtomicLong roundIds = new AtomicLong();
+
+    public ReadIndex(long self, RaftState log, ApplyProgress progress, PeerCalls calls) {
+        this.self = self;
+        this.log = log;
+        this.progress = progress;
+        this.calls = calls;
+    }
+
+    long term() {
+        return log.term();
+    }
+
+    /** An index that covers every write acknowledged before the call, on any peer. Fails if no leader confirms it. */
+    public CompletableFuture<Long> fromLeader() {
+        // Sending the term lets the leader respond at once.
+        long term = log.term();
+        long leader = log.leader();
+        if (leader == 0) {
+            return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_LEADER));
+        }
+        if (leader == self) {
+            return index();
+        }
+        PeerRequest.Builder request =
+                PeerRequest.newBuilder().setBarrier(BarrierRequest.newBuilder().setTerm(term));
+        return calls.quickCall(leader, request, ReadLimits.BARRIER_TIMEOUT)
+                .thenApply(response -> response.getBarrier().getIndex());
+    }
+
+    /** The read index of this peer as the leader; fails with {@link UnavailableException}. Any thread. */
+    public CompletableFuture<Long> index() {
+        CompletableFuture<Long> index = new CompletableFuture<>();
+        rounds.waiting().add(index);
+        rounds.startNext();
+        return index;
+    }
+
+    /**
+     * Variant for a peer that sends its term with the request. That counts as its confirmation, so a three-peer cluster
+     * needs no further round trip. Thread-safe.
+     */
+    CompletableFuture<Long> index(long sender, long senderTerm) {
+        long term = log.term();
+        if (senderTerm != term || !log.leadsReady()) {
+            return index();
+        }
+        Commit commit = commit();
+        TermTally tally = new TermTally(log.configuration(), self);
+        tally.record(sender, true);
+        if (!tally.won() || log.term() != term) {
+            return index();
+        }
+        CompletableFuture<Long> index = new CompletableFuture<>();
+        whenApplied(commit, index::complete);
+        return index;
+    }
+
+    private Commit commit() {
+        return new Commit(log.commit(), log.earlyCommit());
+    }
+
+    private void whenApplied(Commit commit, LongConsumer then) {
+        progress.appliedIndex()
+                .reach(commit.own())
+                .thenRun(() -> then.accept(Math.max(progress.lastChange(), commit.early())));
+    }
+
+    private void run(List<CompletableFuture<Long>> joined) {
+        long term = log.term();
+        if (!log.leadsReady()) {
+            finish(joined, term, new Commit(0, 0), UnavailableException.Reason.NO_LEADER);
+            return;
+        }
+        Commit commit = commit();
+        TermTally tally = new TermTally(log.configuration(), self);
+        List<Long> others = tally.others(self);
+        if (others.isEmpty()) {
+            finish(joined, term, commit, tally.won() ? null : UnavailableException.Reason.NO_LEADER);
+            return;
+        }
+        AtomicBoolean over = new AtomicBoolean();
+        long round = roundIds.incrementAndGet();
+        for (long peer : others) {
+            isInTerm(peer, round, term).thenAccept(same -> {
+                Boolean won = count(tally, peer, same);
+                if (won != null && over.compareAndSet(false, true)) {
+                    finish(joined, term, commit, won ? null : UnavailableException.Reason.LEADER_CHANGED);
+                }
+            });
+        }
+    }
+
+    /** Null while it is undecided. */
+    private @Nullable Boolean count(TermTally tally, long peer, boolean sameTerm) {
+        synchronized (tally) {
+            tally.record(peer, sameTerm);
+            if (tally.won()) {
+                return true;
+            }
+            return tally.complete(self) ? false : null;
+        }
+    }
+
+    private CompletableFuture<Boolean> isInTerm(long peer, long round, long term) {
+        PeerRequest.Builder request =
+                PeerRequest.newBuilder().setTerm(TermRequest.newBuilder().setRound(round));
+        return calls.quickCall(peer, request, ReadLimits.TERM_TIMEOUT)
+                .thenApply(response -> response.getTerm().getRound() == round
+                        && response.getTerm().getTerm() == term)
+                .exceptionally(silent -> false);
+    }
+
+    private void finish(
+            List<CompletableFuture<Long>> joined,
+            long term,
+            Commit commit,
+            UnavailableException.@Nullable Reason failure) {
+        rounds.finished();
+        if (failure != null || log.term() != term) {
+            UnavailableException.Reason reason = failure == null ? UnavailableException.Reason.LEADER_CHANGED : failure;
+            joined.forEach(j -> j.completeExceptionally(new UnavailableException(reason)));
+        } else {
+            whenApplied(commit, index -> joined.forEach(j -> j.complete(index)));
+        }
+        rounds.startNext();
+    }
+}

@@ -1,0 +1,29 @@
+package io.cairn.consensus.read;
+
+import java.time.Duration;
+
+/** Limits and timeouts for reads that wait. */
+final class ReadLimits {
+    /** Same as the write timeout. */
+    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
+
+    /** A peer that does not report its term within this time counts as unresponsive for the round. */
+    static final Duration TERM_TIMEOUT = Duration.ofSeconds(1);
+
+    /** Covers the leader's confirmation round, its apply and the network round trip. */
+    static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(3);
+
+    /** A partitioned peer should fail fast, so that the client can try another. */
+    static final Duration PROOF_TIMEOUT = Duration.ofSeconds(1);
+
+    /** Pause before a failed round is tried again. */
+    static final Duration RETRY_AFTER = Duration.ofMillis(20);
+
+    /** How late after its deadline a read may fail. */
+    static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    /** Maximum waiting reads per peer; further reads are rejected. */
+    static final int WAITING_MAX = 65_536;
+
+    private ReadLimits() {}
+}

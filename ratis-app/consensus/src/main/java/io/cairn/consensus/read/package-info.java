@@ -1,0 +1,5 @@
+/** Linearizable reads without trusting the clock and without an entry in the log. */
+@NullMarked
+package io.cairn.consensus.read;
+
+import org.jspecify.annotations.NullMarked;

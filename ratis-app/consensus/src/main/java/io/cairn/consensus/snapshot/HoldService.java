@@ -1,0 +1,63 @@
+package io.cairn.consensus.snapshot;
+
+import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
+import io.cairn.consensus.peer.PeerService;
+import io.cairn.consensus.raft.RaftState;
+import io.cairn.consensus.snapshot.OutgoingTransfer.TransferredSnapshot;
+import io.cairn.protocol.HoldRequest;
+import io.cairn.protocol.HoldResponse;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.protocol.Refusal;
+import io.cairn.store.model.EntryId;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Retains the leader's log after a snapshot that a peer receives from a follower, since the peer continues from that
+ * log. Grants a hold only for a snapshot that the leader would have sent itself.
+ *
+ * @param firstIndex reads where the log on disk begins; 0 if there is no log
+ */
+record HoldService(RaftState log, Blocking.Call<Long> firstIndex, OutgoingTransfers outgoing)
+        implements PeerService.Call {
+
+    @Override
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
+        HoldRequest hold = request.getHold();
+        TransferredSnapshot transferred = new TransferredSnapshot(
+                new EntryId(hold.getTerm(), hold.getIndex()), hold.getTotal(), hold.getSource());
+        if (outgoing.isHeldFor(request.getSender(), transferred)) {
+            outgoing.progressed(request.getSender(), transferred, hold.getReceived(), hold.getReused());
+        } else {
+            checkContinues(transferred.lastIncluded());
+            outgoing.hold(request.getSender(), hold.getName(), transferred, hold.getMinIndex());
+        }
+        return CompletableFuture.completedFuture(PeerResponse.newBuilder().setHold(HoldResponse.getDefaultInstance()));
+    }
+
+    /** Rejects a snapshot that is not in this leader's history or that its log does not continue from. */
+    private void checkContinues(EntryId lastIncluded) {
+        if (!log.leadsReady()) {
+            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "not the leader");
+        }
+        if (lastIncluded.term() > log.term() || lastIncluded.index() > log.commit()) {
+            throw new PeerRefusalException(Refusal.Reason.WRONG_TERM, lastIncluded + " is not known to be committed");
+        }
+        long first = readFirstIndex();
+        // Ratis needs the previous entry's term to replicate, so the snapshot's last entry must be in the log.
+        if (first == 0 || first > lastIncluded.index()) {
+            throw new PeerRefusalException(
+                    Refusal.Reason.NOT_FOUND, "the Raft log begins at " + first + ", after " + lastIncluded);
+        }
+    }
+
+    private long readFirstIndex() {
+        try {
+            return firstIndex.run();
+        } catch (IOException e) {
+            throw new PeerRefusalException(
+                    Refusal.Reason.NOT_READY, "cannot read the first index of the Raft log: " + e.getMessage());
+        }
+    }
+}

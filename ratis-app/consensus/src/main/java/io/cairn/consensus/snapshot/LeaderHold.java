@@ -1,0 +1,48 @@
+package io.cairn.consensus.snapshot;
+
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.protocol.HoldRequest;
+import io.cairn.protocol.PeerRequest;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks the leader to retain its log after a snapshot fetched from a follower, and reports progress to it. */
+record LeaderHold(PeerCalls calls, String ownName) {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderHold.class);
+
+    /**
+     * Blocks.
+     *
+     * @throws IOException if the leader did not respond; without its log the snapshot is useless
+     */
+    void acquire(long leader, IncomingTransfer receiving, long minIndex) throws IOException {
+        Blocking.get(
+                calls.call(leader, request(receiving, minIndex), TransferLimits.OFFER_TIMEOUT),
+                TransferLimits.OFFER_TIMEOUT.multipliedBy(2),
+                "the leader did not confirm that it retains its Raft log");
+    }
+
+    /** Ignores the response: if the leader has purged its log, it requests another install after the transfer. */
+    void renew(long leader, IncomingTransfer receiving, long minIndex) {
+        calls.call(leader, request(receiving, minIndex), TransferLimits.OFFER_TIMEOUT)
+                .whenComplete((response, failure) -> {
+                    if (failure != null) {
+                        LOG.debug("could not report the transfer to the leader", failure);
+                    }
+                });
+    }
+
+    private PeerRequest.Builder request(IncomingTransfer receiving, long minIndex) {
+        return PeerRequest.newBuilder()
+                .setHold(HoldRequest.newBuilder()
+                        .setTerm(receiving.lastIncluded().term())
+                        .setIndex(receiving.lastIncluded().index())
+                        .setTotal(receiving.total())
+                        .setReceived(receiving.progress().bytes())
+                        .setReused(receiving.reused())
+                        .setMinIndex(minIndex)
+                        .setName(ownName)
+                        .setSource(receiving.peerName()));
+    }
+}

@@ -1,0 +1,28 @@
+package io.cairn.consensus.snapshot;
+
+import java.util.List;
+
+/** The peers that need log entries which a snapshot already covers. Thread-safe. */
+@FunctionalInterface
+public interface RaftLogHolds {
+
+    /**
+     * One peer's need for the entries after an index.
+     *
+     * @param index the last entry that the peer does not need
+     * @param reason a description for operators
+     */
+    record Hold(long index, String reason) {}
+
+    /** The active holds; at most one per peer. */
+    List<Hold> holds();
+
+    /**
+     * Estimates how much longer the log is needed by peers whose previous transfer was outrun by a purge.
+     *
+     * @return milliseconds, or -1 if there is no such peer
+     */
+    default long outrunNeedMillis() {
+        return -1;
+    }
+}

@@ -1,0 +1,53 @@
+package io.cairn.consensus.snapshot;
+
+import io.cairn.consensus.SnapshotControl.RaftLogExtent;
+import io.cairn.consensus.SnapshotControl.SegmentStatus;
+import io.cairn.consensus.ratis.storage.RaftLogFiles.Segment;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Explains why each log segment is still on disk.
+ *
+ * @param covered index of the newest snapshot
+ * @param reported index up to which the log may be purged
+ * @param holds holds of peers that need more of the log
+ * @param holdLimitBytes the log size at which holds are ignored
+ */
+record RaftLogReasons(long covered, long reported, List<RaftLogHolds.Hold> holds, long holdLimitBytes) {
+    private static final long MIB = 1 << 20;
+
+    SegmentStatus explain(Segment segment) {
+        RaftLogExtent extent = segment.extent();
+        if (segment.open()) {
+            return new SegmentStatus(extent, "open", "the active segment, which is preallocated");
+        }
+        if (extent.lastIndex() > covered) {
+            return new SegmentStatus(
+                    extent, "snapshot", "holds entries newer than the newest snapshot, which is at " + covered);
+        }
+        if (extent.lastIndex() <= reported) {
+            return new SegmentStatus(
+                    extent, "purging", "covered by the snapshot at " + reported + "; about to be deleted");
+        }
+        return holder(extent)
+                .map(hold -> new SegmentStatus(
+                        extent,
+                        "transfer",
+                        hold.reason() + "; retained until it has caught up or the Raft log reaches "
+                                + holdLimitBytes / MIB + " MiB"))
+                .orElse(
+                        new SegmentStatus(
+                                extent,
+                                "retained",
+                                "retained for lagging followers until the next snapshot, or until the Raft log needs the space"));
+    }
+
+    /** The hold with the lowest index that needs this segment. */
+    private Optional<RaftLogHolds.Hold> holder(RaftLogExtent extent) {
+        return holds.stream()
+                .filter(hold -> hold.index() < extent.lastIndex())
+                .min(Comparator.comparingLong(RaftLogHolds.Hold::index));
+    }
+}

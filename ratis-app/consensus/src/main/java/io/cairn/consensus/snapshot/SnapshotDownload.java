@@ -1,0 +1,102 @@
+package io.cairn.consensus.snapshot;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.peer.HelloClient;
+import io.cairn.consensus.snapshot.SpaceCheck.NoSpaceException;
+import io.cairn.protocol.HelloResponse;
+import io.cairn.store.offline.Inspection;
+import io.cairn.store.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches a snapshot for a peer that cannot start without one. Any peer in the cluster will do, not only the leader,
+ * because committed state is the same everywhere. Blocks.
+ */
+public final class SnapshotDownload {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
+
+    /** The others may be starting too, and take a snapshot only when one is due. */
+    private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(2);
+
+    private final HelloClient hello;
+    private final List<String> addresses;
+    private final Provenance provenance;
+    private final SpaceCheck space;
+    private final Clock clock;
+
+    /**
+     * @param hello bound to this peer's id and cluster
+     * @param addresses host:port of the other peers
+     * @param freeBytes disk bytes currently available for a transfer
+     */
+    public SnapshotDownload(
+            HelloClient hello, List<String> addresses, Provenance provenance, LongSupplier freeBytes, Clock clock) {
+        this.provenance = provenance;
+        this.space = new SpaceCheck(freeBytes, clock);
+        this.clock = clock;
+        this.hello = hello;
+        this.addresses = List.copyOf(addresses);
+    }
+
+    /**
+     * @param minIndex the minimum snapshot index
+     * @param sources accepts the ids of the peers that may send it
+     * @param directory destination of the verified snapshot
+     * @throws IOException if no peer supplied one in time, or disk space is insufficient
+     */
+    public void fetch(long minIndex, LongPredicate sources, SnapshotStore local, Path directory) throws IOException {
+        if (addresses.isEmpty()) {
+            throw new IOException("this peer knows of no other");
+        }
+        SnapshotReceiver receiver = new SnapshotReceiver(
+                directory, hello.self().getName(), local, provenance, Inspection::verify, () -> 0, clock);
+        long start = clock.nanoTime();
+        long nextLog = start;
+        while (clock.nanoTime() - start < SEARCH_TIMEOUT.toNanos()) {
+            for (String address : addresses) {
+                if (fetchFrom(address, sources, receiver, minIndex)) {
+                    return;
+                }
+            }
+            if (clock.nanoTime() - nextLog >= 0) {
+                LOG.info("waiting for a peer that has a snapshot at {} or later, at {}", minIndex, addresses);
+                nextLog = clock.nanoTime() + LOG_INTERVAL.toNanos();
+            }
+            Blocking.sleep(clock, RETRY_INTERVAL);
+        }
+        throw new IOException("no peer at " + addresses + " sent a snapshot at " + minIndex + " or later within "
+                + SEARCH_TIMEOUT.toSeconds() + " s");
+    }
+
+    private boolean fetchFrom(String address, LongPredicate sources, SnapshotReceiver receiver, long minIndex)
+            throws IOException {
+        HelloResponse peer = hello.tryCall(address);
+        if (peer == null
+                || peer.getClusterId() != hello.calls().clusterId()
+                || !sources.test(peer.getMe().getId())) {
+            return false;
+        }
+        long id = peer.getMe().getId();
+        try {
+            SnapshotReceiver.Sender sender =
+                    request -> hello.calls().callAt(address, id, request, TransferLimits.CHUNK_TIMEOUT);
+            // During startup, fails instead of waiting for disk space.
+            return receiver.fetch(id, sender, minIndex, receiving -> space.require(receiving.missing())) != null;
+        } catch (NoSpaceException e) {
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("no snapshot from {}: {}", peer.getMe().getName(), e.toString());
+            return false;
+        }
+    }
+}

@@ -1,0 +1,294 @@
+package io.cairn.consensus.snapshot;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.consensus.TransferStatus;
+import io.cairn.consensus.apply.Applier.Installs;
+import io.cairn.consensus.apply.ApplyProgress;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
+import io.cairn.consensus.raft.RaftState;
+import io.cairn.consensus.snapshot.SpaceCheck.NoSpaceException;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.EntryId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches a snapshot when the leader has purged entries that this peer needs. Uses a follower's snapshot if the
+ * leader agrees to retain the log after it, otherwise the leader's. Files are fsynced and verified in a separate
+ * directory before the log is notified. An interrupted transfer resumes from any available peer, and data in local
+ * snapshots is reused.
+ */
+public final class SnapshotFetcher implements Installs, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetcher.class);
+
+    private final PeerCalls calls;
+    private final Snapshotter snapshotter;
+    private final ApplyProgress progress;
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private final AtomicInteger transfers = new AtomicInteger();
+    private final SnapshotReceiver receiver;
+    private final SnapshotSources sources;
+    private final Receiver self;
+    private final SpaceCheck space;
+
+    /** The log position when the last transfer failed; null if it did not fail. */
+    private volatile @Nullable EntryId failedAt;
+
+    /**
+     * The local, receiving peer.
+     *
+     * @param directory a dedicated directory on the store's file system
+     * @param freeBytes disk bytes currently available for a transfer
+     */
+    record Receiver(
+            long id,
+            String name,
+            RaftState log,
+            Path directory,
+            LongSupplier freeBytes,
+            SnapshotReceiver.BlockCheck blocks) {}
+
+    /** @param scheduler runs the transfers, which block */
+    SnapshotFetcher(
+            Receiver self,
+            LocalState state,
+            PeerCalls calls,
+            Snapshotter snapshotter,
+            Clock clock,
+            Scheduler scheduler) {
+        this.self = self;
+        this.progress = state.progress();
+        this.calls = calls;
+        this.snapshotter = snapshotter;
+        this.clock = clock;
+        this.scheduler = scheduler;
+        this.receiver = new SnapshotReceiver(
+                self.directory(),
+                self.name(),
+                state.snapshots(),
+                state.provenance(),
+                self.blocks(),
+                self.log()::term,
+                clock);
+        this.sources = new SnapshotSources(self.id());
+        this.space = new SpaceCheck(self.freeBytes(), clock);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable EntryId> fetch(long leader, EntryId first, Configuration members) {
+        CompletableFuture<@Nullable EntryId> done = new CompletableFuture<>();
+        transfers.incrementAndGet();
+        scheduler.execute(() -> {
+            try {
+                EntryId lastIncluded = fetchNow(new Request(leader, members, first.index() - 1, done));
+                failedAt = null;
+                done.complete(lastIncluded);
+            } catch (IOException | RuntimeException e) {
+                failedAt = progress.delivered();
+                if (e instanceof CancelledException) {
+                    LOG.info("snapshot transfer stopped: {}", e.getMessage());
+                } else if (!(e instanceof NoSpaceException)) {
+                    LOG.warn("snapshot transfer stopped, the leader will request it again: {}", e.toString());
+                }
+                done.completeExceptionally(e);
+            } finally {
+                transfers.decrementAndGet();
+            }
+        });
+        return done;
+    }
+
+    /** @param result completed early if the fetch is cancelled */
+    private record Request(long leader, Configuration members, long minIndex, CompletableFuture<?> result) {
+        void checkCancelled() throws CancelledException {
+            if (result.isDone()) {
+                throw new CancelledException();
+            }
+        }
+    }
+
+    /**
+     * True from the leader's install request until the snapshot has arrived or is no longer needed. Stays true after
+     * a failed transfer until the log advances. Thread-safe.
+     */
+    public boolean inProgress() {
+        EntryId failed = failedAt;
+        return transfers.get() > 0 || (failed != null && failed.equals(progress.delivered()));
+    }
+
+    private @Nullable EntryId fetchNow(Request request) throws IOException {
+        request.checkCancelled();
+
+        space.await();
+        EntryId lastIncluded = fetchFromAny(request);
+        if (lastIncluded == null) {
+            LOG.info("the leader has no snapshot to send; its Raft log begins at {}", request.minIndex + 1);
+        }
+        return lastIncluded;
+    }
+
+    /** Null if the leader has no snapshot and no other peer had a usable one. */
+    private @Nullable EntryId fetchFromAny(Request request) throws IOException {
+        Exception failure = null;
+        for (long source : sources.inOrder(request.leader, request.members)) {
+            request.checkCancelled();
+            try {
+                EntryId lastIncluded = fetchFrom(source, request);
+                if (lastIncluded != null) {
+                    return lastIncluded;
+                }
+                failure = source == request.leader ? null : failure;
+            } catch (NoSpaceException | CancelledException e) {
+                throw e;
+            } catch (IOException | PeerRefusalException e) {
+                LOG.info("no snapshot from {}: {}", Long.toHexString(source), e.toString());
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw new IOException(
+                    "no peer sent a snapshot at " + request.minIndex + " or later; last error: " + failure.getMessage(),
+                    failure);
+        }
+        return null;
+    }
+
+    /** Briefly retries a source that has started sending, because other sources can reuse little of its data. */
+    private @Nullable EntryId fetchFrom(long source, Request request) throws IOException {
+        Attempt attempt = new Attempt(source, request);
+        while (true) {
+            try {
+                return receiver.fetch(source, attempt, request.minIndex, attempt);
+            } catch (NoSpaceException | CancelledException | SnapshotReceiver.BadBlockException e) {
+                throw e;
+            } catch (IOException e) {
+                request.checkCancelled();
+                if (!attempt.shouldRetry()) {
+                    throw e;
+                }
+                LOG.info("waiting for {} to resume sending: {}", Long.toHexString(source), e.toString());
+                Blocking.sleep(clock, TransferLimits.SOURCE_RETRY_INTERVAL);
+            }
+        }
+    }
+
+    /** One source of one transfer. */
+    private final class Attempt implements SnapshotReceiver.Sender, SnapshotReceiver.Guard {
+        private final long source;
+        private final Request request;
+        private final PeerCalls members;
+        private final LeaderHold hold;
+        private long bytesBefore = receiver.fetchedBytes();
+
+        /** When the source last sent data; undefined until it has. */
+        private long sentAt;
+
+        private boolean sent;
+
+        /** Whether the source was retried since then. */
+        private boolean retried;
+
+        Attempt(long source, Request request) {
+            this.source = source;
+            this.request = request;
+            this.members = calls.among(request.members);
+            this.hold = new LeaderHold(members, self.name());
+        }
+
+        @Override
+        public CompletableFuture<PeerResponse> call(PeerRequest.Builder request) {
+            recordProgress();
+            Duration timeout = request.hasChunk() ? TransferLimits.CHUNK_TIMEOUT : TransferLimits.OFFER_TIMEOUT;
+            return members.call(source, request, timeout);
+        }
+
+        private void recordProgress() {
+            long bytes = receiver.fetchedBytes();
+            if (bytes > bytesBefore) {
+                bytesBefore = bytes;
+                sentAt = clock.nanoTime();
+                sent = true;
+                retried = false;
+            }
+        }
+
+        /** Whether to retry the source. Allows at least one retry, however long this peer itself was paused. */
+        boolean shouldRetry() {
+            recordProgress();
+            boolean recent = clock.nanoTime() - sentAt < TransferLimits.SOURCE_SILENCE_MAX.toNanos();
+            boolean retry = sent && source != request.leader && (recent || !retried);
+            retried = true;
+            return retry;
+        }
+
+        @Override
+        public void offered(IncomingTransfer offer) throws IOException {
+            if (source != request.leader) {
+                hold.acquire(request.leader, offer, request.minIndex);
+            }
+            sources.begun(source);
+        }
+
+        @Override
+        public void progressed(IncomingTransfer receiving) throws IOException {
+            request.checkCancelled();
+            space.require(receiving.missing());
+            if (source != request.leader) {
+                hold.renew(request.leader, receiving, request.minIndex);
+            }
+        }
+    }
+
+    /** A human-readable message if lack of disk space blocks a needed fetch; otherwise empty. Thread-safe. */
+    public String noSpace() {
+        return inProgress() ? space.reason() : "";
+    }
+
+    /** The transfer in progress, or null. Thread-safe. */
+    @Nullable
+    TransferStatus transfer() {
+        return receiver.transfer();
+    }
+
+    /** Bytes fetched since the process started, including failed transfers. */
+    public long fetchedBytes() {
+        return receiver.fetchedBytes();
+    }
+
+    /** Bytes that did not have to be fetched because a local snapshot had them. */
+    long reusedBytes() {
+        return receiver.reusedBytes();
+    }
+
+    @Override
+    public void install() throws IOException {
+        snapshotter.install();
+        scheduler.execute(sources::complete);
+    }
+
+    @Override
+    public void close() {
+        scheduler.close();
+    }
+
+    /** The fetch was cancelled: the leader has changed, or no longer asks for it. */
+    static final class CancelledException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        CancelledException() {
+            super("the request was cancelled");
+        }
+    }
+}

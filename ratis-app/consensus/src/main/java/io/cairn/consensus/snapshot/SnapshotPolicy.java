@@ -1,0 +1,83 @@
+package io.cairn.consensus.snapshot;
+
+import java.time.Duration;
+
+/**
+ * When to take a snapshot and how much of the log to retain.
+ *
+ * @param raftLogMaxBytes maximum log size on disk, including preallocation
+ * @param segmentBytes size of one log file, the unit in which the log grows and is purged
+ * @param logEntriesMax entries that the log should not exceed, since each takes heap; overrides {@code everyEntries}
+ * @param everyBytes batch bytes applied since the last snapshot
+ * @param everyEntries entries applied since the last snapshot
+ * @param maxAge time since the last snapshot, if anything changed
+ */
+public record SnapshotPolicy(
+        long raftLogMaxBytes,
+        long segmentBytes,
+        long logEntriesMax,
+        long everyBytes,
+        long everyEntries,
+        Duration maxAge) {
+    /** Segments that may be written between two disk checks. */
+    private static final int SEGMENTS_AHEAD = 2;
+
+    /** Fraction of the log limit up to which a due snapshot waits for its turn. */
+    private static final double WAIT_UNTIL = 0.5;
+
+    /** Fraction of the log limit up to which snapshotted entries are retained for lagging followers. */
+    private static final double RETAIN_UNTIL = 0.75;
+
+    boolean isDue(long bytes, long entries, Duration age) {
+        return entries > 0
+                && (bytes >= everyBytes
+                        || entries >= Math.min(everyEntries, retainEntries())
+                        || age.compareTo(maxAge) >= 0);
+    }
+
+    /**
+     * Whether a due snapshot can wait for its turn. If not, it is taken immediately: writers may fill the other half
+     * of the log while it is written, and must not be blocked.
+     */
+    boolean canWait(long logBytes) {
+        return logBytes < raftLogMaxBytes * WAIT_UNTIL;
+    }
+
+    /** Whether the log is too full to keep anything that a snapshot covers. */
+    boolean isUrgent(long logBytes) {
+        return logBytes >= raftLogMaxBytes * RETAIN_UNTIL;
+    }
+
+    /** Whether another segment could exceed the limit, so writes must stop until a snapshot frees space. */
+    boolean isFull(long logBytes) {
+        return logBytes >= raftLogMaxBytes - SEGMENTS_AHEAD * segmentBytes;
+    }
+
+    /**
+     * Whether the log is too full to be retained for a peer that is receiving a snapshot. Triggers early enough to
+     * purge before writes would have to stop.
+     */
+    boolean overridesHolds(long logBytes) {
+        return logBytes >= holdLimitBytes();
+    }
+
+    /** The log size at which holds are ignored. */
+    long holdLimitBytes() {
+        return Math.max(0, raftLogMaxBytes - (SEGMENTS_AHEAD + 1) * segmentBytes);
+    }
+
+    /** How much the log may grow before holds are ignored, allowing for the next segment. */
+    long headroomBytes(long logBytes) {
+        return holdLimitBytes() - segmentBytes - logBytes;
+    }
+
+    /** Log bytes to keep behind the reported snapshot, for followers that lag. */
+    long retainBytes() {
+        return everyBytes;
+    }
+
+    /** The same in entries. The other half of the log is for entries that no snapshot covers yet. */
+    long retainEntries() {
+        return logEntriesMax / 2;
+    }
+}

@@ -1,0 +1,181 @@
+package io.cairn.consensus.snapshot;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.store.model.EntryId;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when to take a snapshot, how far to purge the log, and when to slow or stop writes. It does no I/O and never
+ * blocks; {@link Snapshotter} carries out its decisions, in this order every {@link #POLL_INTERVAL}:
+ *
+ * <ol>
+ *   <li>{@link #logMeasured}
+ *   <li>if {@link #isDue}: take a snapshot, then {@link #taken} or {@link #notTaken}
+ *   <li>if there is a {@link #purgeTarget}: purge the log, then {@link #purged}
+ * </ol>
+ *
+ * <p>Not thread-safe, except where stated.
+ */
+public final class SnapshotSchedule {
+    /** At 100 MB of log a second, the log grows by about one segment between polls. */
+    public static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    /** After this many polls without a new entry, only one in this many is made. */
+    private static final int IDLE_SLOWDOWN = 10;
+
+    /**
+     * How far the log is applied.
+     *
+     * @param lastIncluded the last entry that a snapshot started now would include
+     * @param bytes the size of all batches applied since the process started
+     */
+    public record ApplyPoint(EntryId lastIncluded, long bytes) {
+        long index() {
+            return lastIncluded.index();
+        }
+    }
+
+    /** Keeps the peers of a cluster from taking their snapshots at the same time. Never blocks. */
+    public interface Turns {
+        /** Whether it is this peer's turn. Called at each poll while a snapshot is due. */
+        boolean tryAcquire();
+
+        /** Called after each attempt at a snapshot, with or without a turn. */
+        void release();
+    }
+
+    private final SnapshotPolicy policy;
+    private final Turns turns;
+    private final RaftLogHolds holds;
+    private final Clock clock;
+    private final WriteThrottle throttle = new WriteThrottle();
+
+    /** The snapshots that the log has not been purged to yet, newest first. */
+    private final Deque<ApplyPoint> unpurged = new ArrayDeque<>();
+
+    private volatile long logBytes;
+    private ApplyPoint last;
+    private long lastNanos;
+    private long indexAtLastPoll;
+    private long idlePolls;
+
+    /** @param start the position of the snapshot that this peer started from */
+    public SnapshotSchedule(SnapshotPolicy policy, EntryId start, Turns turns, RaftLogHolds holds, Clock clock) {
+        this.policy = policy;
+        this.turns = turns;
+        this.holds = holds;
+        this.clock = clock;
+        this.last = new ApplyPoint(start, 0);
+        this.lastNanos = clock.nanoTime();
+    }
+
+    /** Whether this poll can be left out. Measuring the log is most of what an idle peer would do. */
+    public boolean skipsPoll(ApplyPoint applied) {
+        idlePolls = applied.index() == indexAtLastPoll && policy.canWait(logBytes) ? idlePolls + 1 : 0;
+        indexAtLastPoll = applied.index();
+        return idlePolls > IDLE_SLOWDOWN && idlePolls % IDLE_SLOWDOWN != 0;
+    }
+
+    /** Records the log's size on disk. */
+    public void logMeasured(long bytes) {
+        logBytes = bytes;
+        throttle.update(policy.headroomBytes(bytes), holds.outrunNeedMillis());
+    }
+
+    /** Whether the policy calls for a snapshot and it is this peer's turn, or the log is too full to wait. */
+    public boolean isDue(ApplyPoint applied) {
+        if (policy.isUrgent(logBytes) && isBehind(applied)) {
+            // A new snapshot frees nothing while a hold pins the log at or before the last one.
+            return purgeLimit() > last.index();
+        }
+        Duration age = Duration.ofNanos(clock.nanoTime() - lastNanos);
+        return policy.isDue(applied.bytes() - last.bytes(), applied.index() - last.index(), age)
+                && (!policy.canWait(logBytes) || turns.tryAcquire());
+    }
+
+    /** Whether anything was applied since the last snapshot. */
+    public boolean isBehind(ApplyPoint applied) {
+        return applied.index() > last.index();
+    }
+
+    /** Records a durable snapshot, with what was applied when it began. */
+    public void taken(ApplyPoint snapshot) {
+        last = snapshot;
+        lastNanos = clock.nanoTime();
+        unpurged.addFirst(snapshot);
+        turns.release();
+    }
+
+    /** Records that a snapshot failed or was abandoned. */
+    public void notTaken() {
+        turns.release();
+    }
+
+    /** Records a snapshot that was installed from another peer. The install has purged the log already. */
+    public void adopted(ApplyPoint snapshot) {
+        last = snapshot;
+    }
+
+    /**
+     * The snapshot to purge the log to, or null. While space allows this is an older one, so that a follower that was
+     * briefly down can catch up from the log.
+     */
+    public @Nullable EntryId purgeTarget(ApplyPoint applied) {
+        return newestPurgeable(snapshot -> policy.isUrgent(logBytes)
+                || applied.bytes() - snapshot.bytes() >= policy.retainBytes()
+                || applied.index() - snapshot.index() >= policy.retainEntries());
+    }
+
+    /** Like {@link #purgeTarget}, at an operator's request: retains nothing for lagging followers, but honours holds. */
+    public @Nullable EntryId forcedPurgeTarget() {
+        return newestPurgeable(snapshot -> true);
+    }
+
+    private @Nullable EntryId newestPurgeable(Predicate<ApplyPoint> eligible) {
+        long limit = purgeLimit();
+        for (ApplyPoint snapshot : unpurged) {
+            if (snapshot.index() <= limit && eligible.test(snapshot)) {
+                return snapshot.lastIncluded();
+            }
+        }
+        return null;
+    }
+
+    /** The last entry that no hold needs. Holds give way before writes would have to stop. */
+    private long purgeLimit() {
+        long limit = Long.MAX_VALUE;
+        for (RaftLogHolds.Hold hold : holds.holds()) {
+            limit = Math.min(limit, hold.index());
+        }
+        return policy.overridesHolds(logBytes) ? Long.MAX_VALUE : limit;
+    }
+
+    /** Records a successful purge. Until then its target is returned again, so that a failed purge is retried. */
+    public void purged(EntryId target) {
+        unpurged.removeIf(snapshot -> snapshot.index() <= target.index());
+    }
+
+    /** The log's size on disk when it was last measured. Thread-safe. */
+    public long logBytes() {
+        return logBytes;
+    }
+
+    /** Whether writes must wait until a purge has freed space. Thread-safe. */
+    public boolean isLogFull() {
+        return policy.isFull(logBytes);
+    }
+
+    /** How long to delay the next log entry after one of this size; see {@link WriteThrottle}. Thread-safe. */
+    public long writeDelayNanos(long entryBytes) {
+        return throttle.delayNanos(entryBytes);
+    }
+
+    /** Explains why log segments are retained. Thread-safe. */
+    RaftLogReasons reasons(long covered, long reported) {
+        return new RaftLogReasons(covered, reported, holds.holds(), policy.holdLimitBytes());
+    }
+}

@@ -1,0 +1,241 @@
+package io.cairn.consensus.snapshot;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
+import io.cairn.consensus.peer.PeerService;
+import io.cairn.protocol.ChunkRequest;
+import io.cairn.protocol.ChunkResponse;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerRequest.CallCase;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.protocol.Refusal;
+import io.cairn.protocol.SnapshotRequest;
+import io.cairn.protocol.SnapshotResponse;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.snapshot.CorruptSnapshotException;
+import io.cairn.store.snapshot.Snapshot;
+import io.cairn.store.snapshot.SnapshotStore;
+import io.cairn.store.snapshot.SnapshotStore.Pin;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Sends this peer's newest snapshot to peers that need it. Its scheduler reads files and owns the pins. */
+final class SnapshotService implements AutoCloseable {
+    private static final class InUse {
+        private final Pin pin;
+        private final Set<String> verified = new HashSet<>();
+        private long lastUseNanos;
+
+        private InUse(Pin pin) {
+            this.pin = pin;
+        }
+    }
+
+    private final Source source;
+
+    private final OutgoingTransfers outgoing;
+    private final Listener listener;
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private final RateLimit rateLimit;
+    private final Map<EntryId, InUse> inUse = new HashMap<>();
+
+    /**
+     * The local, sending peer.
+     *
+     * @param term its Raft term
+     * @param bytesPerSecond rate limit across all receivers; 0 for unlimited
+     * @param sources see {@link io.cairn.consensus.disk.Provenance#sources}
+     * @param withheld whether its data must not be copied at present
+     */
+    record Source(
+            String name,
+            SnapshotStore snapshots,
+            LongSupplier term,
+            long bytesPerSecond,
+            Supplier<Set<Long>> sources,
+            BooleanSupplier withheld) {}
+
+    /** Notified of snapshots that cannot be sent. */
+    interface Listener {
+        /** The snapshot is no longer offered once the listener has set it aside. */
+        void damaged(Snapshot snapshot, CorruptSnapshotException found);
+
+        /** A peer requested a snapshot at this index or later, and there is none. */
+        void wanted(long index);
+    }
+
+    SnapshotService(Source source, OutgoingTransfers outgoing, Listener listener, Clock clock, Scheduler scheduler) {
+        this.source = source;
+
+        this.outgoing = outgoing;
+        this.listener = listener;
+        this.clock = clock;
+        this.scheduler = scheduler;
+        this.rateLimit = new RateLimit(source.bytesPerSecond(), clock.nanoTime());
+        scheduler.every(TransferLimits.PIN_IDLE_MAX.dividedBy(4), this::unpinIdle);
+    }
+
+    void register(PeerService service) {
+        service.serve(CallCase.SNAPSHOT, request -> Blocking.submit(scheduler, () -> manifest(request)));
+        service.serve(
+                CallCase.CHUNK,
+                request ->
+                        Blocking.submit(scheduler, () -> paced(chunk(request))).thenCompose(Function.identity()));
+    }
+
+    /** Completes when the rate limit allows the chunk to be sent. */
+    private CompletableFuture<PeerResponse.Builder> paced(ChunkResponse chunk) {
+        long delay = rateLimit.delayNanos(chunk.getData().size(), clock.nanoTime());
+        PeerResponse.Builder response = PeerResponse.newBuilder().setChunk(chunk);
+        return delay == 0
+                ? CompletableFuture.completedFuture(response)
+                : CompletableFuture.supplyAsync(
+                        () -> response, task -> scheduler.schedule(Duration.ofNanos(delay), task));
+    }
+
+    private PeerResponse.Builder manifest(PeerRequest request) {
+        if (source.withheld().getAsBoolean()) {
+            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "only the leader sends disputed data");
+        }
+        SnapshotRequest wanted = request.getSnapshot();
+        Snapshot offered = offered(wanted);
+        if (offered == null || offered.lastIncluded().index() < wanted.getMinIndex()) {
+            listener.wanted(wanted.getMinIndex());
+            throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "no snapshot at the requested index yet");
+        }
+        // Read the term after choosing the snapshot, so that nothing in it is from a later term.
+        if (wanted.getRaftTerm() != 0 && wanted.getRaftTerm() < source.term().getAsLong()) {
+            throw new PeerRefusalException(Refusal.Reason.WRONG_TERM, "in a later term than the receiver");
+        }
+        use(offered);
+        outgoing.begun(
+                request.getSender(), wanted.getName(), offered.lastIncluded(), offered.bytes(), wanted.getMinIndex());
+        return PeerResponse.newBuilder()
+                .setSnapshot(SnapshotResponse.newBuilder()
+                        .setTerm(offered.lastIncluded().term())
+                        .setIndex(offered.lastIncluded().index())
+                        .setName(source.name())
+                        .addAllSources(source.sources().get())
+                        .setManifest(ByteString.copyFrom(offered.manifest().encode())));
+    }
+
+    /** The snapshot that the peer has partly received, if the log still continues from it; otherwise the newest. */
+    private @Nullable Snapshot offered(SnapshotRequest request) {
+        EntryId part = new EntryId(request.getResumeTerm(), request.getResumeIndex());
+        for (Snapshot snapshot : source.snapshots().list()) {
+            if (snapshot.lastIncluded().equals(part) && part.index() >= request.getMinIndex()) {
+                return snapshot;
+            }
+        }
+        return source.snapshots().newest();
+    }
+
+    private InUse use(Snapshot snapshot) {
+        InUse use = inUse.get(snapshot.lastIncluded());
+        if (use == null) {
+            Pin pin = source.snapshots().pin(snapshot);
+            if (pin == null) {
+                throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "the snapshot is being deleted");
+            }
+            use = new InUse(pin);
+            inUse.put(snapshot.lastIncluded(), use);
+        }
+        use.lastUseNanos = clock.nanoTime();
+        return use;
+    }
+
+    private ChunkResponse chunk(PeerRequest call) throws IOException {
+        ChunkRequest request = call.getChunk();
+        InUse use = inUse.get(new EntryId(request.getTerm(), request.getIndex()));
+        if (use == null) {
+            throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "the snapshot is no longer available");
+        }
+        use.lastUseNanos = clock.nanoTime();
+        verify(use, request.getFile());
+        int length = Math.min(request.getLength(), rateLimit.chunkBytes());
+        byte[] data = source.snapshots().read(use.pin.snapshot(), request.getFile(), request.getOffset(), length);
+        outgoing.chunkSent(call.getSender(), use.pin.snapshot().bytes(), request, data.length);
+        return ChunkResponse.newBuilder()
+                .setData(UnsafeByteOperations.unsafeWrap(data))
+                .setCrc32C(ChunkSum.of(data))
+                .build();
+    }
+
+    /** Never send a corrupt file: the receiver would keep refetching it. */
+    private void verify(InUse use, String file) throws IOException {
+        if (!use.verified.contains(file)) {
+            Snapshot snapshot = use.pin.snapshot();
+            try {
+                SnapshotStore.verify(snapshot, file);
+            } catch (CorruptSnapshotException e) {
+                inUse.remove(snapshot.lastIncluded());
+                use.pin.close();
+                listener.damaged(snapshot, e);
+                throw e;
+            }
+            use.verified.add(file);
+        }
+    }
+
+    private void unpinIdle() {
+        long now = clock.nanoTime();
+        for (Iterator<InUse> all = inUse.values().iterator(); all.hasNext(); ) {
+            InUse use = all.next();
+            if (now - use.lastUseNanos > TransferLimits.PIN_IDLE_MAX.toNanos()) {
+                use.pin.close();
+                all.remove();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        scheduler.close();
+    }
+
+    /** Limits the bytes sent per second across all receivers. Not thread-safe. */
+    static final class RateLimit {
+        private static final double NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
+
+        private final long bytesPerSecond;
+        private long freeAt;
+
+        /** @param bytesPerSecond 0 for unlimited */
+        RateLimit(long bytesPerSecond, long nanos) {
+            this.bytesPerSecond = bytesPerSecond;
+            this.freeAt = nanos;
+        }
+
+        /** Largest chunk, so that no receiver waits for long. */
+        int chunkBytes() {
+            long most = bytesPerSecond == 0 ? Long.MAX_VALUE : bytesPerSecond / TransferLimits.CHUNKS_PER_SECOND_MIN;
+            return (int) Math.max(1, Math.min(TransferLimits.CHUNK_BYTES, most));
+        }
+
+        /** Reserves the bytes and returns how long to wait before sending them. */
+        long delayNanos(int bytes, long nanos) {
+            if (bytesPerSecond == 0) {
+                return 0;
+            }
+            // Unused capacity does not accumulate.
+            freeAt = Math.max(0, freeAt - nanos) + nanos + (long) (bytes * NANOS_PER_SECOND / bytesPerSecond);
+            return freeAt - nanos;
+        }
+    }
+}

@@ -1,0 +1,292 @@
+package io.cairn.consensus.snapshot;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.consensus.ApplyGaps;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.ratis.storage.PurgeableRaftLog;
+import io.cairn.consensus.snapshot.SnapshotSchedule.ApplyPoint;
+import io.cairn.store.model.CrashPoint;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.model.FaultException;
+import io.cairn.store.snapshot.CorruptSnapshotException;
+import io.cairn.store.snapshot.Snapshot;
+import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries out the {@link SnapshotSchedule}: takes snapshots concurrently with apply, and purges the log. All changes to
+ * the snapshot directory run on its scheduler. Thread-safe, except where stated.
+ */
+final class Snapshotter implements SnapshotService.Listener {
+    private static final Logger LOG = LoggerFactory.getLogger(Snapshotter.class);
+
+    /** Time for Ratis to process a purge and delete the files. */
+    static final Duration PURGE_TIMEOUT = Duration.ofSeconds(20);
+
+    /** Time for a snapshot in progress and a final one. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+
+    /** Logs a failure that recurs ten times a second only every ten seconds. */
+    private static final int FAILURES_PER_LOG_LINE = 100;
+
+    /** @param gaps apply gaps while the snapshot was written */
+    record Taken(Snapshot snapshot, long tookMicros, ApplyGaps gaps) {}
+
+    private final LocalState state;
+    private final PurgeableRaftLog log;
+    private final SnapshotSchedule schedule;
+    private final LongConsumer longestGapMicros;
+    private final FailStop failStop;
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private final AtomicInteger abandoned = new AtomicInteger();
+    private int failures;
+
+    /** The last task; null until the stop begins. */
+    private @Nullable CompletableFuture<Boolean> stopped;
+
+    /**
+     * @param longestGapMicros receives the longest apply gap during each snapshot
+     * @param scheduler runs tasks that block; closed at the stop
+     */
+    Snapshotter(
+            LocalState state,
+            PurgeableRaftLog log,
+            SnapshotSchedule schedule,
+            LongConsumer longestGapMicros,
+            FailStop failStop,
+            Clock clock,
+            Scheduler scheduler) {
+        this.state = state;
+        this.log = log;
+        this.schedule = schedule;
+        this.longestGapMicros = longestGapMicros;
+        this.failStop = failStop;
+        this.clock = clock;
+        this.scheduler = scheduler;
+    }
+
+    /** Call once the log exists. */
+    void start() {
+        scheduler.every(SnapshotSchedule.POLL_INTERVAL, this::poll);
+    }
+
+    private void poll() {
+        if (isStopped() || schedule.skipsPoll(state.applied())) {
+            return;
+        }
+        try {
+            if (log.files().exists()) {
+                snapshotAndPurge();
+            } else {
+                // A peer without its log must not vote, and Ratis would notice only at its next segment.
+                failStop.stop(
+                        "the Raft log was deleted under the running peer",
+                        new NoSuchFileException(log.files().directory().toString()));
+            }
+            failures = 0;
+        } catch (IOException | RuntimeException | Error e) {
+            // The next poll retries; if it keeps failing, the log fills up and writes are rejected.
+            if (failures++ % FAILURES_PER_LOG_LINE == 0) {
+                LOG.error("snapshot or Raft log purge failed (attempt {}): {}", failures, e.toString(), e);
+            }
+        }
+    }
+
+    private void snapshotAndPurge() throws IOException {
+        schedule.logMeasured(log.files().bytes());
+        try {
+            if (schedule.isDue(state.applied())) {
+                take();
+            }
+        } finally {
+            // On a full disk, the purge may be what the snapshot needs to succeed.
+            EntryId target = schedule.purgeTarget(state.applied());
+            if (target != null) {
+                purge(target);
+            }
+        }
+    }
+
+    /** Returns null if an install superseded the snapshot, or nothing is applied yet. On the scheduler only. */
+    @Nullable
+    Taken take() throws IOException {
+        int abandonedBefore = abandoned.get();
+        ApplyPoint applied = state.applied();
+        long start = clock.nanoTime();
+        Snapshot snapshot = null;
+        ApplyGaps gaps;
+        state.progress().meter().countGaps();
+        try {
+            snapshot = applied.index() == 0 ? null : write(applied.lastIncluded(), abandonedBefore);
+        } finally {
+            gaps = state.progress().meter().countedGaps();
+            longestGapMicros.accept(gaps.longestMicros());
+            if (snapshot == null) {
+                schedule.notTaken();
+            }
+        }
+        if (snapshot == null) {
+            return null;
+        }
+        schedule.taken(applied);
+        state.snapshots().retire();
+        long took = clock.nanoTime() - start;
+        LOG.info(
+                "snapshot {} at revision {}: {} bytes in {} ms",
+                snapshot.lastIncluded(),
+                snapshot.manifest().info().revision(),
+                snapshot.bytes(),
+                TimeUnit.NANOSECONDS.toMillis(took));
+        return new Taken(snapshot, TimeUnit.NANOSECONDS.toMicros(took), gaps);
+    }
+
+    private @Nullable Snapshot write(EntryId lastIncluded, int abandonedBefore) throws IOException {
+        long revision;
+        revision = state.store().cluster().revision();
+        SnapshotInfo info = new SnapshotInfo(
+                lastIncluded,
+                revision,
+                clock.currentTimeMillis(),
+                state.clusterId().getAsLong());
+        Snapshot snapshot = state.snapshots()
+                .create(info, state.store()::writeCheckpoint, () -> abandoned.get() != abandonedBefore);
+        if (snapshot == null) {
+            LOG.info("snapshot {} abandoned for an install or a shutdown", lastIncluded);
+        }
+        return snapshot;
+    }
+
+    /** Lets Ratis delete the log segments up to a durable snapshot. On the scheduler only. */
+    void purge(EntryId target) throws IOException {
+        state.progress().allowPurge(target);
+        CrashPoint.PURGE_ALLOWED.reached();
+        Blocking.get(log.purge(PURGE_TIMEOUT), PURGE_TIMEOUT, "Raft log purge failed for snapshot " + target);
+        CrashPoint.PURGED.reached();
+        schedule.purged(target);
+    }
+
+    @Override
+    public void damaged(Snapshot snapshot, CorruptSnapshotException found) {
+        replace(snapshot, found);
+    }
+
+    /**
+     * A snapshot shares tables with the live store: stops the peer if that is corrupt too, or else takes a new one. The log
+     * may stay purged meanwhile, since each snapshot has flushed the live store.
+     */
+    CompletableFuture<Boolean> replace(Snapshot snapshot, CorruptSnapshotException found) {
+        return run("could not replace the corrupt snapshot", () -> {
+            LOG.error("snapshot {} is corrupt and was set aside: {}", snapshot.lastIncluded(), found.getMessage());
+            try {
+                state.snapshots().quarantine(snapshot, found.file());
+                state.store().verify();
+                LOG.warn("the live store is intact; taking a new snapshot");
+                take();
+            } catch (FaultException fault) {
+                failStop.stop(String.valueOf(fault.getMessage()), fault);
+            }
+        });
+    }
+
+    /** Takes a snapshot early for a peer that is blocked until there is one at this index or later. */
+    @Override
+    public void wanted(long index) {
+        run("could not take the snapshot that another peer requested", () -> {
+            if (state.snapshots().newestIndex() < index
+                    && index <= state.applied().index()) {
+                take();
+            }
+        });
+    }
+
+    /** Takes on the snapshot that was received from another peer. The log must be closed. Blocks. */
+    void install() throws IOException {
+        abandon();
+        Blocking.get(submit(this::installReceived), TransferLimits.INSTALL_TIMEOUT, "cannot install the snapshot");
+    }
+
+    private EntryId installReceived() throws IOException {
+        EntryId from = state.received().install();
+        state.progress().installed(from);
+        schedule.adopted(new ApplyPoint(from, state.applied().bytes()));
+        run("could not delete old snapshots", state.snapshots()::retire);
+        return from;
+    }
+
+    /** Abandons any snapshot in progress, because an install replaces its state. */
+    void abandon() {
+        abandoned.incrementAndGet();
+    }
+
+    /** Stops after a final snapshot, so that the next start has nothing to replay. Blocks. */
+    void stop() {
+        stopAfter(() -> {
+            if (schedule.isBehind(state.applied())) {
+                take();
+            }
+        });
+    }
+
+    /** Stops without a final snapshot. Blocks. */
+    void halt() {
+        abandon();
+        stopAfter(() -> {});
+    }
+
+    private void stopAfter(Task task) {
+        CompletableFuture<Boolean> last;
+        synchronized (this) {
+            if (stopped == null) {
+                stopped = run("the final snapshot failed; the next start replays the Raft log", task);
+            }
+            last = stopped;
+        }
+        try (scheduler) {
+            Blocking.get(last, STOP_TIMEOUT, "stopped waiting for a snapshot");
+        } catch (IOException e) {
+            LOG.warn("{}", e.getMessage());
+            // The scheduler has dropped the task, so a later call must not wait for it again.
+            last.complete(false);
+        }
+    }
+
+    private synchronized boolean isStopped() {
+        return stopped != null;
+    }
+
+    /** Runs a task on the scheduler. Fails with {@link UnavailableException} once the stop has begun. */
+    synchronized <T> CompletableFuture<T> submit(Blocking.Call<T> task) {
+        return stopped == null
+                ? Blocking.submit(scheduler, task)
+                : CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.STOPPED));
+    }
+
+    /** Like {@link #submit}, but logs a failure. Completes with whether the task succeeded. */
+    private CompletableFuture<Boolean> run(String failure, Task task) {
+        return submit(() -> {
+            try {
+                task.run();
+                return true;
+            } catch (IOException | RuntimeException e) {
+                LOG.warn(failure, e);
+                return false;
+            }
+        });
+    }
+
+    private interface Task {
+        void run() throws IOException;
+    }
+}

@@ -1,0 +1,145 @@
+package io.cairn.consensus.snapshot;
+
+import io.cairn.common.CloseStack;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.consensus.ConsensusOptions;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.SnapshotControl;
+import io.cairn.consensus.TransferStatus;
+import io.cairn.consensus.disk.TransferSpace;
+import io.cairn.consensus.metrics.ConsensusMetrics;
+import io.cairn.consensus.peer.PeerNetwork;
+import io.cairn.consensus.ratis.RatisLog;
+import io.cairn.protocol.PeerRequest.CallCase;
+import io.cairn.store.model.CheckStatus;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.offline.Inspection;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Assembles a peer's snapshots: taking them, purging the log up to them, and transferring them between peers. */
+public final class Snapshotting implements AutoCloseable {
+    private final OutgoingTransfers outgoing;
+    private final SnapshotSchedule schedule;
+    private final Snapshotter snapshotter;
+    private final SnapshotControl control;
+    private final SnapshotService sender;
+    private final SnapshotFetcher fetcher;
+
+    /**
+     * Registers its services with the network.
+     *
+     * @param incoming the directory for a snapshot that is being received
+     */
+    public Snapshotting(
+            ConsensusOptions options,
+            LocalState state,
+            Path incoming,
+            RatisLog log,
+            PeerNetwork network,
+            ConsensusMetrics metrics,
+            FailStop failStop,
+            Clock clock) {
+        outgoing = new OutgoingTransfers(state.snapshots()::newestIndex, log::commitOf, log::leads, clock);
+        TurnService turns = new TurnService(
+                network.ownId(), new TurnCluster(log, options.electionTimeoutMax()), network.calls(), clock);
+        schedule = new SnapshotSchedule(policy(options), state.progress().lastIncluded(), turns, outgoing, clock);
+        snapshotter = new Snapshotter(
+                state, log, schedule, metrics::snapshotTaken, failStop, clock, new ThreadScheduler("snapshotter"));
+        control = new SnapshotAdmin(state, log, schedule, snapshotter, clock);
+
+        var source = new SnapshotService.Source(
+                options.name(),
+                state.snapshots(),
+                log::term,
+                options.snapshots().transferMaxRate(),
+                state.provenance()::sources,
+                // During a dispute, the operator chooses whose data is copied by choosing the leader.
+                () -> !log.leads() && state.store().cluster().alarms().contains(CheckStatus.DISPUTE));
+        sender = new SnapshotService(source, outgoing, snapshotter, clock, new ThreadScheduler("snapshot-sender"));
+        TransferSpace space = TransferSpace.of(options.disk(), options.dataDir());
+        var receiver = new SnapshotFetcher.Receiver(
+                network.ownId(), options.name(), log, incoming, space::bytes, Inspection::verify);
+        fetcher = new SnapshotFetcher(
+                receiver, state, network.calls(), snapshotter, clock, new ThreadScheduler("snapshot-fetcher"));
+
+        sender.register(network.service());
+        turns.register(network.service());
+        network.service()
+                .serve(CallCase.HOLD, new HoldService(log, () -> log.files().firstIndex(), outgoing));
+        metrics.counter("cairn_transfer_fetched_bytes_total", fetcher::fetchedBytes);
+        metrics.counter("cairn_transfer_reused_bytes_total", fetcher::reusedBytes);
+        metrics.counter("cairn_transfer_sent_bytes_total", outgoing::sentBytes);
+    }
+
+    private static SnapshotPolicy policy(ConsensusOptions options) {
+        ConsensusOptions.SnapshotOptions snapshots = options.snapshots();
+        return new SnapshotPolicy(
+                snapshots.raftLogMaxBytes(),
+                RatisLog.SEGMENT_BYTES,
+                options.memory().logEntries(),
+                snapshots.everyBytes(),
+                snapshots.everyEntries(),
+                snapshots.maxAge());
+    }
+
+    /** Call once the log exists. */
+    public void start() {
+        snapshotter.start();
+    }
+
+    public SnapshotSchedule schedule() {
+        return schedule;
+    }
+
+    public SnapshotControl control() {
+        return control;
+    }
+
+    public SnapshotFetcher fetcher() {
+        return fetcher;
+    }
+
+    /** The transfers in progress. Thread-safe. */
+    public List<TransferStatus> transfers() {
+        return Stream.concat(Stream.ofNullable(fetcher.transfer()), outgoing.transfers().stream())
+                .toList();
+    }
+
+    /** Stops fetching and takes a final snapshot, so that the next start has nothing to replay. Blocks. */
+    public void stop() {
+        CloseStack.inOrder(fetcher, snapshotter::stop);
+    }
+
+    /** Takes no final snapshot; see {@link #stop}. */
+    @Override
+    public void close() {
+        CloseStack.inOrder(fetcher, snapshotter::halt, sender);
+    }
+
+    /** @param silenceMax how long a follower may be unresponsive before it is no longer waited for */
+    private record TurnCluster(RatisLog log, Duration silenceMax) implements TurnService.Cluster {
+        @Override
+        public boolean leads() {
+            return log.leads();
+        }
+
+        @Override
+        public long leader() {
+            return log.leader();
+        }
+
+        @Override
+        public List<Participant> participants() {
+            return log.configuration().current();
+        }
+
+        @Override
+        public boolean isResponsive(long peer) {
+            return log.silentMillis(peer) <= silenceMax.toMillis();
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.cairn.consensus.snapshot;
+
+import java.time.Duration;
+
+/** Limits and timeouts for snapshot transfers and snapshot turns. */
+final class TransferLimits {
+    /** One chunk: large enough to be fast, small enough not to hold up Raft on the same connection. */
+    static final int CHUNK_BYTES = 1 << 20;
+
+    /** Timeout for a chunk request; the transfer then resumes where it stopped. */
+    static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Timeout for a peer's snapshot offer; the next peer is then tried. */
+    static final Duration OFFER_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How long an active source may stall before switching to another, which has to resend most of the data. */
+    static final Duration SOURCE_SILENCE_MAX = Duration.ofSeconds(5);
+
+    /** Delay between retries to an unresponsive source. */
+    static final Duration SOURCE_RETRY_INTERVAL = Duration.ofMillis(250);
+
+    /** How often a transfer from a follower reports progress to the leader; well below {@link #HOLD_IDLE_MAX}. */
+    static final Duration HOLD_RENEW_INTERVAL = Duration.ofSeconds(1);
+
+    /** How often a peer without space for a snapshot rechecks its disk. */
+    static final Duration SPACE_POLL_INTERVAL = Duration.ofMillis(500);
+
+    /** How long to wait for space before reporting failure to the leader, which then retries. */
+    static final Duration SPACE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Retry after this long even without more space, since the transfer may have shrunk. */
+    static final Duration SPACE_RETRY_INTERVAL = Duration.ofMinutes(5);
+
+    /** How often lack of space is logged. */
+    static final Duration SPACE_LOG_INTERVAL = Duration.ofMinutes(1);
+
+    /** A snapshot is unpinned after this long without a chunk request. */
+    static final Duration PIN_IDLE_MAX = Duration.ofSeconds(60);
+
+    /** An install may wait for a snapshot in progress, and take one itself. Beyond this time the disk hangs. */
+    static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(10);
+
+    /** How often progress is logged. */
+    static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
+
+    /** A receiver's hold on the log expires after this long without contact. */
+    static final Duration HOLD_IDLE_MAX = Duration.ofSeconds(30);
+
+    /** How long writes stay throttled once a peer has its snapshot; it must eventually keep up unaided. */
+    static final Duration CATCH_UP_THROTTLE_MAX = Duration.ofSeconds(60);
+
+    /** Bounds the delay between chunks; a lower rate limit uses smaller chunks. */
+    static final long CHUNKS_PER_SECOND_MIN = 4;
+
+    /** Polling interval while waiting for a turn; about the length of a turn. */
+    static final Duration TURN_REQUEST_INTERVAL = Duration.ofMillis(200);
+
+    /** The leader responds from memory. */
+    static final Duration TURN_REQUEST_TIMEOUT = Duration.ofSeconds(1);
+
+    /** After this long without a response, assume that there is no leader and snapshot without a turn. */
+    static final Duration TURN_SILENCE_MAX = Duration.ofSeconds(10);
+
+    /** A turn expires after this long: its holder is dead, or its disk is too slow to wait for. */
+    static final Duration TURN_MAX = Duration.ofSeconds(60);
+
+    /** How long the leader waits for followers that have had no turn since its last one; they may not need one. */
+    static final Duration LEADER_WAIT_MAX = Duration.ofSeconds(10);
+
+    /** Far more than the number of members in a cluster. */
+    static final int TURN_HISTORY_MAX = 100;
+
+    private TransferLimits() {}
+}

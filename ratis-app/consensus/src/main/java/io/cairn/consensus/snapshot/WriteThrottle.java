@@ -1,0 +1,60 @@
+package io.cairn.consensus.snapshot;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Throttles writes for a transfer that they have already outrun once. On the first attempt writes have priority: the
+ * log is retained until it is full, then purged, and the receiver starts over with what has changed. If it cannot fetch
+ * that before the log fills again, this would repeat forever. So from the second attempt on, log growth is limited to
+ * make the remaining space last. Updated by the {@link SnapshotSchedule}; any thread may query it.
+ */
+final class WriteThrottle {
+    private static final Logger LOG = LoggerFactory.getLogger(WriteThrottle.class);
+
+    /** Safety factor: the remaining time is an estimate, and the receiver must then open the files and catch up. */
+    private static final int TIMES_ESTIMATE = 2;
+
+    private static final long AT_LEAST_MILLIS = Duration.ofSeconds(5).toMillis();
+
+    /**
+     * Maximum delay between entries, so that writes complete well before clients time out. One entry per second, with
+     * the writes queued meanwhile, gets through however little space is left.
+     */
+    private static final long DELAY_MAX_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private static final long NO_LIMIT = Long.MAX_VALUE;
+
+    private volatile long bytesPerSecond = NO_LIMIT;
+
+    /**
+     * @param headroomBytes how much the log may grow before it is purged regardless of holds
+     * @param needMillis see {@link RaftLogHolds#outrunNeedMillis}
+     */
+    void update(long headroomBytes, long needMillis) {
+        long before = bytesPerSecond;
+        if (needMillis < 0) {
+            bytesPerSecond = NO_LIMIT;
+        } else {
+            long lasting = TIMES_ESTIMATE * needMillis + AT_LEAST_MILLIS;
+            double rate = Math.max(0, headroomBytes) * (double) TimeUnit.SECONDS.toMillis(1) / lasting;
+            bytesPerSecond = Math.max(1, (long) rate);
+        }
+        if ((before == NO_LIMIT) != (bytesPerSecond == NO_LIMIT)) {
+            LOG.info(
+                    needMillis < 0
+                            ? "writes are no longer throttled"
+                            : "throttling writes: they outran the previous snapshot transfer to a peer");
+        }
+    }
+
+    /** How long to delay the next log entry after one of the given size. */
+    long delayNanos(long entryBytes) {
+        long limit = bytesPerSecond;
+        return limit == NO_LIMIT
+                ? 0
+                : (long) Math.min((double) DELAY_MAX_NANOS, entryBytes * (double) TimeUnit.SECONDS.toNanos(1) / limit);
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Snapshots, and the log that they bound. {@code SnapshotSchedule} decides when to take one and how far to purge;
+ * {@code Snapshotter} does it. {@code SnapshotService} sends snapshots to peers, {@code SnapshotFetcher} receives them.
+ */
+@NullMarked
+package io.cairn.consensus.snapshot;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,153 @@
+package io.cairn.consensus.time;
+
+import io.cairn.common.WarningThrottle;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.peer.PeerService;
+import io.cairn.protocol.ClockRequest;
+import io.cairn.protocol.ClockResponse;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The time that a majority of the voters' clocks have reached: with three voters, the median. A minority of wrong clocks
+ * cannot move it ahead. Every peer samples all clocks, so that it knows the time when it becomes the leader. Between
+ * samples, and for a voter that has stopped responding, the time advances with this peer's monotonic clock. Thread-safe.
+ */
+public final class ClusterClock implements PeerService.Call, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
+
+    /** Bounds how long a corrected clock goes unnoticed. */
+    static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(2);
+
+    /** A sample is behind by up to the time that its response took. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /** A sole voter ignores a longer jump of its clock. A shorter one may be a machine that was suspended. */
+    static final Duration SOLE_JUMP_MAX = Duration.ofDays(30);
+
+    /** What a wall clock showed at a time of this peer's monotonic clock. */
+    private record Sample(long millis, long nanos) {
+        long millisAt(long nowNanos) {
+            return millis + TimeUnit.NANOSECONDS.toMillis(nowNanos - nanos);
+        }
+    }
+
+    private final long ownId;
+    private final Supplier<Configuration> members;
+    private final PeerCalls calls;
+    private final Clock clock;
+    private final Scheduler scheduler;
+    private final WarningThrottle throttle = new WarningThrottle();
+    private final Map<Long, Sample> samples = new HashMap<>();
+    private final Set<Long> asked = ConcurrentHashMap.newKeySet();
+
+    /** Null until a majority has been sampled. */
+    private volatile @Nullable Sample agreed;
+
+    public ClusterClock(
+            long ownId, Supplier<Configuration> members, PeerCalls calls, Clock clock, Scheduler scheduler) {
+        this.ownId = ownId;
+        this.members = members;
+        this.calls = calls;
+        this.clock = clock;
+        this.scheduler = scheduler;
+    }
+
+    /** Call once this peer knows the members of its cluster. */
+    public void start() {
+        sampleAll();
+        scheduler.every(SAMPLE_INTERVAL, this::sampleAll);
+    }
+
+    /** Milliseconds since the epoch; may go back when a clock is corrected. If empty, it is worth asking again soon. */
+    public OptionalLong millis() {
+        Sample now = agreed;
+        if (now == null) {
+            sampleAll();
+            now = agreed;
+        }
+        return now == null ? OptionalLong.empty() : OptionalLong.of(now.millisAt(clock.nanoTime()));
+    }
+
+    private void sampleAll() {
+        for (Participant member : members.get().current()) {
+            if (member.id() == ownId) {
+                record(ownId, clock.currentTimeMillis());
+            } else if (asked.add(member.id())) {
+                sample(member.id());
+            }
+        }
+    }
+
+    private void sample(long member) {
+        PeerRequest.Builder request = PeerRequest.newBuilder().setClock(ClockRequest.getDefaultInstance());
+        calls.quickCall(member, request, TIMEOUT)
+                .thenAccept(response -> record(member, response.getClock().getMillis()))
+                .whenComplete((done, failure) -> asked.remove(member));
+    }
+
+    private synchronized void record(long member, long millis) {
+        Configuration configuration = members.get();
+        samples.put(member, new Sample(millis, clock.nanoTime()));
+        samples.keySet().removeIf(id -> !configuration.includes(id));
+        List<Long> voters = configuration.current().stream()
+                .filter(Participant::voter)
+                .map(Participant::id)
+                .toList();
+        Sample next = reachedByMajority(voters);
+        if (next != null && voters.equals(List.of(ownId)) && isJump(next)) {
+            throttle.log(
+                    LOG::warn,
+                    "ignoring a jump of this machine's clock, of more than " + SOLE_JUMP_MAX.toDays()
+                            + " days; if the new time is right, restart this peer");
+        } else {
+            agreed = next;
+        }
+    }
+
+    private @Nullable Sample reachedByMajority(List<Long> voters) {
+        long now = clock.nanoTime();
+        return voters.stream()
+                .filter(samples::containsKey)
+                .map(samples::get)
+                .sorted(Comparator.comparingLong((Sample one) -> one.millisAt(now))
+                        .reversed())
+                .skip(voters.size() / 2)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private boolean isJump(Sample next) {
+        Sample last = agreed;
+        return last != null && next.millis() - last.millisAt(next.nanos()) > SOLE_JUMP_MAX.toMillis();
+    }
+
+    @Override
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
+        return CompletableFuture.completedFuture(
+                PeerResponse.newBuilder().setClock(ClockResponse.newBuilder().setMillis(clock.currentTimeMillis())));
+    }
+
+    @Override
+    public void close() {
+        scheduler.close();
+    }
+}

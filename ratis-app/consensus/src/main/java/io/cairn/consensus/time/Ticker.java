@@ -1,0 +1,108 @@
+package io.cairn.consensus.time;
+
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.consensus.Consensus;
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Requester;
+import io.cairn.store.command.BatchResult;
+import io.cairn.store.command.Command;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/** Timers fire when an entry is applied. While this peer leads, it proposes a {@link Command.Tick} when one is due. Thread-safe. */
+public final class Ticker implements Consensus.Listener, AutoCloseable {
+    /** Entries within this time share one check, so that few of them wake the scheduler. */
+    static final Duration CHECK_DELAY = Duration.ofMillis(10);
+
+    /** The cluster's time may be corrected during a wait. Also the pause after a tick that failed. */
+    static final Duration WAIT_MAX = Duration.ofSeconds(1);
+
+    private final BooleanSupplier leads;
+    private final LongSupplier nextDueMillis;
+    private final LongSupplier nowMillis;
+    private final Proposals proposals;
+    private final Scheduler scheduler;
+    private final AtomicBoolean checkScheduled = new AtomicBoolean();
+
+    // Used by the scheduler's tasks only.
+    private Future<?> wakeup = CompletableFuture.completedFuture(null);
+    private boolean ticking;
+
+    /**
+     * @param nextDueMillis see {@link io.cairn.store.Store#nextDueMillis}
+     * @param nowMillis the time that an entry would be applied at
+     */
+    public Ticker(
+            BooleanSupplier leads,
+            LongSupplier nextDueMillis,
+            LongSupplier nowMillis,
+            Proposals proposals,
+            Scheduler scheduler) {
+        this.leads = leads;
+        this.nextDueMillis = nextDueMillis;
+        this.nowMillis = nowMillis;
+        this.proposals = proposals;
+        this.scheduler = scheduler;
+    }
+
+    @Override
+    public void applied(long index, List<BatchResult> batches) {
+        if (nextDueMillis.getAsLong() != Long.MAX_VALUE && !checkScheduled.get() && leads.getAsBoolean()) {
+            checkSoon();
+        }
+    }
+
+    @Override
+    public void leadershipChanged() {
+        checkSoon();
+    }
+
+    private void checkSoon() {
+        if (checkScheduled.compareAndSet(false, true)) {
+            scheduler.schedule(CHECK_DELAY, () -> {
+                checkScheduled.set(false);
+                check();
+            });
+        }
+    }
+
+    private void check() {
+        wakeup.cancel(false);
+        long due = ticking || !leads.getAsBoolean() ? Long.MAX_VALUE : nextDueMillis.getAsLong();
+        if (due == Long.MAX_VALUE) {
+            return;
+        }
+        long left = due - nowMillis.getAsLong();
+        if (left > 0) {
+            checkAfter(Duration.ofMillis(Math.min(left, WAIT_MAX.toMillis())));
+        } else {
+            tick();
+        }
+    }
+
+    private void checkAfter(Duration delay) {
+        wakeup = scheduler.schedule(delay, this::check);
+    }
+
+    private void tick() {
+        ticking = true;
+        proposals
+                .propose(new Command.Tick(), Requester.CLUSTER)
+                .whenCompleteAsync(
+                        (outcome, failure) -> {
+                            ticking = false;
+                            checkAfter(failure == null ? CHECK_DELAY : WAIT_MAX);
+                        },
+                        scheduler);
+    }
+
+    @Override
+    public void close() {
+        scheduler.close();
+    }
+}

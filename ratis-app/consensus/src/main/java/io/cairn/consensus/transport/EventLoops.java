@@ -1,0 +1,51 @@
+package io.cairn.consensus.transport;
+
+import io.cairn.tls.endpoint.TlsEndpoint;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.util.concurrent.FastThreadLocal;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The threads that serve clients. A response is built on the loop that read its request, and the proposer and calls to other
+ * peers share one of the loops. That saves thread switches, and the responses of a batch leave in one system call per connection.
+ */
+public final class EventLoops implements AutoCloseable {
+    private static final FastThreadLocal<Executor> CURRENT = new FastThreadLocal<>();
+
+    /** One loop per two cores; the others are left to the log, the store and the JIT. */
+    private final EventLoopGroup group =
+            Sockets.loops("client-io", Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+
+    /** Starts the threads. */
+    public EventLoops() {
+        group.forEach(loop -> loop.execute(() -> CURRENT.set(loop)));
+    }
+
+    /** The loop that runs the caller, or null on any other thread. */
+    public static @Nullable Executor current() {
+        return CURRENT.getIfExists();
+    }
+
+    public EventLoopGroup group() {
+        return group;
+    }
+
+    /** The type of listening socket that fits {@link #group}. */
+    public Class<? extends ServerChannel> listenerType() {
+        return Sockets.listenerType();
+    }
+
+    /** A transport on one of the loops. Closing it ends that loop, so close the client port first. */
+    public PeerTransport transport(@Nullable TlsEndpoint tls) {
+        return new PeerTransport(group.next(), tls);
+    }
+
+    /** Does not wait for the threads to end. */
+    @Override
+    public void close() {
+        group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    }
+}

@@ -1,0 +1,25 @@
+package io.cairn.consensus.transport;
+
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletionException;
+
+/**
+ * One message on a connection.
+ *
+ * @param type an {@link RpcMethod}'s ordinal for a request, otherwise one of the negative constants
+ * @param id chosen by the caller and repeated in the response
+ */
+record Frame(int type, int id, byte[] body) {
+    static final int RESPONSE = -1;
+
+    /** The body is a message in UTF-8. */
+    static final int FAILURE = -2;
+
+    static final int KEEP_ALIVE = -3;
+
+    static Frame failure(int id, Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        return new Frame(FAILURE, id, String.valueOf(cause.getMessage()).getBytes(StandardCharsets.UTF_8));
+    }
+}

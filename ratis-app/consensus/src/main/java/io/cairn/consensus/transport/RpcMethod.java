@@ -1,0 +1,19 @@
+package io.cairn.consensus.transport;
+
+/**
+ * The kinds of request. Each has its own connection, so that a heartbeat never waits behind a large message. The ordinal
+ * is sent over the wire: add new constants at the end.
+ */
+public enum RpcMethod {
+    /** One of Cairn's own calls, which may block or be large. */
+    CALL,
+    /** One of Cairn's own calls that is small and served from memory. */
+    QUICK_CALL,
+    /** Entries, or a commit index that must not overtake them. */
+    APPEND_ENTRIES,
+    /** An AppendEntries request without entries that may overtake others. */
+    HEARTBEAT,
+    REQUEST_VOTE,
+    INSTALL_SNAPSHOT,
+    START_ELECTION
+}

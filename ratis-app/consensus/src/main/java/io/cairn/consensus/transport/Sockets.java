@@ -1,0 +1,73 @@
+package io.cairn.consensus.transport;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+
+/** Netty's settings for peer connections: epoll where it is available, otherwise NIO. */
+final class Sockets {
+    private static final int PAGE_BYTES = 8 << 10;
+
+    /** Chunks of 2 MiB, which hold a snapshot chunk. */
+    private static final int CHUNK_ORDER = 8;
+
+    private static final int CACHED_SMALL_BUFFERS = 32;
+
+    /** One arena: Netty's default reserves a chunk for each thread. */
+    private static final ByteBufAllocator BUFFERS =
+            new PooledByteBufAllocator(true, 0, 1, PAGE_BYTES, CHUNK_ORDER, CACHED_SMALL_BUFFERS, 0, false);
+
+    private static final WriteBufferWaterMark UNSENT =
+            new WriteBufferWaterMark(TransportLimits.UNSENT_BYTES_MAX, TransportLimits.UNSENT_BYTES_MAX);
+
+    private Sockets() {}
+
+    static EventLoop loop(String name) {
+        return loops(name, 1).next();
+    }
+
+    static EventLoopGroup loops(String name, int threads) {
+        return new MultiThreadIoEventLoopGroup(
+                threads,
+                new DefaultThreadFactory(name, true),
+                Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    }
+
+    static Class<? extends ServerChannel> listenerType() {
+        return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    }
+
+    static Bootstrap client(EventLoop loop) {
+        return new Bootstrap()
+                .group(loop)
+                .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) TransportLimits.CONNECT_TIMEOUT.toMillis())
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.ALLOCATOR, BUFFERS)
+                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT);
+    }
+
+    static ServerBootstrap server(EventLoop loop) {
+        return new ServerBootstrap()
+                .group(loop)
+                .channel(listenerType())
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.ALLOCATOR, BUFFERS)
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT);
+    }
+}

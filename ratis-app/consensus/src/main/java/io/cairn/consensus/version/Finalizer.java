@@ -1,0 +1,41 @@
+package io.cairn.consensus.version;
+
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Requester;
+import io.cairn.consensus.UpgradeControl;
+import io.cairn.consensus.peer.MemberFeatures.Responses;
+import io.cairn.store.cluster.ClusterState;
+import io.cairn.store.command.Command;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Finalizes an upgrade from any peer. A peer that joins is either an invited member or replaces one that is down, and both
+ * are obstacles; one that is invited later is checked by the leader when it joins.
+ *
+ * @param caughtUp a linearizable read
+ */
+public record Finalizer(
+        Supplier<CompletableFuture<ClusterState>> caughtUp,
+        Supplier<CompletableFuture<Responses>> features,
+        Proposals proposals)
+        implements UpgradeControl {
+    @Override
+    public CompletableFuture<Plan> plan() {
+        return caughtUp.get()
+                .thenCompose(cluster -> features.get()
+                        .thenApply(responses ->
+                                new UpgradePlanner(cluster.versions(), cluster.members(), responses).plan()));
+    }
+
+    @Override
+    public CompletableFuture<Plan> finalizeUpgrade() {
+        return plan().thenCompose(plan -> plan.isReady() ? raise(plan) : CompletableFuture.completedFuture(plan));
+    }
+
+    private CompletableFuture<Plan> raise(Plan plan) {
+        Command upgrade =
+                new Command.Upgrade(plan.target().cluster(), plan.target().machine());
+        return proposals.propose(upgrade, Requester.CLUSTER).thenApply(outcome -> plan);
+    }
+}

@@ -1,0 +1,167 @@
+package io.cairn.consensus.bootstrap;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.bootstrap.Identity.Phase;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.testkit.Directories;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DataDirectoryTest {
+    @TempDir
+    Path folder;
+
+    private DataDirectory open(String name, String token) throws StartRefusedException {
+        return DataDirectory.open(folder.resolve("n1"), name, token);
+    }
+
+    private void found() throws Exception {
+        try (DataDirectory directory = open("n1", "t")) {
+            directory.adopt(9, List.of());
+        }
+    }
+
+    private String refusal(String name, String token) {
+        return assertThrows(StartRefusedException.class, () -> open(name, token))
+                .getMessage();
+    }
+
+    @Test
+    void shouldMakeANewIdentityOnceAndCountEveryStart() throws Exception {
+        Identity first;
+        try (DataDirectory directory = open("n1", "t")) {
+            first = directory.identity();
+        }
+        assertNotEquals(0, first.id());
+        assertEquals(Phase.NEW, first.phase());
+        assertEquals(1, first.incarnation());
+        for (int start = 2; start <= 5; start++) {
+            try (DataDirectory directory = open("n1", "t")) {
+                assertEquals(first.id(), directory.identity().id());
+                assertEquals(start, directory.identity().incarnation());
+                assertEquals(
+                        start, new IdentityFile(folder.resolve("n1")).read().incarnation(), "on disk before use");
+            }
+        }
+    }
+
+    @Test
+    void shouldBelongToOneNameAndOneToken() throws Exception {
+        found();
+        assertTrue(refusal("n2", "t").contains("belongs to the peer 'n1', not to 'n2'"));
+        assertTrue(refusal("n1", "u").contains("token 't', not to 'u'"));
+        open("n1", "t").close();
+    }
+
+    @Test
+    void shouldTakeACorrectedNameOrTokenUntilItHasACluster() throws Exception {
+        open("mistyped", "t").close();
+        open("n1", "mistyped").close();
+        try (DataDirectory directory = open("n1", "t")) {
+            assertEquals("n1", directory.identity().name());
+            assertEquals("t", directory.identity().token());
+        }
+    }
+
+    @Test
+    void shouldBeUsedByOneProcessAtATime() throws Exception {
+        try (DataDirectory directory = open("n1", "t")) {
+            assertTrue(refusal("n1", "t").contains("another process uses"));
+            assertEquals(1, new IdentityFile(folder.resolve("n1")).read().incarnation(), "refused before it counted");
+            assertEquals("n1", directory.identity().name());
+        }
+        open("n1", "t").close();
+    }
+
+    @Test
+    void shouldReleaseTheLockWhenOpeningFails() throws Exception {
+        found();
+        refusal("n2", "t");
+        open("n1", "t").close();
+    }
+
+    /** Files without an identity belong to a peer that lost its identity, or to something else. */
+    @Test
+    void shouldRejectADirectoryThatHoldsSomethingElse() throws Exception {
+        Files.createDirectories(folder.resolve("n1/raft"));
+        assertTrue(refusal("n1", "t").contains("has no identity but holds raft"));
+        assertTrue(refusal("n1", "t").endsWith("Choose another --data-dir"));
+        assertEquals(List.of("raft"), DurableFiles.names(folder.resolve("n1")), "not even a lock file");
+    }
+
+    @Test
+    void shouldStartAfterACrashBeforeItsFirstIdentity() throws Exception {
+        Files.createDirectories(folder.resolve("n1"));
+        Files.writeString(folder.resolve("n1/identity.tmp"), "half");
+        open("n1", "t").close();
+    }
+
+    @Test
+    void shouldRejectADamagedIdentity() throws Exception {
+        open("n1", "t").close();
+        Files.write(folder.resolve("n1/identity"), new byte[10]);
+        refusal("n1", "t");
+        Files.write(folder.resolve("n1/identity"), new byte[] {(byte) 0xff, (byte) 0xfe});
+        refusal("n1", "t");
+    }
+
+    @Test
+    void shouldRememberHowFarItCame() throws Exception {
+        List<Participant> founders = List.of(new Participant(1, "a:1", true));
+        try (DataDirectory directory = open("n1", "t")) {
+            directory.adopt(9, founders);
+        }
+        try (DataDirectory directory = open("n1", "t")) {
+            assertEquals(Phase.ADOPTED, directory.identity().phase());
+            assertEquals(9, directory.identity().clusterId());
+            directory.started();
+        }
+        try (DataDirectory directory = open("n1", "t")) {
+            assertEquals(Phase.STARTED, directory.identity().phase());
+            assertEquals(founders, directory.identity().founders());
+        }
+    }
+
+    @Test
+    void shouldShutOtherUsersOutOfANewDirectoryAndOfAnOldOne() throws Exception {
+        Path data = folder.resolve("n1");
+        found();
+        open("n1", "t").close();
+        assertEquals(List.of(), Directories.openToOthers(data));
+
+        Path table =
+                Files.createFile(Files.createDirectory(data.resolve("store")).resolve("table"));
+        Path outside = Files.createFile(folder.resolve("outside"));
+        for (Path path : List.of(data, table.getParent(), table, outside)) {
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+        Path link = Files.createSymbolicLink(data.resolve("link"), outside);
+        refusal("n2", "t");
+        assertTrue(Directories.openToOthers(data).contains(data), "a directory that it refuses stays as it is");
+        open("n1", "t").close();
+        assertEquals(List.of(link), Directories.openToOthers(data));
+    }
+
+    @Test
+    void shouldRefuseTheDirectoryOfAnUnreleasedBuildWithoutTouchingIt() throws Exception {
+        Path identity = Files.createDirectory(folder.resolve("n1")).resolve(IdentityFile.NAME);
+        Files.writeString(identity, "name=n1\nformat=1\n");
+
+        String message = refusal("n1", "t");
+
+        assertTrue(
+                message.matches(".* unreleased build; nothing was changed.* `cairn backup restore DIR` .*"), message);
+        assertEquals(List.of(IdentityFile.NAME), DurableFiles.names(folder.resolve("n1")));
+        assertEquals("name=n1\nformat=1\n", Files.readString(identity));
+    }
+}

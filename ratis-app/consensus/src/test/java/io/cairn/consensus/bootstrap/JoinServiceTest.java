@@ -1,0 +1,350 @@
+package io.cairn.consensus.bootstrap;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.consensus.Requester;
+import io.cairn.consensus.apply.AppliedEntries;
+import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
+import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.protocol.InitialMember;
+import io.cairn.protocol.JoinRequest;
+import io.cairn.protocol.JoinRequest.Step;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.Refusal;
+import io.cairn.store.command.Batch;
+import io.cairn.store.command.BatchResult;
+import io.cairn.store.command.ClusterCommand.AddMember;
+import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Command.PublishMember;
+import io.cairn.store.command.Entry;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** n1 is the leader; n3 was lost and rejoins with id 33. */
+class JoinServiceTest {
+    private static final Participant N1 = new Participant(1, "h:1", true);
+    private static final Participant N2 = new Participant(2, "h:2", true);
+    private static final Participant N3 = new Participant(3, "h:3", true);
+    private static final long NEW = 33;
+    private static final long PLACE = 44;
+
+    @TempDir
+    Path directory;
+
+    private final ScriptedLog log = new ScriptedLog();
+    private long sequence = 1;
+    private AppliedEntries entries;
+    private JoinService service;
+
+    @BeforeEach
+    void lead() throws IOException {
+        entries = new AppliedEntries(directory);
+        entries.configuration(List.of(N1, N2, N3));
+        List<PublishMember> names = List.of(named(1, "n1"), named(2, "n2"), named(3, "n3"));
+        entries.applier().apply(entries.next(), new Entry(0, List.of(new Batch(2, 1, 1, 1, List.copyOf(names)))), 1);
+        log.ready = true;
+        log.leader = 1;
+        log.configuration = new Configuration(List.of(N1, N2, N3), List.of());
+        service = new JoinService(log, entries.store(), this::apply, Duration.ofSeconds(1));
+    }
+
+    /** Applies the command as the leader's proposer would, but immediately. */
+    private CompletableFuture<Outcome> apply(Command command, Requester requester) {
+        assertTrue(requester.isCluster(), "must not wait behind clients");
+        Batch batch = new Batch(2, 1, 1, ++sequence, List.of(command));
+        BatchResult.Executed applied = (BatchResult.Executed) entries.store().apply(entries.next(), batch);
+        return CompletableFuture.completedFuture(applied.outcomes().get(0));
+    }
+
+    @AfterEach
+    void close() {
+        entries.close();
+    }
+
+    private static PublishMember named(long id, String name) {
+        return new PublishMember(id, name, List.of("http://h:" + id), List.of());
+    }
+
+    private static PeerRequest request(String name, long id, String url, Step step) {
+        InitialMember me = InitialMember.newBuilder()
+                .setName(name)
+                .setId(id)
+                .setPeerUrl(url)
+                .build();
+        return PeerRequest.newBuilder()
+                .setTarget(1)
+                .setSender(id)
+                .setJoin(JoinRequest.newBuilder()
+                        .setClusterVersion(ClusterVersion.latest())
+                        .setMe(me)
+                        .setStep(step))
+                .build();
+    }
+
+    private void join(Step step) {
+        service.handle(request("n3", NEW, "h:3", step)).join();
+    }
+
+    private Refusal.Reason refusal(PeerRequest request) {
+        Refusal.Reason reason = assertThrows(PeerRefusalException.class, () -> service.handle(request))
+                .reason();
+        assertEquals(List.of(), log.reconfigured);
+        return reason;
+    }
+
+    @Test
+    void shouldTurnAwayABuildBelowTheClusterVersion() {
+        PeerRequest.Builder older = request("n3", NEW, "h:3", Step.LISTEN).toBuilder();
+        older.getJoinBuilder().setClusterVersion(ClusterVersion.OLDEST - 1);
+
+        assertEquals(Refusal.Reason.NOT_FOUND, refusal(older.build()));
+        assertEquals(0, log.reconfigured.size());
+    }
+
+    private void changedTo(Participant... members) {
+        assertEquals(1, log.reconfigured.size());
+        assertEquals(Set.of(members), Set.copyOf(log.reconfigured.get(0)));
+    }
+
+    private static Participant joiner(boolean voter) {
+        return new Participant(NEW, "h:3", voter);
+    }
+
+    private static PeerRequest invited(long claim, String name, Step step) {
+        PeerRequest request = request(name, PLACE, "h:4", step);
+        return request.toBuilder()
+                .setJoin(request.getJoin().toBuilder().setClaim(claim))
+                .build();
+    }
+
+    private void invite(boolean learner) {
+        apply(new AddMember(PLACE, List.of("http://h:4"), learner, 1), Requester.CLUSTER);
+    }
+
+    @Test
+    void shouldGiveAnInvitedPeerItsPlaceAndAVote() {
+        invite(false);
+        assertEquals(Refusal.Reason.TAKEN, refusal(invited(7, "n4", Step.LISTEN)), "not claimed yet");
+        service.handle(invited(7, "n4", Step.CLAIM)).join();
+        service.handle(invited(7, "n4", Step.LISTEN)).join();
+        changedTo(N1, N2, N3, new Participant(PLACE, "h:4", false));
+        log.reconfigured.clear();
+        log.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
+        assertFalse(service.handle(invited(7, "n4", Step.VOTE)).join().getJoin().getLearner());
+        changedTo(N1, N2, N3, new Participant(PLACE, "h:4", true));
+    }
+
+    @Test
+    void shouldKeepALearnerALearner() {
+        invite(true);
+        service.handle(invited(7, "n4", Step.CLAIM)).join();
+        log.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
+        assertTrue(service.handle(invited(7, "n4", Step.VOTE)).join().getJoin().getLearner());
+        assertEquals(List.of(), log.reconfigured);
+    }
+
+    @Test
+    void shouldKeepALostLearnerALearner() {
+        Participant lost = new Participant(PLACE, "h:3", false);
+        log.configuration = new Configuration(List.of(N1, N2, lost), List.of());
+        join(Step.LISTEN);
+        changedTo(N1, N2, joiner(false));
+        log.configuration = new Configuration(List.of(N1, N2, joiner(false)), List.of());
+        log.reconfigured.clear();
+        assertTrue(service.handle(request("n3", NEW, "h:3", Step.VOTE))
+                .join()
+                .getJoin()
+                .getLearner());
+        assertEquals(List.of(), log.reconfigured);
+    }
+
+    @Test
+    void shouldRejectASecondDirectoryForOneInvitation() {
+        invite(false);
+        service.handle(invited(7, "n4", Step.CLAIM)).join();
+        entries.store()
+                .applyConfiguration(
+                        entries.next(),
+                        new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of()));
+        CompletionException refused = assertThrows(
+                CompletionException.class,
+                () -> service.handle(invited(8, "n4", Step.CLAIM)).join());
+        assertEquals(Refusal.Reason.TAKEN, ((PeerRefusalException) refused.getCause()).reason());
+        assertEquals(Refusal.Reason.TAKEN, refusal(invited(8, "n4", Step.LISTEN)));
+        service.handle(invited(7, "n4", Step.CLAIM)).join();
+    }
+
+    @Test
+    void shouldRejectAJoinerWithAWithdrawnInvitationOrADuplicateName() {
+        assertEquals(Refusal.Reason.NOT_FOUND, refusal(invited(7, "n4", Step.LISTEN)));
+        invite(false);
+        assertEquals(Refusal.Reason.TAKEN, refusal(invited(7, "n2", Step.CLAIM)));
+    }
+
+    /** It was removed after it had been admitted, so no peer would recognize it as a member. */
+    @Test
+    void shouldRemoveAListenerWhoseInvitationWasWithdrawn() {
+        log.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
+        CompletionException refused = assertThrows(
+                CompletionException.class,
+                () -> service.handle(invited(7, "n4", Step.VOTE)).join());
+        assertEquals(Refusal.Reason.NOT_FOUND, ((PeerRefusalException) refused.getCause()).reason());
+        changedTo(N1, N2, N3);
+    }
+
+    @Test
+    void shouldAddAListenerBesideItsLostSelf() {
+        join(Step.LISTEN);
+        changedTo(N1, N2, N3, joiner(false));
+    }
+
+    @Test
+    void shouldRemoveTheLostVoterBeforeItPromotesTheJoiner() {
+        log.configuration = new Configuration(List.of(N1, N2, N3, joiner(false)), List.of());
+        assertReplacesTheLostVoter();
+    }
+
+    private void assertReplacesTheLostVoter() {
+        log.reconfigures = true;
+        join(Step.VOTE);
+        assertEquals(List.of(List.of(N1, N2, joiner(false)), List.of(N1, N2, joiner(true))), log.reconfigured);
+    }
+
+    /** The leader failed between the two changes. */
+    @Test
+    void shouldPromoteAJoinerThatWasToldThatItReplacesAVoter() {
+        boolean told = service.handle(request("n3", NEW, "h:3", Step.LISTEN))
+                .join()
+                .getJoin()
+                .getReplacesVoter();
+        log.reconfigured.clear();
+        log.configuration = new Configuration(List.of(N1, N2, joiner(false)), List.of());
+        PeerRequest.Builder vote = request("n3", NEW, "h:3", Step.VOTE).toBuilder();
+        vote.getJoinBuilder().setReplacesVoter(told);
+        service.handle(vote.build()).join();
+        changedTo(N1, N2, joiner(true));
+    }
+
+    @Test
+    void shouldDoNothingTwice() {
+        log.configuration = new Configuration(List.of(N1, N2, N3, joiner(false)), List.of());
+        join(Step.LISTEN);
+        log.configuration = new Configuration(List.of(N1, N2, joiner(true)), List.of());
+        join(Step.VOTE);
+        join(Step.LISTEN);
+        assertEquals(List.of(), log.reconfigured);
+    }
+
+    @Test
+    void shouldTakeStaleJoinersOutInTheSameStep() {
+        Participant stale = new Participant(32, "h:3", false);
+        log.configuration = new Configuration(List.of(N1, N2, N3, stale), List.of());
+        join(Step.LISTEN);
+        changedTo(N1, N2, N3, joiner(false));
+    }
+
+    @Test
+    void shouldNotReplaceAMemberThatStillResponds() {
+        log.silentMillis.put(3L, 2999L);
+        assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n3", NEW, "h:3", Step.LISTEN)));
+        log.configuration = new Configuration(List.of(N1, N2, N3, joiner(false)), List.of());
+        assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n3", NEW, "h:3", Step.VOTE)));
+        log.silentMillis.put(3L, 3000L);
+        assertReplacesTheLostVoter();
+    }
+
+    /** A peer was started on an empty directory under the leader's own name; the leader does not respond to itself. */
+    @Test
+    void shouldNotSwapItselfOut() {
+        assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n1", NEW, "h:9", Step.LISTEN)));
+        assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("nx", NEW, "h:1", Step.LISTEN)));
+    }
+
+    @Test
+    void shouldRejectAnUnknownName() {
+        assertEquals(Refusal.Reason.NOT_FOUND, refusal(request("n4", NEW, "h:4", Step.LISTEN)));
+    }
+
+    @Test
+    void shouldIdentifyALostMemberByAddressIfItPublishedNoName() {
+        service.handle(request("n3-renamed", NEW, "h:3", Step.LISTEN)).join();
+        changedTo(N1, N2, N3, joiner(false));
+    }
+
+    @Test
+    void shouldNotPromoteAJoinerThatIsNotAListenerYet() {
+        assertEquals(Refusal.Reason.NOT_READY, refusal(request("n3", NEW, "h:3", Step.VOTE)));
+    }
+
+    @Test
+    void shouldLetPeersJoinForThemselvesOnly() {
+        PeerRequest forged =
+                request("n3", NEW, "h:3", Step.LISTEN).toBuilder().setSender(2).build();
+        assertEquals(Refusal.Reason.INVALID, refusal(forged));
+    }
+
+    /** No member could read back a configuration with such an address. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "h", "h:", "h:x", "http://h:3", "h 3:3"})
+    void shouldRejectAnInvalidAddress(String address) {
+        assertEquals(Refusal.Reason.INVALID, refusal(request("n3", NEW, address, Step.LISTEN)));
+    }
+
+    @Test
+    void shouldDecideOnlyWhileItLeadsAndNothingElseChanges() {
+        log.ready = false;
+        assertEquals(Refusal.Reason.NOT_LEADER, refusal(request("n3", NEW, "h:3", Step.LISTEN)));
+        log.ready = true;
+        log.configuration = new Configuration(List.of(N1, N2), List.of(N1, N2, N3));
+        assertEquals(Refusal.Reason.TOO_BUSY, refusal(request("n3", NEW, "h:3", Step.LISTEN)));
+    }
+
+    /** A joiner's catch-up may outlast its requests, so it keeps retrying. */
+    @Test
+    void shouldWaitForTheSameChangeOnARetry() {
+        CompletableFuture<Object> change = new CompletableFuture<>();
+        log.reconfiguration = change;
+        PeerRequest request = request("n3", NEW, "h:3", Step.LISTEN);
+        CompletableFuture<?> first = service.handle(request);
+        CompletableFuture<?> again = service.handle(request);
+        changedTo(N1, N2, N3, joiner(false));
+        assertFalse(first.isDone() || again.isDone());
+
+        log.term++;
+        service.handle(request);
+        assertEquals(2, log.reconfigured.size(), "a leader of a later term knows nothing of it");
+        change.complete(null);
+        first.join();
+        again.join();
+        service.handle(request).join();
+        assertEquals(3, log.reconfigured.size(), "it is over");
+    }
+
+    @Test
+    void shouldReportAFailedChangeToTheJoiner() {
+        log.reconfiguration = CompletableFuture.failedFuture(new IOException("already in progress"));
+        CompletionException failure = assertThrows(CompletionException.class, () -> join(Step.LISTEN));
+        PeerRefusalException refusal = assertInstanceOf(PeerRefusalException.class, failure.getCause());
+        assertEquals(Refusal.Reason.TOO_BUSY, refusal.reason());
+        assertTrue(refusal.getMessage().contains("already in progress"), refusal::getMessage);
+    }
+}

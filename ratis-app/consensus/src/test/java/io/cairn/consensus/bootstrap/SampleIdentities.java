@@ -1,0 +1,47 @@
+package io.cairn.consensus.bootstrap;
+
+import io.cairn.protocol.InitialMember;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The identities of a cluster's members, for tests that write data directories themselves. */
+public final class SampleIdentities {
+    private final String token;
+    private final Map<String, InitialMember> founders = new LinkedHashMap<>();
+
+    /** @param members the host:port of each, by name */
+    public SampleIdentities(Map<String, String> members, String token) {
+        this.token = token;
+        members.forEach((name, address) -> founders.put(
+                name,
+                InitialMember.newBuilder()
+                        .setName(name)
+                        .setId(Founding.randomId())
+                        .setPeerUrl(address)
+                        .build()));
+    }
+
+    public long clusterId() {
+        return Founding.clusterId(List.copyOf(founders.values()), token);
+    }
+
+    public long id(String name) {
+        return founders.get(name).getId();
+    }
+
+    public void writeTo(Path directory, String name) throws IOException {
+        new IdentityFile(directory)
+                .write(new Identity(
+                        id(name),
+                        name,
+                        token,
+                        Identity.Phase.RESTORED,
+                        clusterId(),
+                        Founding.participants(List.copyOf(founders.values())),
+                        0,
+                        0));
+    }
+}

@@ -1,0 +1,204 @@
+package io.cairn.consensus.disk;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.consensus.DiskSpace;
+import io.cairn.consensus.DiskSpace.Level;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.peer.PeerService;
+import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.protocol.PeerRequest.CallCase;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Peers exchange disk status as they would over the network, on a fake clock. */
+class DiskPressureTest {
+    private static final long CLUSTER = 99;
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    private final SimulatedTime clock = new SimulatedTime();
+    private List<Member> members = List.of();
+
+    private final class Member {
+        private final long id;
+        private final ScriptedLog log = new ScriptedLog();
+        private final DiskPressure pressure;
+        private final PeerService service;
+        private Level level = Level.OK;
+
+        Member(long id) {
+            this.id = id;
+            PeerCalls calls = new PeerCalls(
+                    (address, request, timeout, quick) ->
+                            member(Long.parseLong(address)).service.handle(request),
+                    id,
+                    () -> CLUSTER,
+                    Long::toString);
+            pressure = new DiskPressure(id, log, calls, SILENCE_MAX, clock);
+            service = new PeerService(id, () -> CLUSTER);
+            service.serve(CallCase.DISK, pressure);
+        }
+
+        private DiskSpace space() {
+            return new DiskSpace(0, 0, 0, level);
+        }
+    }
+
+    private Member member(long id) {
+        return members.get((int) id - 1);
+    }
+
+    @BeforeEach
+    void three() {
+        cluster(3, 0);
+    }
+
+    private void cluster(int voters, int learners) {
+        List<Participant> all = IntStream.rangeClosed(1, voters + learners)
+                .mapToObj(i -> new Participant(i, "p" + i, i <= voters))
+                .toList();
+        members = new ArrayList<>();
+        all.forEach(p -> members.add(new Member(p.id())));
+        members.forEach(m -> {
+            m.log.configuration = new Configuration(all, List.of());
+            all.forEach(p -> m.log.silentMillis.put(p.id(), 0L));
+        });
+        led(1);
+        pass(Duration.ofSeconds(10));
+    }
+
+    private void led(long leader) {
+        members.forEach(m -> m.log.leader = leader);
+    }
+
+    private void pass(Duration time) {
+        for (long end = clock.nanoTime() + time.toNanos(); clock.nanoTime() - end < 0; clock.advance(POLL_INTERVAL)) {
+            members.forEach(m -> m.pressure.update(m.space()));
+        }
+    }
+
+    private List<Long> rejectingWrites() {
+        return members.stream()
+                .filter(m -> m.pressure.rejectsWrites())
+                .map(m -> m.id)
+                .toList();
+    }
+
+    private void disk(long id, Level level) {
+        member(id).level = level;
+    }
+
+    @Test
+    void shouldTransferLeadershipToTheMostUpToDateVoterWithSpace() {
+        cluster(5, 1);
+        disk(5, Level.REFUSING);
+        for (long peer = 2; peer <= 6; peer++) {
+            member(1).log.commits.put(peer, peer);
+        }
+        member(1).log.silentMillis.put(4L, SILENCE_MAX.toMillis() + 1);
+        pass(Duration.ofSeconds(2));
+        disk(1, Level.REFUSING);
+        pass(Duration.ofSeconds(1));
+        assertEquals(List.of(3L), member(1).log.transferred, "2 has less, 4 is away, 5 is as full, 6 is a learner");
+        assertEquals(List.of(), rejectingWrites());
+        pass(Duration.ofSeconds(8));
+        assertEquals(1, member(1).log.transferred.size(), "clients wait while it is tried");
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(3L, 3L), member(1).log.transferred);
+    }
+
+    /** A new leader does not yet know which other peers are low on space. */
+    @Test
+    void shouldWaitForReportsBeforeTransferringLeadership() {
+        disk(1, Level.REFUSING);
+        disk(2, Level.REFUSING);
+        led(3);
+        pass(Duration.ofSeconds(5));
+        assertEquals(List.of(1L, 2L), rejectingWrites());
+        disk(2, Level.OK);
+        pass(Duration.ofSeconds(5));
+        led(1);
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(), member(1).log.transferred);
+        pass(Duration.ofSeconds(2));
+        assertEquals(1, member(1).log.transferred.size());
+    }
+
+    @Test
+    void shouldRejectWritesOnlyWhileNoMajorityHasSpace() {
+        disk(3, Level.REFUSING);
+        pass(Duration.ofSeconds(5));
+        assertEquals(List.of(), rejectingWrites());
+        disk(2, Level.REFUSING);
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(2L, 3L), rejectingWrites());
+        disk(1, Level.REFUSING);
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(1L, 2L, 3L), rejectingWrites());
+        assertEquals(List.of(), member(1).log.transferred, "no peer has more space");
+        disk(1, Level.OK);
+        disk(2, Level.PURGING);
+        pass(Duration.ofSeconds(5));
+        assertEquals(List.of(), rejectingWrites());
+    }
+
+    @Test
+    void shouldRejectEntriesOnAFullDiskWhileTheOthersHaveAQuorum() {
+        disk(3, Level.REFUSING);
+        pass(Duration.ofSeconds(2));
+        assertFalse(member(3).pressure.rejectsEntries(), "some space is left");
+        disk(3, Level.FULL);
+        pass(POLL_INTERVAL);
+        assertTrue(member(3).pressure.rejectsEntries());
+        assertTrue(member(1).pressure.rejectsEntries(3), "the leader knows at once");
+        assertFalse(member(1).pressure.rejectsEntries(2));
+
+        member(1).log.silentMillis.put(2L, SILENCE_MAX.toMillis() + 1);
+        pass(Duration.ofSeconds(2));
+        assertFalse(member(3).pressure.rejectsEntries(), "nothing can be committed without it");
+        assertFalse(member(1).pressure.rejectsEntries(3));
+        assertEquals(List.of(3L), rejectingWrites(), "its remaining space is not for writes that grow the store");
+
+        member(1).log.silentMillis.put(2L, 0L);
+        pass(Duration.ofSeconds(2));
+        assertTrue(member(3).pressure.rejectsEntries());
+        assertEquals(List.of(), rejectingWrites());
+        disk(3, Level.OK);
+        pass(Duration.ofSeconds(4));
+        assertFalse(member(3).pressure.rejectsEntries());
+        assertFalse(member(1).pressure.rejectsEntries(3));
+    }
+
+    @Test
+    void shouldNeedBothOfTwoPeers() {
+        cluster(2, 0);
+        disk(2, Level.FULL);
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(2L), rejectingWrites());
+        assertFalse(member(2).pressure.rejectsEntries());
+        cluster(1, 0);
+        disk(1, Level.FULL);
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(1L), rejectingWrites());
+        assertFalse(member(1).pressure.rejectsEntries());
+    }
+
+    @Test
+    void shouldNeverNeedALearner() {
+        cluster(1, 1);
+        disk(2, Level.FULL);
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(), rejectingWrites());
+        assertTrue(member(2).pressure.rejectsEntries());
+    }
+}

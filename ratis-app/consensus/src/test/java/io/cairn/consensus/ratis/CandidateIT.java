@@ -1,0 +1,155 @@
+package io.cairn.consensus.ratis;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.consensus.ratis.storage.TermDurability;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.testkit.Ports;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A candidate on a real log, and the only other voter, which gives every vote and notes what the candidate had made
+ * durable when it was asked. A candidate that asks too early and then loses power has forgotten the vote for itself: it
+ * can vote for another in the same term, and that term has two leaders.
+ */
+class CandidateIT {
+    private static final long CLUSTER = 9;
+    private static final long CANDIDATE = 1;
+    private static final long VOTER = 2;
+
+    /** Several elections long. */
+    private static final long SILENCE_MILLIS = 1500;
+
+    /** What was on the candidate's disk when a vote was asked for in this term. */
+    private record Asked(long term, long termOnDisk, String voteOnDisk, int syncs) {}
+
+    @TempDir
+    Path directory;
+
+    private final Delivered delivered = new Delivered();
+    private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Long> termsAtPreVotes = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Path> syncs = new LinkedBlockingQueue<>();
+    private final CountDownLatch tried = new CountDownLatch(1);
+    private final CountDownLatch disk = new CountDownLatch(1);
+    private volatile boolean broken;
+    private ScriptedPeer voter;
+    private RatisServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        voter = new Voter();
+        int port = Ports.free();
+        Configuration both = new Configuration(
+                List.of(
+                        new Participant(CANDIDATE, "127.0.0.1:" + port, true),
+                        new Participant(VOTER, voter.listen(), true)),
+                List.of());
+        server = new RatisServer(
+                new RatisServer.Options(directory, CANDIDATE, "127.0.0.1", port, Duration.ofMillis(200)),
+                delivered.connections(),
+                CLUSTER,
+                both,
+                new TermDurability(delivered::failed, this::sync));
+    }
+
+    /** A disk that takes its time, and then works or does not. */
+    private void sync(Path current) throws IOException {
+        tried.countDown();
+        try {
+            assertTrue(disk.await(60, TimeUnit.SECONDS));
+        } catch (InterruptedException e) {
+            throw new IOException(e);
+        }
+        if (broken) {
+            throw new IOException("disk is gone");
+        }
+        syncs.add(current);
+    }
+
+    private void takePart() throws Exception {
+        server.start(CLUSTER);
+        server.acceptRaftCalls();
+        assertTrue(tried.await(60, TimeUnit.SECONDS), "it did not make its vote durable");
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        disk.countDown();
+        server.close();
+        voter.close();
+    }
+
+    @Test
+    void shouldRequestVotesOnlyAfterItsOwnIsDurable() throws Exception {
+        takePart();
+        assertNull(asked.poll(SILENCE_MILLIS, TimeUnit.MILLISECONDS), "asked before its own vote was durable");
+        disk.countDown();
+        Asked first = asked.poll(60, TimeUnit.SECONDS);
+        assertEquals(first.term(), first.termOnDisk(), "the term that it asks for votes in");
+        assertEquals(RaftIds.peerId(CANDIDATE).toString(), first.voteOnDisk(), "its own vote");
+        assertTrue(first.syncs() > 0, "the directory that holds them was not synced");
+        assertEquals(RatisLog.directory(directory, CLUSTER), syncs.peek());
+    }
+
+    @Test
+    void shouldWinAPreVoteBeforeItRaisesItsTerm() throws Exception {
+        takePart();
+
+        assertEquals(0L, termsAtPreVotes.peek());
+    }
+
+    @Test
+    void shouldRequestNoVotesAndStopWhenItsVoteCannotBeMadeDurable() throws Exception {
+        broken = true;
+        disk.countDown();
+        takePart();
+        assertEquals("write of the term", delivered.failures.poll(60, TimeUnit.SECONDS));
+        assertNull(asked.poll(SILENCE_MILLIS, TimeUnit.MILLISECONDS));
+    }
+
+    private Asked onDisk(long term) {
+        Properties written = new Properties();
+        try (Reader reader =
+                Files.newBufferedReader(RatisLog.directory(directory, CLUSTER).resolve("raft-meta"))) {
+            written.load(reader);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+        return new Asked(
+                term, Long.parseLong(written.getProperty("term")), written.getProperty("votedFor"), syncs.size());
+    }
+
+    private final class Voter extends ScriptedPeer {
+        @Override
+        RequestVoteReplyProto vote(RequestVoteRequestProto request) throws Exception {
+            // A pre-vote promises nothing, so nothing has to be durable for it.
+            if (!request.getPreVote()) {
+                asked.add(onDisk(request.getCandidateTerm()));
+            } else {
+                termsAtPreVotes.add(request.getCandidateTerm());
+            }
+            return super.vote(request);
+        }
+    }
+}

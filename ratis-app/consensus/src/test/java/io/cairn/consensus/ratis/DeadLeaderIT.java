@@ -1,0 +1,107 @@
+package io.cairn.consensus.ratis;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.consensus.ratis.repair.DeadLeader;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.testkit.Await;
+import io.cairn.testkit.Ports;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A follower on a real log, whose leader is a connection of this test. */
+class DeadLeaderIT {
+    private static final long CLUSTER = 9;
+    private static final long FOLLOWER = 1;
+    private static final long LEADER = 2;
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(20);
+
+    @TempDir
+    Path directory;
+
+    private final int port = Ports.free();
+
+    @Test
+    void shouldCampaignEarlyWhenTheLeadersPortIsClosed() throws Exception {
+        Configuration both = new Configuration(
+                List.of(
+                        new Participant(FOLLOWER, "127.0.0.1:" + port, true),
+                        new Participant(LEADER, "127.0.0.1:" + Ports.free(), true)),
+                List.of());
+        Delivered delivered = new Delivered();
+        RatisServer server = delivered.log(
+                new RatisServer.Options(directory, FOLLOWER, "127.0.0.1", port, ELECTION_TIMEOUT), CLUSTER, both);
+        try (server) {
+            server.start(CLUSTER);
+            server.acceptRaftCalls();
+            leadAndDisconnect();
+            Await.until(
+                    "it drops its leader", ELECTION_TIMEOUT, () -> server.log().leader() == 0);
+        }
+    }
+
+    /** One heartbeat, then the connection is gone, as when a process is killed. */
+    private void leadAndDisconnect() throws Exception {
+        assertTrue(new ForgedHeartbeat(CLUSTER, 1, LEADER, FOLLOWER, 0).heardAt(port));
+    }
+
+    private static final RaftPeerId PEER = RaftIds.peerId(LEADER);
+
+    /** Answers in turn; the last answer again and again. */
+    private List<RaftPeerId> probed(Iterator<Boolean> refusals, Iterator<Boolean> accepted)
+            throws InterruptedException {
+        List<RaftPeerId> died = new ArrayList<>();
+        DeadLeader.Followed followed = new DeadLeader.Followed() {
+            @Override
+            public String addressOf(RaftPeerId peer) {
+                return "unused:1";
+            }
+
+            @Override
+            public boolean died(RaftPeerId leader) {
+                died.add(leader);
+                return accepted.next();
+            }
+        };
+        new DeadLeader(followed, Duration.ofSeconds(1), address -> refusals.next()).probe(PEER, "unused:1");
+        return died;
+    }
+
+    /** As a firewall does while it loads its rules. */
+    @Test
+    void shouldIgnoreASingleRefusedConnection() throws InterruptedException {
+        assertEquals(
+                List.of(), probed(List.of(true, false).iterator(), List.of(true).iterator()));
+    }
+
+    @Test
+    void shouldRetryWhileAnAppendIsBeingWritten() throws InterruptedException {
+        Iterator<Boolean> refused = Stream.generate(() -> true).iterator();
+        assertEquals(List.of(PEER, PEER), probed(refused, List.of(false, true).iterator()));
+    }
+
+    /** A connection may also end because the network broke it, or the leader began a new one. */
+    @Test
+    void shouldDistinguishAnOpenPortFromAClosedOne() throws Exception {
+        String address;
+        try (ServerSocket open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            address = "127.0.0.1:" + open.getLocalPort();
+            assertFalse(DeadLeader.refusesConnections(address));
+        }
+        assertTrue(DeadLeader.refusesConnections(address));
+        assertFalse(DeadLeader.refusesConnections("shop_etcd.invalid:2380"));
+    }
+}

@@ -1,0 +1,96 @@
+package io.cairn.consensus.ratis;
+
+import io.cairn.consensus.raft.CommitListener;
+import io.cairn.consensus.ratis.storage.TermDurability;
+import io.cairn.store.command.Batch;
+import io.cairn.store.command.Entry;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.EntryId;
+import java.io.IOException;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** Takes what a log delivers, and keeps it for a test. */
+public class Delivered implements CommitListener {
+    final BlockingQueue<Batch> batches = new LinkedBlockingQueue<>();
+    public final BlockingQueue<String> failures = new LinkedBlockingQueue<>();
+    final AtomicInteger reports = new AtomicInteger();
+    private volatile EntryId snapshot = EntryId.START;
+
+    /** Whether the log, when it next asks, may purge all that it has delivered. */
+    volatile boolean purgeable;
+
+    /** The peer that accepts no entries; 0 for none. */
+    volatile long paused;
+
+    volatile EntryId last = EntryId.START;
+
+    /** One that delivers here, and is not started yet. */
+    public final RatisServer log(RatisServer.Options options, long cluster, Configuration members) throws IOException {
+        return new RatisServer(options, connections(), cluster, members, new TermDurability(this::failed));
+    }
+
+    /** Connects a new log to this consumer, and echoes the calls that are not Raft's. */
+    final RatisServer.Connections connections() {
+        return new RatisServer.Connections(
+                new RatisLog(), this, CompletableFuture::completedFuture, peer -> peer == paused);
+    }
+
+    @Override
+    public EntryId delivered() {
+        return last;
+    }
+
+    @Override
+    public EntryId reported() {
+        return snapshot;
+    }
+
+    @Override
+    public EntryId report() {
+        reports.incrementAndGet();
+        if (purgeable) {
+            snapshot = last;
+        }
+        return snapshot;
+    }
+
+    @Override
+    public void apply(EntryId entryId, Entry entry, int bytes) {
+        last = entryId;
+        batches.addAll(entry.batches());
+    }
+
+    @Override
+    public void configuration(EntryId entryId, Configuration configuration) {
+        last = entryId;
+    }
+
+    @Override
+    public void advance(EntryId entryId) {
+        last = entryId;
+    }
+
+    @Override
+    public void install() throws IOException {
+        throw new AssertionError("nobody installs anything here");
+    }
+
+    @Override
+    public CompletableFuture<@Nullable EntryId> fetch(long leader, EntryId first, Configuration members) {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void leadershipChanged() {
+        // Nobody waits for it.
+    }
+
+    @Override
+    public void failed(String what, Throwable cause) {
+        failures.add(what);
+    }
+}

@@ -1,0 +1,184 @@
+package io.cairn.consensus.ratis;
+
+import io.cairn.consensus.MemoryPlan;
+import io.cairn.consensus.ratis.RaceHistory.Acknowledged;
+import io.cairn.consensus.ratis.RaceHistory.Message;
+import io.cairn.consensus.ratis.RaceHistory.Stopped;
+import io.cairn.consensus.ratis.RaceHistory.Stored;
+import io.cairn.consensus.ratis.RaceHistory.Voted;
+import io.cairn.consensus.ratis.RaceNetwork.Answer;
+import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.consensus.ratis.repair.RaftCallGuard;
+import io.cairn.consensus.ratis.storage.RaftLogFiles;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.EntryId;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.server.protocol.TermIndex;
+
+/** A real log as one of three voters, and the requests that the others can send it. Indices are in Ratis' numbering. */
+final class RacedPeer {
+    static final Duration ELECTION_TIMEOUT = Duration.ofMillis(200);
+
+    /** All logs have this entry, the first configuration. */
+    private static final TermIndex FIRST = TermIndex.valueOf(1, 0);
+
+    private static final long SNAPSHOT_INDEX = 5;
+    private static final long CLUSTER = 9;
+    private static final long ID = 1;
+    private static final List<Participant> VOTERS = List.of(
+            new Participant(ID, "127.0.0.1:1", true),
+            new Participant(2, "127.0.0.1:2", true),
+            new Participant(3, "127.0.0.1:3", true));
+
+    /** Another peer, as a leader or a candidate. */
+    record Sender(long id, long term) {
+        private AppendEntriesRequestProto.Builder request() {
+            return new ForgedHeartbeat(CLUSTER, term, id, ID, 1).request().toBuilder();
+        }
+    }
+
+    private final Path directory;
+    private final RaceHistory history;
+    private final RatisServer server;
+    private final RaftCallGuard guard;
+
+    /** @param answers what the others say to this peer as a candidate, by its term */
+    RacedPeer(Path directory, RaceHistory history, LongFunction<Answer> answers) throws IOException {
+        this.directory = directory;
+        this.history = history;
+        RatisServer.Options options =
+                new RatisServer.Options(directory, ID, null, ELECTION_TIMEOUT, null, MemoryPlan.DEFAULT);
+        server = new Consumer().log(options, CLUSTER, new Configuration(VOTERS, List.of()));
+        guard = server.connect(new RaceNetwork(answers, this::sent));
+    }
+
+    /** The server is never closed: Fray ends its threads. */
+    void follow(Sender leader) throws IOException {
+        server.start(CLUSTER);
+        server.acceptRaftCalls();
+        guard.appendEntries(leader.request().addEntries(configuration(FIRST)).build())
+                .join();
+        heartbeat(leader);
+    }
+
+    void append(Sender leader) throws IOException {
+        TermIndex entry = TermIndex.valueOf(leader.term(), FIRST.getIndex() + 1);
+        AppendEntriesRequestProto request = leader.request()
+                .setPreviousLog(FIRST.toProto())
+                .addEntries(configuration(entry))
+                .build();
+        if (guard.appendEntries(request).join().getResult() == AppendResult.SUCCESS) {
+            sent(new Acknowledged(leader.term(), entry));
+        }
+    }
+
+    void heartbeat(Sender leader) throws IOException {
+        guard.heartbeat(leader.request().setPreviousLog(FIRST.toProto()).build())
+                .join();
+    }
+
+    void requestVote(Sender candidate) throws IOException {
+        RequestVoteRequestProto request = RequestVoteRequestProto.newBuilder()
+                .setServerRequest(candidate.request().getServerRequest())
+                .setCandidateTerm(candidate.term())
+                .setCandidateLastEntry(FIRST.toProto())
+                .build();
+        if (guard.requestVote(request).getServerReply().getSuccess()) {
+            sent(new Voted(candidate.term(), candidate.id(), FIRST));
+        }
+    }
+
+    /** The leader sent this before it appended anything else. */
+    void transfer(Sender leader) throws IOException {
+        guard.startElection(StartLeaderElectionRequestProto.newBuilder()
+                .setServerRequest(leader.request().getServerRequest())
+                .setLeaderLastEntry(FIRST.toProto())
+                .build());
+    }
+
+    /** Asks twice, as a leader does: the first request starts the fetch, and a later one finds it complete. */
+    void install(Sender leader) throws IOException {
+        InstallSnapshotRequestProto request = new ForgedInstall(
+                        CLUSTER, leader.term(), leader.id(), ID, SNAPSHOT_INDEX + 1)
+                .request().toBuilder()
+                        .setLastRaftConfigurationLogEntryProto(configuration(FIRST))
+                        .build();
+        guard.installSnapshot(request);
+        guard.installSnapshot(request);
+    }
+
+    /** Has the election timer campaign soon. */
+    void suspect(Sender leader) {
+        server.leaderDied(leader.id());
+    }
+
+    private synchronized void sent(Message message) {
+        readDisk();
+        history.add(message);
+    }
+
+    /** A start trusts Cairn's copy of Ratis' file. A stream, unlike a channel, ignores Ratis' interrupts. */
+    synchronized void readDisk() {
+        Path copy = RatisLog.directory(directory, CLUSTER).resolve("raft-meta.copy");
+        try (InputStream file = new FileInputStream(copy.toFile())) {
+            Properties state = new Properties();
+            state.load(file);
+            history.add(new Stored(Long.parseLong(state.getProperty("term"))));
+        } catch (IOException lost) {
+            history.add(new Stored(-1));
+        }
+    }
+
+    private static LogEntryProto configuration(TermIndex at) {
+        LogEntryProto.Builder entry =
+                LogEntryProto.newBuilder().setTerm(at.getTerm()).setIndex(at.getIndex());
+        for (Participant voter : VOTERS) {
+            entry.getConfigurationEntryBuilder().addPeers(RaftIds.peer(voter).getRaftPeerProto());
+        }
+        return entry.build();
+    }
+
+    private final class Consumer extends Delivered {
+        private final EntryId snapshot = RaftIds.entryId(FIRST.getTerm(), SNAPSHOT_INDEX);
+        private volatile EntryId installed = EntryId.START;
+
+        @Override
+        public CompletableFuture<EntryId> fetch(long leader, EntryId first, Configuration members) {
+            return CompletableFuture.completedFuture(snapshot);
+        }
+
+        @Override
+        public void install() throws IOException {
+            RaftLogFiles files = RatisLog.files(directory, CLUSTER);
+            files.discard(snapshot.index());
+            files.startFrom(new Configuration(VOTERS, List.of()), snapshot.index());
+            installed = snapshot;
+            last = snapshot;
+        }
+
+        @Override
+        public EntryId reported() {
+            return installed;
+        }
+
+        @Override
+        public void failed(String what, Throwable cause) {
+            history.add(new Stopped(what + ": " + cause));
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.cairn.consensus.ratis;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.common.Bytes;
+import io.cairn.consensus.raft.RefusedException;
+import io.cairn.store.command.Batch;
+import io.cairn.store.command.BatchCodec;
+import io.cairn.store.command.Entry;
+import io.cairn.store.command.EntryCodec;
+import io.cairn.store.command.Operation.Put;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.testkit.Await;
+import io.cairn.testkit.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One voter on a real log. */
+class RatisLogIT {
+    private static final long CLUSTER = 9;
+    private static final Duration WITHIN = Duration.ofSeconds(60);
+
+    /** A leader whose machine stood still for longer steps down, and these tests are of one that leads. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Entries of 1 MiB: more than fit in one file. */
+    private static final int BLOCKED = 20;
+
+    @TempDir
+    Path directory;
+
+    private final Delivered delivered = new Delivered();
+    private RatisServer server;
+
+    @BeforeEach
+    void start() throws Exception {
+        int port = Ports.free();
+        Configuration alone = new Configuration(List.of(new Participant(1, "127.0.0.1:" + port, true)), List.of());
+        server = RatisServer.open(
+                new RatisServer.Options(directory, 1, "127.0.0.1", port, ELECTION_TIMEOUT),
+                delivered.connections(),
+                CLUSTER,
+                alone);
+        server.start(CLUSTER);
+        server.acceptRaftCalls();
+        Await.until("a ready leader", server.log()::leadsReady);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        server.close();
+    }
+
+    private static Batch batch(long sequence) {
+        return new Batch(1, 1, 1, sequence, List.of(Put.of(Bytes.utf8("k"), Bytes.utf8("v"))));
+    }
+
+    private RefusedException.Reason refusal(long term, byte[] bytes) {
+        return assertThrows(
+                        RefusedException.class, () -> server.log().append(term, new Entry(0, List.of(batch(1))), bytes))
+                .reason();
+    }
+
+    private void append(long sequence) throws Exception {
+        Batch batch = batch(sequence);
+        server.log()
+                .append(
+                        server.log().term(),
+                        new Entry(0, List.of(batch)),
+                        EntryCodec.encode(0, List.of(BatchCodec.encode(batch))));
+        assertEquals(batch, delivered.batches.poll(60, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void shouldDeliverWhatItAppended() throws Exception {
+        append(1);
+        append(2);
+        assertEquals(server.log().term(), delivered.last.term());
+        assertEquals(server.log().commit(), delivered.last.index());
+    }
+
+    /** Another peer may ask too early, and what it sent must not be the end of the thread that looks at it. */
+    @Test
+    void shouldRefuseProposalsWhileThereIsNoCluster(@TempDir Path other) throws IOException {
+        RatisServer.Options options = new RatisServer.Options(other, 2, "127.0.0.1", Ports.free(), ELECTION_TIMEOUT);
+        try (RatisServer early = RatisServer.open(options, delivered.connections(), 0, Configuration.EMPTY)) {
+            RefusedException refused = assertThrows(
+                    RefusedException.class, () -> early.log().append(0, new Entry(0, List.of(batch(1))), new byte[1]));
+            assertEquals(RefusedException.Reason.NOT_LEADER, refused.reason());
+        }
+    }
+
+    /** A proposal for another term must neither get into the log nor cost this peer its leadership. */
+    @Test
+    void shouldRefuseAProposalForAnotherTermAndGoOnLeading() throws Exception {
+        long term = server.log().term();
+        long end = server.log().lastIndex();
+        byte[] bytes = BatchCodec.encode(batch(1));
+        assertEquals(RefusedException.Reason.WRONG_TERM, refusal(term - 1, bytes));
+        assertEquals(RefusedException.Reason.WRONG_TERM, refusal(term + 1, bytes));
+        assertEquals(end, server.log().lastIndex());
+        append(1);
+        assertEquals(term, server.log().term(), "it stepped down");
+    }
+
+    @Test
+    void shouldRefuseABatchThatIsTooLargeAndGoOnLeading() throws Exception {
+        long term = server.log().term();
+        assertEquals(RefusedException.Reason.TOO_LARGE, refusal(term, new byte[RatisLog.ENTRY_BYTES_MAX + 1]));
+        append(1);
+        assertEquals(term, server.log().term());
+    }
+
+    /** Whoever hears this asks again, so nothing of it may come later. */
+    @Test
+    void shouldRefuseToChangeAConfigurationThatItDoesNotHave() {
+        Configuration other = new Configuration(
+                List.of(new Participant(1, "127.0.0.1:1", true), new Participant(7, "127.0.0.1:7", true)), List.of());
+        Configuration now = server.log().configuration();
+        ExecutionException failure = assertThrows(
+                ExecutionException.class,
+                () -> server.log().reconfigure(other, now.current()).get(WITHIN.toSeconds(), TimeUnit.SECONDS));
+        RefusedException refused = assertInstanceOf(RefusedException.class, failure.getCause());
+        assertEquals(RefusedException.Reason.TOO_BUSY, refused.reason());
+        assertEquals(now, server.log().configuration());
+    }
+
+    @Test
+    void shouldRefuseToChangeTwoVotersAtOnce() {
+        Configuration now = server.log().configuration();
+        List<Participant> swapped = List.of(new Participant(7, "127.0.0.1:7", true));
+        assertThrows(IllegalArgumentException.class, () -> server.log().reconfigure(now, swapped));
+    }
+
+    @Test
+    void shouldKnowOfAllCommitsWhenItIsAlone() throws Exception {
+        append(1);
+        assertEquals(server.log().commit(), server.log().clusterCommit());
+    }
+
+    /** With either of the flushes that answer first Ratis has a thread more, which flushes meanwhile. */
+    @Test
+    void shouldFlushOnTheThreadThatWrites() throws Exception {
+        append(1);
+        List<String> threads = Thread.getAllStackTraces().keySet().stream()
+                .map(Thread::getName)
+                .filter(name -> name.contains("SegmentedRaftLogWorker"))
+                .toList();
+        assertFalse(threads.isEmpty(), "Ratis' log has a thread of another name now");
+        assertTrue(threads.stream().noneMatch(name -> name.endsWith("-flush")), threads::toString);
+    }
+
+    /** A leader that goes on without a log would lead for ever and commit nothing. */
+    @Test
+    void shouldReportAFailedLogWrite() throws Exception {
+        append(1);
+        // Ratis finds no such file, and then cannot make it: the directory that the link leads to is not there.
+        Path files = server.log().files().directory();
+        for (long index = server.log().lastIndex(); index < server.log().lastIndex() + BLOCKED; index++) {
+            Files.createSymbolicLink(files.resolve("log_inprogress_" + index), directory.resolve("nowhere/file"));
+        }
+        int appended = 0;
+        try {
+            for (; delivered.failures.isEmpty() && appended < BLOCKED; appended++) {
+                server.log().append(server.log().term(), new Entry(0, List.of(batch(2 + appended))), new byte[1 << 20]);
+            }
+        } catch (RefusedException noticed) {
+            assertNotEquals(RefusedException.Reason.TOO_LARGE, noticed.reason());
+        }
+        assertEquals("write of the Raft log", delivered.failures.poll(60, TimeUnit.SECONDS));
+        assertTrue(delivered.batches.size() < appended, "what was not written was committed");
+    }
+
+    /** What the vote guard counts on: Ratis writes the term where it is looked for. */
+    @Test
+    void shouldReadTheTermThatRatisPersisted() throws Exception {
+        assertEquals(server.log().term(), server.log().files().term());
+        assertTrue(server.log().files().exists());
+        assertEquals(1, server.log().extent().firstIndex());
+    }
+}

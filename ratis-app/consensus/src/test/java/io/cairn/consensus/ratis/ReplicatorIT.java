@@ -1,0 +1,356 @@
+package io.cairn.consensus.ratis;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.common.Bytes;
+import io.cairn.consensus.raft.Pipelining;
+import io.cairn.consensus.raft.RefusedException;
+import io.cairn.store.command.Batch;
+import io.cairn.store.command.BatchCodec;
+import io.cairn.store.command.Entry;
+import io.cairn.store.command.EntryCodec;
+import io.cairn.store.command.Operation.Put;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.testkit.Await;
+import io.cairn.testkit.Ports;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.impl.ServerImplUtils;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A leader on a real log, and a follower whose replies the test controls. Indices are in Ratis' numbering. */
+class ReplicatorIT {
+    private static final long CLUSTER = 9;
+    private static final long FOLLOWER = 2;
+    private static final Duration ROUND_TRIP = Pipelining.STEP.multipliedBy(2);
+
+    private final Delivered delivered = new Delivered();
+    private final Follower follower = new Follower();
+    private final BlockingQueue<AppendEntriesRequestProto> appends = new LinkedBlockingQueue<>();
+    private final AtomicInteger heartbeats = new AtomicInteger();
+
+    /** The number of replies to entries that will be lost. */
+    private final AtomicInteger losses = new AtomicInteger();
+
+    private volatile UnaryOperator<AppendEntriesReplyProto.Builder> reply = UnaryOperator.identity();
+    private final AtomicInteger installs = new AtomicInteger();
+    private volatile InstallSnapshotResult installed = InstallSnapshotResult.IN_PROGRESS;
+
+    /** The highest commit index that the follower was told. Overlapping requests are handled in any order. */
+    private final AtomicLong commit = new AtomicLong(-1);
+
+    /** Holds up replies to entries, and to the first heartbeat after them. */
+    private volatile CompletableFuture<?> partition = CompletableFuture.completedFuture(null);
+
+    /** Holds up replies to entries. */
+    private volatile CompletableFuture<?> replies = CompletableFuture.completedFuture(null);
+
+    private final AtomicBoolean heartbeatHeld = new AtomicBoolean();
+    private RatisServer server;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws IOException {
+        int port = Ports.free();
+        server = delivered.log(
+                new RatisServer.Options(directory, 1, "127.0.0.1", port, Duration.ofSeconds(2)),
+                CLUSTER,
+                new Configuration(
+                        List.of(
+                                new Participant(1, "127.0.0.1:" + port, true),
+                                new Participant(FOLLOWER, follower.listen(), true)),
+                        List.of()));
+        // Every test begins with a lost reply to the first entry of the term.
+        losses.set(1);
+        server.start(CLUSTER);
+        server.acceptRaftCalls();
+        Await.until("it leads", server.log()::leadsReady);
+        appends.clear();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        partition.complete(null);
+        replies.complete(null);
+        server.close();
+        follower.close();
+    }
+
+    private void append(int valueBytes) throws RefusedException {
+        Batch batch = new Batch(1, 1, 1, 1, List.of(Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[valueBytes]))));
+        server.log()
+                .append(
+                        server.log().term(),
+                        new Entry(0, List.of(batch)),
+                        EntryCodec.encode(0, List.of(BatchCodec.encode(batch))));
+    }
+
+    private void awaitFollowerCommit() {
+        Await.until(
+                "the follower knows of the commit",
+                () -> commit.get() == server.log().lastIndex() - 1);
+    }
+
+    /** A distant follower learns of a commit before the leader has its reply. */
+    private void awaitCommit() {
+        awaitFollowerCommit();
+        Await.until(
+                "the leader has committed",
+                () -> server.log().commit() == server.log().lastIndex());
+    }
+
+    private void awaitHeartbeats() {
+        int before = heartbeats.get();
+        Await.until("more heartbeats", () -> heartbeats.get() >= before + 2);
+    }
+
+    @Test
+    void shouldResendAnEntryWhoseReplyWasLost() throws Exception {
+        losses.set(2);
+        append(1);
+        awaitCommit();
+        assertEquals(3, appends.size());
+    }
+
+    @Test
+    void shouldNumberAResentRequestHigher() throws Exception {
+        losses.set(1);
+        append(1);
+        awaitCommit();
+        assertTrue(appends.take().getServerRequest().getCallId()
+                < appends.take().getServerRequest().getCallId());
+    }
+
+    /** Without a new connection, the entry would be resent only at its own timeout, after a minute. */
+    @Test
+    @Tag("slow")
+    void shouldResendAnEntrySoonAfterASilentPartition() throws Exception {
+        partition = new CompletableFuture<>();
+        append(1);
+        Await.until("it is resent", Duration.ofSeconds(45), () -> appends.size() > 1);
+    }
+
+    @Test
+    void shouldSendCommitsWithoutWaitingForTheNextHeartbeat() {
+        assertTimeoutPreemptively(Duration.ofSeconds(30), () -> {
+            for (int heartbeatPeriods = 0; heartbeatPeriods < 40; heartbeatPeriods++) {
+                append(1);
+                awaitCommit();
+            }
+        });
+    }
+
+    @Test
+    void shouldHoldEntriesWhilePausedAndThenSendThemInBoundedRequests() throws Exception {
+        delivered.paused = FOLLOWER;
+        for (int mebibytes : new int[] {1, 1, 5, 0, 0}) {
+            append(mebibytes << 20);
+        }
+        awaitHeartbeats();
+        assertEquals(0, appends.size());
+        delivered.paused = 0;
+        awaitCommit();
+        // The requests overlap, so the follower may have parsed the small one before the large one.
+        assertEquals(
+                List.of(2, 1, 2),
+                appends.stream()
+                        .sorted(Comparator.comparingLong(
+                                request -> request.getPreviousLog().getIndex()))
+                        .map(AppendEntriesRequestProto::getEntriesCount)
+                        .toList());
+    }
+
+    /** Lets the follower accept one request, after which others may overlap, and then holds up its replies. */
+    private void holdReplies() throws RefusedException {
+        append(1);
+        awaitCommit();
+        appends.clear();
+        replies = new CompletableFuture<>();
+    }
+
+    @Test
+    void shouldSendEntriesAndTheirCommitToADistantFollowerWithoutWaitingForReplies() throws Exception {
+        holdReplies();
+        long before = server.log().commit();
+
+        for (int sent = 1; sent <= 3; sent++) {
+            append(1);
+            server.log().expediteCommit(FOLLOWER, server.log().lastIndex());
+            awaitFollowerCommit();
+        }
+        Await.until("the follower has the entries", () -> appends.size() == 3);
+
+        assertEquals(before, server.log().commit());
+        assertEquals(before + 3, server.log().earlyCommit());
+    }
+
+    /** Ratis rejects entries that it has committed, so they can never be acknowledged again. */
+    @Test
+    void shouldCommitWhatTheFollowerCommittedEarlyThoughItsReplyWasLost() throws Exception {
+        losses.set(Integer.MAX_VALUE);
+        append(1);
+
+        reply = honest -> honest.setFollowerCommit(server.log().lastIndex() - 1);
+
+        Await.until(
+                "it is committed", () -> server.log().commit() == server.log().lastIndex());
+    }
+
+    /** Ratis logs a configuration before it adopts it. Until then, the leader cannot tell which voters are leaving. */
+    @Test
+    void shouldNotSendAConfigurationThatTheLeaderHasNotAdoptedYet() {
+        Division leader = server.log().division();
+        List<RaftPeer> both = List.copyOf(leader.getRaftConf().getCurrentPeers());
+        RaftLog log = leader.getRaftLog();
+
+        log.append(
+                server.log().term(),
+                ServerImplUtils.newRaftConfiguration(
+                        List.of(leader.getPeer()), List.of(), log.getNextIndex(), both, List.of()));
+        awaitHeartbeats();
+
+        assertEquals(List.of(), List.copyOf(appends));
+    }
+
+    /** Ratis reads the commit index for a reply after it has checked the term, so it may be that of a later leader. */
+    @Test
+    void shouldNotCountAFollowersCommitAsAnAcknowledgement() throws Exception {
+        long before = server.log().commit();
+        delivered.paused = FOLLOWER;
+        append(1);
+        // Such a follower accepts no request after this one.
+        AtomicBoolean accepts = new AtomicBoolean(true);
+        reply = honest -> honest.setFollowerCommit(server.log().lastIndex() - 1)
+                .setResult(accepts.getAndSet(false) ? AppendResult.SUCCESS : AppendResult.INCONSISTENCY);
+        awaitHeartbeats();
+        awaitHeartbeats();
+        assertEquals(before, server.log().commit());
+    }
+
+    @Test
+    void shouldStepBackNoFurtherThanTheFollowersCommit() throws Exception {
+        append(1);
+        append(1);
+        awaitCommit();
+        appends.clear();
+        long kept = commit.get() - 1;
+        reply = honest -> honest.setResult(AppendResult.INCONSISTENCY)
+                .setMatchIndex(-1)
+                .setNextIndex(0)
+                .setFollowerCommit(kept);
+        assertEquals(kept + 1, appends.poll(1, TimeUnit.MINUTES).getEntries(0).getIndex());
+    }
+
+    @Test
+    void shouldAdoptAHigherTerm() {
+        reply = honest -> honest.setResult(AppendResult.NOT_LEADER).setTerm(1000);
+        Await.until("it steps down", () -> server.log().term() >= 1000);
+    }
+
+    /** Purges the first segment, and has the follower claim an empty log until it is told to fetch a snapshot. */
+    private void beginInstall() throws Exception {
+        append(5 << 20);
+        append(5 << 20);
+        Await.until("both are applied", () -> delivered.batches.size() == 2);
+        delivered.purgeable = true;
+        server.log().purge(Await.LONG).join();
+        Await.until(
+                "the log is purged",
+                () -> assertDoesNotThrow(server.log()::extent).firstIndex() > 1);
+        reply = honest ->
+                honest.setResult(AppendResult.INCONSISTENCY).setMatchIndex(-1).setFollowerCommit(-1);
+        Await.until("it is told to fetch", () -> installs.get() > 0);
+        reply = UnaryOperator.identity();
+        awaitHeartbeats();
+        appends.clear();
+    }
+
+    @Test
+    void shouldContinueASnapshotThatEndsJustBeforeTheLog() throws Exception {
+        beginInstall();
+        installed = InstallSnapshotResult.ALREADY_INSTALLED;
+        AppendEntriesRequestProto first = appends.poll(1, TimeUnit.MINUTES);
+        assertFalse(first.hasPreviousLog());
+        assertEquals(-1, first.getLeaderCommit());
+        awaitCommit();
+    }
+
+    @Test
+    void shouldFinishAnInstallThatTurnsOutToBeUnnecessary() throws Exception {
+        beginInstall();
+        reply = honest -> honest.setFollowerCommit(server.log().lastIndex() - 1);
+        awaitHeartbeats();
+        int before = installs.get();
+        Await.until("it keeps asking", () -> installs.get() > before + 1);
+    }
+
+    private final class Follower extends ScriptedPeer {
+        @Override
+        InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) {
+            installs.incrementAndGet();
+            return InstallSnapshotReplyProto.newBuilder()
+                    .setResult(installed)
+                    .setSnapshotIndex(request.getNotification()
+                                    .getFirstAvailableTermIndex()
+                                    .getIndex()
+                            - 1)
+                    .build();
+        }
+
+        @Override
+        AppendEntriesReplyProto append(AppendEntriesRequestProto request) throws IOException {
+            int count = request.getEntriesCount();
+            if (count == 0) {
+                heartbeats.incrementAndGet();
+            } else {
+                appends.add(request);
+                if (losses.getAndDecrement() > 0) {
+                    throw new IOException("lost");
+                }
+            }
+            if (!partition.isDone() && (count > 0 || !appends.isEmpty() && !heartbeatHeld.getAndSet(true))) {
+                partition.join();
+            }
+            commit.accumulateAndGet(request.getLeaderCommit(), Math::max);
+            CompletableFuture<?> held = count > 0 ? replies : CompletableFuture.completedFuture(null);
+            held.thenRunAsync(() -> {}, CompletableFuture.delayedExecutor(ROUND_TRIP.toMillis(), TimeUnit.MILLISECONDS))
+                    .join();
+            return reply.apply(AppendEntriesReplyProto.newBuilder()
+                            .setTerm(request.getLeaderTerm())
+                            .setMatchIndex(
+                                    count == 0
+                                            ? -1
+                                            : request.getEntries(count - 1).getIndex())
+                            .setFollowerCommit(replies.isDone() ? request.getLeaderCommit() : -1))
+                    .build();
+        }
+    }
+}

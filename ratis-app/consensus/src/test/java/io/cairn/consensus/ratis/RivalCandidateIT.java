@@ -1,0 +1,132 @@
+package io.cairn.consensus.ratis;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.consensus.ratis.repair.RaftCallGuard;
+import io.cairn.consensus.transport.RpcMethod;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.testkit.Await;
+import io.cairn.testkit.Ports;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A candidate on a real log, whose only voter stands for election as well, and goes first by its id. */
+class RivalCandidateIT {
+    private static final long CLUSTER = 9;
+    private static final long RIVAL = 1;
+    private static final long CANDIDATE = 2;
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
+
+    @TempDir
+    Path directory;
+
+    private final int port = Ports.free();
+
+    private interface Trial {
+        void run(RatisServer server) throws Exception;
+    }
+
+    private void against(ScriptedPeer rival, Trial trial) throws Exception {
+        Delivered delivered = new Delivered();
+        Configuration both = new Configuration(
+                List.of(
+                        new Participant(CANDIDATE, "127.0.0.1:" + port, true),
+                        new Participant(RIVAL, rival.listen(), true)),
+                List.of());
+        RatisServer server = delivered.log(
+                new RatisServer.Options(directory, CANDIDATE, "127.0.0.1", port, ELECTION_TIMEOUT), CLUSTER, both);
+        try (server) {
+            server.start(CLUSTER);
+            server.acceptRaftCalls();
+            trial.run(server);
+        } finally {
+            rival.close();
+        }
+    }
+
+    /** The same request from the other side. Returns when the candidate has answered it. */
+    private RequestVoteReplyProto stand(RequestVoteRequestProto theirs) {
+        RaftRpcRequestProto header = theirs.getServerRequest();
+        RequestVoteRequestProto own = theirs.toBuilder()
+                .setServerRequest(
+                        header.toBuilder().setRequestorId(header.getReplyId()).setReplyId(header.getRequestorId()))
+                .build();
+        return assertDoesNotThrow(
+                () -> RequestVoteReplyProto.parseFrom(ScriptedPeer.send(port, RpcMethod.REQUEST_VOTE, own)));
+    }
+
+    @Test
+    void shouldAskForVotesOnlyAfterTheRivalHadItsTurn() throws Exception {
+        Equal rival = new Equal();
+        against(rival, server -> {
+            long waited = rival.asked.get(60, TimeUnit.SECONDS) - rival.stood.get(60, TimeUnit.SECONDS);
+            assertTrue(waited >= ELECTION_TIMEOUT.toNanos() / 2, () -> "asked after " + waited + " ns");
+        });
+    }
+
+    /** Stands when it hears of the candidate, and grants whatever it is asked for, but nothing before that. */
+    private final class Equal extends ScriptedPeer {
+        final CompletableFuture<Long> stood = new CompletableFuture<>();
+        final CompletableFuture<Long> asked = new CompletableFuture<>();
+
+        @Override
+        synchronized RequestVoteReplyProto vote(RequestVoteRequestProto request) throws Exception {
+            if (!request.getPreVote()) {
+                asked.complete(System.nanoTime());
+            } else if (stood.complete(System.nanoTime())) {
+                stand(request);
+            }
+            return super.vote(request);
+        }
+    }
+
+    /** Ratis gives the vote only when its own election has ended, so nobody may go on asking then. */
+    @Test
+    void shouldEndItsElectionWhenALaterOneHasBegun() throws Exception {
+        Ahead rival = new Ahead();
+        against(rival, server -> {
+            RequestVoteRequestProto first = rival.first.get(60, TimeUnit.SECONDS);
+            long later = first.getCandidateTerm() + 1;
+            CompletableFuture<RequestVoteReplyProto> vote = CompletableFuture.supplyAsync(() -> stand(
+                    first.toBuilder().setPreVote(false).setCandidateTerm(later).build()));
+            Await.until("it knows of the later one", () -> server.log().term() == later);
+            long before = rival.askedBefore(later);
+            rival.answer.complete(null);
+            assertTrue(vote.get(60, TimeUnit.SECONDS).getServerReply().getSuccess());
+            assertEquals(before, rival.askedBefore(later));
+        });
+    }
+
+    /** Says nothing until it is told to, and then that it cannot vote yet. */
+    private static final class Ahead extends ScriptedPeer {
+        final CompletableFuture<RequestVoteRequestProto> first = new CompletableFuture<>();
+        final CompletableFuture<Void> answer = new CompletableFuture<>();
+        final Queue<Long> terms = new ConcurrentLinkedQueue<>();
+
+        @Override
+        RequestVoteReplyProto vote(RequestVoteRequestProto request) throws Exception {
+            terms.add(request.getCandidateTerm());
+            first.complete(request);
+            answer.get(60, TimeUnit.SECONDS);
+            throw new IOException(RaftCallGuard.NOT_YET);
+        }
+
+        long askedBefore(long term) {
+            return terms.stream().filter(t -> t < term).count();
+        }
+    }
+}

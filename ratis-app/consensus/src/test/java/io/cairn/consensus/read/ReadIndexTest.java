@@ -1,0 +1,232 @@
+package io.cairn.consensus.read;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.apply.AppliedEntries;
+import io.cairn.consensus.peer.ScriptedTransport;
+import io.cairn.consensus.peer.ScriptedTransport.Sent;
+import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.protocol.TermResponse;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ReadIndexTest {
+    private static final long TERM = 5;
+    private static final List<Participant> THREE =
+            List.of(new Participant(1, "1", true), new Participant(2, "2", true), new Participant(3, "3", true));
+
+    @TempDir
+    Path directory;
+
+    private final ScriptedLog log = new ScriptedLog();
+    private final ScriptedTransport transport = new ScriptedTransport();
+    private AppliedEntries applied;
+    private ReadIndex barrier;
+
+    @BeforeEach
+    void lead() throws IOException {
+        applied = new AppliedEntries(directory);
+        log.term = TERM;
+        log.leader = 1;
+        log.ready = true;
+        log.configuration = new Configuration(THREE, List.of());
+        barrier = new ReadIndex(1, log, applied.progress(), transport.calls());
+        applied.configuration(THREE);
+        applied.put();
+        log.commit = applied.last();
+    }
+
+    @AfterEach
+    void close() {
+        applied.close();
+    }
+
+    private static void answer(Sent call, long term) {
+        call.answer(PeerResponse.newBuilder()
+                .setTerm(TermResponse.newBuilder()
+                        .setRound(call.request().getTerm().getRound())
+                        .setTerm(term)));
+    }
+
+    private UnavailableException.Reason failure(CompletableFuture<Long> index) {
+        ExecutionException e = assertThrows(ExecutionException.class, () -> index.get(60, TimeUnit.SECONDS));
+        return ((UnavailableException) e.getCause()).reason();
+    }
+
+    @Test
+    void shouldAskOnlyAfterItReadTermThenReadinessThenCommit() throws Exception {
+        List<Integer> sentBeforeCommit = new ArrayList<>();
+        log.whenAskedForCommit = () -> sentBeforeCommit.add(transport.sent.size());
+        CompletableFuture<Long> index = barrier.index();
+        assertEquals(List.of("term", "ready", "commit"), log.asked);
+        assertEquals(List.of(0), sentBeforeCommit);
+        answer(transport.next(), TERM);
+        assertEquals(applied.last(), index.get(60, TimeUnit.SECONDS));
+        assertEquals("term", log.asked.get(log.asked.size() - 1), "it must still be in its term at the end");
+    }
+
+    /** The follower may have acknowledged that entry. The leader need not wait for it to tell its index. */
+    @Test
+    void shouldIncludeWhatAFollowerMayHaveCommittedEarly() throws Exception {
+        log.earlyCommit = applied.last() + 2;
+        CompletableFuture<Long> own = barrier.index();
+        answer(transport.next(), TERM);
+
+        assertEquals(log.earlyCommit, own.getNow(0L));
+        assertEquals(log.earlyCommit, barrier.index(2, TERM).getNow(0L));
+    }
+
+    @Test
+    void shouldTakeTheTermOfAFollowerThatAsksForItsAnswer() throws Exception {
+        assertEquals(applied.last(), barrier.index(2, TERM).get(60, TimeUnit.SECONDS));
+        assertTrue(transport.sent.isEmpty(), "it and the leader are a majority of three");
+        assertEquals(List.of("term", "ready", "commit", "term"), log.asked);
+    }
+
+    @ParameterizedTest(name = "peer {0} in term {1}")
+    @CsvSource({"2, 4", "2, 6", "2, 0", "9, 5"})
+    void shouldAskTheOthersWhenWhoAsksProvesNothing(long asker, long itsTerm) throws Exception {
+        CompletableFuture<Long> index = barrier.index(asker, itsTerm);
+        assertFalse(index.isDone());
+        answer(transport.next(), TERM);
+        assertEquals(applied.last(), index.get(60, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void shouldAskTheOthersWhenItsTermGoesByWhileAFollowerAsks() {
+        log.whenAskedForCommit = () -> log.term = TERM + 1;
+        CompletableFuture<Long> index = barrier.index(2, TERM);
+        assertFalse(index.isDone());
+        assertFalse(transport.sent.isEmpty());
+    }
+
+    @Test
+    void shouldGiveNoIndexBeforeAMajorityAnswered() throws Exception {
+        CompletableFuture<Long> index = barrier.index();
+        assertFalse(index.isDone());
+        answer(transport.next(), TERM + 1);
+        assertFalse(index.isDone());
+        answer(transport.next(), TERM);
+        assertEquals(applied.last(), index.get(60, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void shouldFailWhenTheOthersAreInAnotherTerm() throws Exception {
+        CompletableFuture<Long> index = barrier.index();
+        answer(transport.next(), TERM + 1);
+        answer(transport.next(), TERM - 1);
+        assertEquals(UnavailableException.Reason.LEADER_CHANGED, failure(index));
+    }
+
+    @Test
+    void shouldFailWhenTheOthersAreSilent() throws Exception {
+        CompletableFuture<Long> index = barrier.index();
+        transport.next().fail();
+        transport.next().fail();
+        assertEquals(UnavailableException.Reason.LEADER_CHANGED, failure(index));
+    }
+
+    @Test
+    void shouldFailWhenItsOwnTermWentByMeanwhile() throws Exception {
+        CompletableFuture<Long> index = barrier.index();
+        log.term = TERM + 2;
+        answer(transport.next(), TERM);
+        assertEquals(UnavailableException.Reason.LEADER_CHANGED, failure(index));
+    }
+
+    @Test
+    void shouldNotCountAnAnswerOfAnotherRoundNorOfAnotherIdentity() throws Exception {
+        CompletableFuture<Long> index = barrier.index();
+        Sent first = transport.next();
+        first.answer(PeerResponse.newBuilder()
+                .setTerm(TermResponse.newBuilder()
+                        .setRound(first.request().getTerm().getRound() - 1)
+                        .setTerm(TERM)));
+        Sent second = transport.next();
+        second.answerAs(
+                9,
+                PeerResponse.newBuilder()
+                        .setTerm(TermResponse.newBuilder()
+                                .setRound(second.request().getTerm().getRound())
+                                .setTerm(TERM)));
+        assertEquals(UnavailableException.Reason.LEADER_CHANGED, failure(index));
+    }
+
+    @Test
+    void shouldLetLateComersWaitForTheNextRound() throws Exception {
+        CompletableFuture<Long> early = barrier.index();
+        Sent first = transport.next();
+        transport.next();
+        CompletableFuture<Long> late = barrier.index();
+        assertTrue(transport.sent.isEmpty(), "one round at a time");
+        applied.put();
+        log.commit = applied.last();
+        answer(first, TERM);
+        early.get(60, TimeUnit.SECONDS);
+        assertFalse(late.isDone(), "nobody was asked since it came");
+        Sent next = transport.next();
+        assertNotEquals(
+                first.request().getTerm().getRound(), next.request().getTerm().getRound());
+        answer(next, TERM);
+        assertEquals(applied.last(), late.get(60, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void shouldRefuseWhileItIsNotReady() {
+        log.ready = false;
+        assertEquals(UnavailableException.Reason.NO_LEADER, failure(barrier.index()));
+        assertTrue(transport.sent.isEmpty());
+    }
+
+    @Test
+    void shouldWaitForItsOwnApplyOfTheCommitIndex() throws Exception {
+        log.commit = applied.last() + 1;
+        CompletableFuture<Long> index = barrier.index();
+        answer(transport.next(), TERM);
+        assertFalse(index.isDone());
+        applied.put();
+        assertEquals(applied.last(), index.get(60, TimeUnit.SECONDS));
+    }
+
+    /** Otherwise a read on an idle follower waits for an entry that it learns of half a second later. */
+    @Test
+    void shouldNameTheLastEntryThatChangedSomething() throws Exception {
+        long change = applied.last();
+        applied.advance();
+        log.commit = applied.last();
+        CompletableFuture<Long> index = barrier.index();
+        answer(transport.next(), TERM);
+        assertEquals(change, index.get(60, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void shouldAnswerByItselfWhenItIsAlone() throws Exception {
+        log.configuration = new Configuration(THREE.subList(0, 1), List.of());
+        assertEquals(applied.last(), barrier.index().get(60, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void shouldNotConfirmItselfWhereItHasNoVote() {
+        log.configuration = new Configuration(List.of(new Participant(1, "1", false)), List.of());
+        assertEquals(UnavailableException.Reason.NO_LEADER, failure(barrier.index()));
+    }
+}

@@ -1,0 +1,16 @@
+package io.cairn.consensus.simulation;
+
+/** What must hold in every run. docs/simulation.md defines each. */
+enum Invariant {
+    COMMITTED_ENTRIES_NEVER_CHANGE,
+    COMMITTED_ENTRIES_ARE_ON_A_MAJORITY,
+    MATCH_INDEX_IS_DURABLE,
+    WRITES_APPLY_ONCE,
+    WRITES_APPLY_IN_ORDER,
+    RESPONSES_ARE_TRUE,
+    READS_ARE_NOT_STALE,
+    LOG_IS_BOUNDED,
+    HELD_LOG_IS_KEPT,
+    NO_PEER_FAILS,
+    CLUSTER_RECOVERS
+}

@@ -1,0 +1,173 @@
+package io.cairn.consensus.simulation;
+
+import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.consensus.ratis.repair.InstallRequests;
+import io.cairn.consensus.ratis.repair.SimulatedLogWrites;
+import io.cairn.consensus.ratis.rpc.PendingAppends;
+import io.cairn.store.model.EntryId;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/**
+ * Models how Ratis 3.3.0 handles a leader's requests, including the quirks that Cairn guards against. The guards in
+ * front of it, {@link PendingAppends}, RaftLogWrites and {@link InstallRequests}, are real. Indices count from 0.
+ */
+final class ModelFollower {
+    private static final long NONE = RaftLog.INVALID_LOG_INDEX;
+    private static final int THREAD_SWITCH_MICROS = 200;
+
+    /** Far more than other stalls, since a heartbeat holds nothing up. */
+    private static final double HEARTBEAT_STALLS = 0.2;
+
+    private final SimulatedPeer peer;
+    private final ModelRaft raft;
+    private final ModelLog log;
+    private final SimulatedLogWrites writes = new SimulatedLogWrites();
+    private final PendingAppends pending;
+    private final InstallRequests installs;
+
+    ModelFollower(SimulatedPeer peer) {
+        this.peer = peer;
+        this.raft = peer.raft;
+        this.log = peer.disk.log;
+        this.pending = new PendingAppends(this::write, task -> peer.later(THREAD_SWITCH_MICROS, task));
+        this.installs = new InstallRequests(peer.applier, raft::install);
+    }
+
+    void leaderChanged(long term) {
+        installs.leaderChanged(term);
+    }
+
+    CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request) {
+        return handle(request);
+    }
+
+    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
+        return pending.append(request).whenComplete((reply, failure) -> {
+            if (failure == null
+                    && reply.getMatchIndex() > request.getPreviousLog().getIndex() + request.getEntriesCount()) {
+                peer.record(Event.APPENDS_JOINED, () -> "up to " + (reply.getMatchIndex() + 1));
+            }
+        });
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> write(AppendEntriesRequestProto request) {
+        try {
+            writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
+        } catch (IOException rejected) {
+            return CompletableFuture.failedFuture(rejected);
+        }
+        return handle(request).whenComplete((reply, failure) -> writes.end());
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> handle(AppendEntriesRequestProto request) {
+        int leader =
+                (int) RaftIds.id(RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
+        AppendEntriesReplyProto.Builder reply = AppendEntriesReplyProto.newBuilder()
+                .setTerm(raft.term())
+                .setFollowerCommit(raft.commitIndex())
+                .setMatchIndex(NONE);
+        if (request.getLeaderTerm() < raft.term()) {
+            return CompletableFuture.completedFuture(reply.setResult(AppendResult.NOT_LEADER)
+                    .setNextIndex(log.next())
+                    .build());
+        }
+        raft.follow(leader, request.getLeaderTerm());
+        long hint = inconsistency(request);
+        if (hint != NONE) {
+            return CompletableFuture.completedFuture(reply.setResult(AppendResult.INCONSISTENCY)
+                    .setNextIndex(hint)
+                    .build());
+        }
+        CompletableFuture<AppendEntriesReplyProto> result = new CompletableFuture<>();
+        // Ratis finishes on another thread and outside its lock, so another leader may have been here meanwhile.
+        boolean stalls = request.getEntriesCount() == 0 && peer.world.fault(HEARTBEAT_STALLS);
+        Runnable finish = () -> peer.later(
+                stalls ? Scenario.STALL_MICROS : THREAD_SWITCH_MICROS, () -> result.complete(succeed(request, reply)));
+        if (write(request.getEntriesList())) {
+            raft.sync(finish);
+        } else {
+            finish.run();
+        }
+        return result;
+    }
+
+    /** The index that the leader should continue from, or {@link #NONE} if the request is acceptable. */
+    private long inconsistency(AppendEntriesRequestProto request) {
+
+        if (request.getEntriesCount() > 0 && request.getEntries(0).getIndex() <= raft.commitIndex()) {
+            return raft.commitIndex() + 1;
+        }
+        if (request.hasPreviousLog() && !contains(TermIndex.valueOf(request.getPreviousLog()))) {
+            return Math.min(log.next(), request.getPreviousLog().getIndex());
+        }
+        return NONE;
+    }
+
+    private boolean contains(TermIndex entry) {
+        EntryId entryId = RaftIds.entryId(entry);
+        return entry.equals(log.termIndex(entry.getIndex())) || entryId.equals(peer.applier.reported());
+    }
+
+    /** Returns whether anything was written. Entries that the log has already are not waited for, synced or not. */
+    private boolean write(List<LogEntryProto> entries) {
+        boolean written = false;
+        for (LogEntryProto entry : entries) {
+            LogEntryProto own = log.get(entry.getIndex());
+            if (own != null && own.getTerm() == entry.getTerm()) {
+                continue;
+            }
+            if (own != null) {
+                peer.record(Event.TRUNCATION, () -> "from " + Checker.entryId(own));
+                log.truncate(entry.getIndex());
+            }
+            log.append(entry);
+            written = true;
+        }
+        return written;
+    }
+
+    private AppendEntriesReplyProto succeed(AppendEntriesRequestProto request, AppendEntriesReplyProto.Builder reply) {
+        int count = request.getEntriesCount();
+        // Without a previous entry, Ratis takes the first entry of the log as verified.
+        long commit =
+                Math.min(request.getLeaderCommit(), request.getPreviousLog().getIndex() + count);
+        long before = raft.commitIndex();
+        raft.commitUpTo(commit);
+        // Ratis reports what it was told, even if it has committed less for lack of a sync.
+        long reported = raft.commitIndex() > before ? commit : before;
+        peer.checker.reported(peer.id, reported);
+        long match = count == 0 ? NONE : request.getEntries(count - 1).getIndex();
+        return reply.setResult(AppendResult.SUCCESS)
+                .setServerReply(RaftRpcReplyProto.newBuilder().setSuccess(true))
+                .setFollowerCommit(reported)
+                .setMatchIndex(match)
+                .setNextIndex(count == 0 ? log.next() : match + 1)
+                .build();
+    }
+
+    CompletableFuture<InstallSnapshotReplyProto> install(int leader, InstallSnapshotRequestProto request)
+            throws IOException {
+        if (request.getLeaderTerm() < raft.term()) {
+            throw new IOException("install by a leader of an older term");
+        }
+        writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
+        try {
+            raft.follow(leader, request.getLeaderTerm());
+            return CompletableFuture.completedFuture(installs.handle(request));
+        } finally {
+            writes.end();
+        }
+    }
+}

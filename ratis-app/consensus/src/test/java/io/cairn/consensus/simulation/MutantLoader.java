@@ -1,0 +1,95 @@
+package io.cairn.consensus.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.tools.ToolProvider;
+
+/** Loads Cairn's classes anew, one of them compiled from a changed copy of its source. */
+final class MutantLoader extends ClassLoader {
+    /** Relative to this module, in which its tests run. */
+    private static final List<Path> SOURCES =
+            List.of(Path.of("src/main/java"), Path.of("../../statemachine/store/src/main/java"));
+
+    private final Path classes;
+
+    private MutantLoader(Path classes) {
+        super(MutantLoader.class.getClassLoader());
+        this.classes = classes;
+    }
+
+    /**
+     * The source of a class before and after a piece of it.
+     *
+     * @param type the name of the class below io.cairn
+     * @param piece must occur exactly once, whatever the line breaks
+     */
+    static String[] split(String type, String piece) throws IOException {
+        String name = "io/cairn/" + type.replace('.', '/') + ".java";
+        Path source = SOURCES.stream()
+                .map(root -> root.resolve(name))
+                .filter(Files::exists)
+                .findFirst()
+                .orElseThrow();
+        String[] around = Files.readString(source)
+                .split(Arrays.stream(piece.split(" ")).map(Pattern::quote).collect(Collectors.joining("\\s+")));
+        assertEquals(1, around.length - 1, () -> "occurrences of `" + piece + "` in " + source);
+        return around;
+    }
+
+    static MutantLoader replacing(String type, String original, String replacement, Path scratch) throws IOException {
+        Path changed = scratch.resolve(type.substring(type.lastIndexOf('.') + 1) + ".java");
+        Files.writeString(changed, String.join(replacement, split(type, original)));
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        int status = ToolProvider.getSystemJavaCompiler()
+                .run(
+                        null,
+                        errors,
+                        errors,
+                        "-proc:none",
+                        "-d",
+                        scratch.toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        changed.toString());
+        assertEquals(0, status, errors::toString);
+        return new MutantLoader(scratch);
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        // The generated messages are large, and refer to no other class of Cairn.
+        if (!name.startsWith("io.cairn.") || name.startsWith("io.cairn.protocol.")) {
+            return super.loadClass(name, resolve);
+        }
+        synchronized (getClassLoadingLock(name)) {
+            Class<?> loaded = findLoadedClass(name);
+            return loaded == null ? findClass(name) : loaded;
+        }
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+        String file = name.replace('.', '/') + ".class";
+        Path changed = classes.resolve(file);
+        try (InputStream in = Files.exists(changed)
+                ? Files.newInputStream(changed)
+                : getParent().getResourceAsStream(file)) {
+            if (in == null) {
+                throw new ClassNotFoundException(name);
+            }
+            byte[] bytes = in.readAllBytes();
+            return defineClass(name, bytes, 0, bytes.length);
+        } catch (IOException e) {
+            throw new ClassNotFoundException(name, e);
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.cairn.consensus.simulation;
+
+import io.cairn.consensus.snapshot.SnapshotPolicy;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+
+/**
+ * The settings of one run. They differ widely between seeds, because a bug may need a calm network as much as a bad one.
+ *
+ * @param micros how long requests and faults go on
+ * @param requestMicros the longest time between two client requests
+ * @param faultMicros the longest time between two faults
+ * @param loss the share of messages that are lost
+ * @param duplication the share of requests that arrive twice
+ * @param stalls the share of messages, syncs and thread switches that take up to {@link #STALL_MICROS}
+ * @param distanceMicros what a message takes at least between peers in different zones
+ * @param zones peer n is in zone n modulo this
+ * @param chunks the size of a snapshot
+ */
+record Scenario(
+        int peers,
+        int micros,
+        int requestMicros,
+        int faultMicros,
+        double loss,
+        double duplication,
+        double stalls,
+        int distanceMicros,
+        int zones,
+        int chunks,
+        SnapshotPolicy policy) {
+    static final int ELECTION_TIMEOUT_MICROS = 200_000;
+
+    /** Long enough for another leader to be elected and to commit meanwhile. */
+    static final int STALL_MICROS = 4 * ELECTION_TIMEOUT_MICROS;
+
+    /** What any entry counts towards the size of a log; about what an entry of the workload takes. */
+    static final int ENTRY_BYTES = 64;
+
+    static final int SEGMENT_ENTRIES = 8;
+
+    static Scenario draw(SplittableRandom random) {
+        long segmentBytes = SEGMENT_ENTRIES * ENTRY_BYTES;
+        SnapshotPolicy policy = new SnapshotPolicy(
+                random.nextInt(8, 11) * segmentBytes,
+                segmentBytes,
+                oneOf(random, 8, 24, 200),
+                oneOf(random, 1, 100) * segmentBytes,
+                oneOf(random, 4, 12, 30),
+                Duration.ofSeconds(2));
+        // A few runs are long and have lasting faults, so that requests reach their timeouts.
+        boolean lasting = random.nextInt(12) == 0;
+        return new Scenario(
+                oneOf(random, 3, 3, 5),
+                lasting ? 12_000_000 : 4_000_000,
+                lasting ? 200_000 : oneOf(random, 25_000, 50_000, 120_000),
+                lasting ? 8_000_000 : oneOf(random, 500_000, 1_000_000, 2_000_000),
+                oneOf(random, 0, 1, 5) / 100.0,
+                oneOf(random, 0, 1, 5) / 100.0,
+                oneOf(random, 0, 2, 15) / 1000.0,
+                oneOf(random, 0, 0, 4000, 20_000),
+                oneOf(random, 2, 5),
+                oneOf(random, 1, 4, 40),
+                policy);
+    }
+
+    private static int oneOf(SplittableRandom random, int... values) {
+        return values[random.nextInt(values.length)];
+    }
+
+    Duration distance(int from, int to) {
+        return Duration.ofNanos(from % zones == to % zones ? 0 : 1000L * distanceMicros);
+    }
+
+    int majority() {
+        return peers / 2 + 1;
+    }
+
+    /** Peers have the ids 1, 2 and so on, which are also their addresses. */
+    Configuration configuration() {
+        return new Configuration(
+                LongStream.rangeClosed(1, peers)
+                        .mapToObj(id -> new Participant(id, Long.toString(id), true))
+                        .toList(),
+                List.of());
+    }
+}

@@ -1,0 +1,73 @@
+package io.cairn.consensus.simulation;
+
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.consensus.ratis.rpc.FollowerLink;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+
+/** A leader's link to one follower over the simulated network. */
+final class SimulatedLink implements FollowerLink {
+    private final SimulatedPeer leader;
+    private final int follower;
+    private final Scheduler thread;
+    private final List<CompletableFuture<?>> inFlight = new ArrayList<>();
+
+    SimulatedLink(SimulatedPeer leader, int follower) {
+        this.leader = leader;
+        this.follower = follower;
+        this.thread = leader.world.time.newScheduler();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        thread.execute(task);
+    }
+
+    @Override
+    public Future<?> schedule(Duration delay, Runnable task) {
+        return thread.schedule(delay, task);
+    }
+
+    @Override
+    public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request, Duration timeout) {
+        return call(request, timeout, callee -> callee.follower.append(request));
+    }
+
+    @Override
+    public CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request, Duration timeout) {
+        return call(request, timeout, callee -> callee.follower.heartbeat(request));
+    }
+
+    @Override
+    public CompletableFuture<InstallSnapshotReplyProto> install(InstallSnapshotRequestProto request, Duration timeout) {
+        return call(request, timeout, callee -> callee.follower.install(leader.id, request));
+    }
+
+    private <R> CompletableFuture<R> call(Object request, Duration timeout, Network.Handler<R> handler) {
+        CompletableFuture<R> reply = leader.network.call(leader.id, follower, thread, timeout, request, handler);
+        inFlight.removeIf(CompletableFuture::isDone);
+        inFlight.add(reply);
+        return reply;
+    }
+
+    @Override
+    public void failed() {}
+
+    @Override
+    public void disconnect(Throwable cause) {
+        List.copyOf(inFlight).forEach(reply -> reply.completeExceptionally(new IOException("disconnected")));
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+    }
+}

@@ -1,0 +1,179 @@
+package io.cairn.consensus.simulation;
+
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.common.concurrent.StepLoop;
+import io.cairn.consensus.Consensus;
+import io.cairn.consensus.MemoryPlan;
+import io.cairn.consensus.apply.Applier;
+import io.cairn.consensus.apply.ApplyMeter;
+import io.cairn.consensus.apply.ApplyProgress;
+import io.cairn.consensus.apply.ApplyTimes;
+import io.cairn.consensus.apply.OwnIdentity;
+import io.cairn.consensus.metrics.SlowRequests;
+import io.cairn.consensus.node.SimulatedAdmission;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.peer.PeerService;
+import io.cairn.consensus.propose.Forwarder;
+import io.cairn.consensus.propose.GroupCommit;
+import io.cairn.consensus.propose.ProposeService;
+import io.cairn.consensus.propose.Proposer;
+import io.cairn.consensus.ratis.repair.EntryPause;
+import io.cairn.consensus.ratis.rpc.Replicators;
+import io.cairn.consensus.read.LinearizableReads;
+import io.cairn.consensus.read.ReadIndex;
+import io.cairn.consensus.read.ReadIndexService;
+import io.cairn.consensus.snapshot.SnapshotSchedule;
+import io.cairn.protocol.PeerRequest.CallCase;
+import io.cairn.store.command.BatchResult;
+import io.cairn.store.model.EntryId;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** One process of a peer, from its start to its crash: Cairn's classes, wired as RaftNode does, on the models. */
+final class SimulatedPeer {
+    private static final ApplyTimes UNMEASURED = new ApplyTimes() {
+        @Override
+        public void applied(long nanos) {}
+
+        @Override
+        public void gap(long nanos, boolean snapshot) {}
+    };
+
+    final int id;
+    final World world;
+    final Network network;
+    final Checker checker;
+    final Disk disk;
+
+    /** Stands for all threads of the process. Their tasks interleave, but each task runs without interruption. */
+    final Scheduler thread;
+
+    final MemoryState state;
+    final ApplyProgress progress;
+    final PeerService service;
+    final PeerCalls calls;
+    final Replicators replicators;
+    final ModelRaft raft;
+    final ModelSnapshots snapshots;
+    final Proposer proposer;
+    final LinearizableReads reads;
+    final Applier applier;
+    final ModelFollower follower;
+
+    SimulatedPeer(int id, World world, Network network, Checker checker, Disk disk, Runnable elected) {
+        this.id = id;
+        this.world = world;
+        this.network = network;
+        this.checker = checker;
+        this.disk = disk;
+        this.thread = world.time.newScheduler();
+
+        EntryId from = disk.snapshot.lastIncluded();
+        MemoryState.Contents inSnapshot = disk.snapshot.contents();
+        state = new MemoryState(
+                this, disk.store.lastEntry().compareTo(inSnapshot.lastEntry()) > 0 ? disk.store : inSnapshot);
+        progress = new ApplyProgress(state, from, new ApplyMeter(UNMEASURED, world.time));
+        service = new PeerService(id, () -> 0);
+        calls = new PeerCalls(this::send, id, () -> 0, Long::toString);
+        replicators = new Replicators(new EntryPause(any -> false), world.time);
+        raft = new ModelRaft(this, from, elected);
+        snapshots = new ModelSnapshots(this, from);
+
+        OwnIdentity identity = new OwnIdentity(id, ++disk.incarnation, world.random.nextLong());
+        SlowRequests slow = new SlowRequests(Duration.ofDays(1), world.time);
+        StepLoop loop = SimulatedTime.loopOn(thread);
+        proposer = proposer(identity, slow, loop);
+        ReadIndex readIndex = new ReadIndex(id, raft, progress, calls);
+        new ReadIndexService(raft, readIndex).register(service);
+        reads = new LinearizableReads(progress.appliedIndex(), readIndex, () -> false, slow, world.time, thread);
+        applier = new Applier(
+                state,
+                identity,
+                progress,
+                new Applier.Listeners(proposer, snapshots.fetcher, waking(loop), raft::commit),
+                this::fail);
+        follower = new ModelFollower(this);
+    }
+
+    private Proposer proposer(OwnIdentity identity, SlowRequests slow, StepLoop loop) {
+        SnapshotSchedule schedule = snapshots.schedule;
+        GroupCommit groupCommit = new GroupCommit(
+                raft,
+                () -> OptionalLong.of(world.time.currentTimeMillis()),
+                MemoryPlan.DEFAULT,
+                schedule::writeDelayNanos,
+                world.time,
+                thread,
+                loop::wake);
+        service.serve(CallCase.PROPOSE, new ProposeService(groupCommit));
+        return new Proposer(
+                identity,
+                new Forwarder(id, groupCommit, calls, thread, loop::wake),
+                SimulatedAdmission.of(
+                        schedule::isLogFull,
+                        raft::commit,
+                        () -> progress.delivered().index(),
+                        snapshots.fetcher::inProgress,
+                        world.time),
+                slow,
+                () -> null,
+                MemoryPlan.DEFAULT,
+                world.time,
+                loop);
+    }
+
+    private static Consensus.Listener waking(StepLoop proposer) {
+        return new Consensus.Listener() {
+            @Override
+            public void applied(long index, List<BatchResult> batches) {}
+
+            @Override
+            public void leadershipChanged() {
+                proposer.wake();
+            }
+        };
+    }
+
+    private CompletableFuture<byte[]> send(String address, byte[] request, Duration timeout, boolean quick) {
+        return call(Integer.parseInt(address), timeout, request, callee -> callee.service.handle(request));
+    }
+
+    <R> CompletableFuture<R> call(int to, Duration timeout, Object request, Network.Handler<R> handler) {
+        return network.call(id, to, thread, timeout, request, handler);
+    }
+
+    /** Runs a task on another thread of the process, normally within this time. */
+    void later(int micros, Runnable task) {
+        thread.schedule(world.latency(micros), task);
+    }
+
+    void record(Event event, Supplier<String> detail) {
+        world.record(event, id, detail);
+    }
+
+    void fail(String what, Throwable cause) {
+        world.check(false, Invariant.NO_PEER_FAILS, () -> "p" + id + " stops: " + what + ": " + cause);
+    }
+
+    void start() {
+        network.attach(this);
+        raft.start();
+        snapshots.start();
+        proposer.start();
+    }
+
+    /** Loses power. Some of what was not synced reaches the disk by chance. */
+    void crash() {
+        record(Event.CRASH, () -> "");
+        thread.close();
+        network.detach(id);
+        raft.crash();
+        if (world.chance(0.3)) {
+            disk.store = state.contents();
+        }
+    }
+}

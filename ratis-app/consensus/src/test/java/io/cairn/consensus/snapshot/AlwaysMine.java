@@ -1,0 +1,20 @@
+package io.cairn.consensus.snapshot;
+
+import io.cairn.consensus.snapshot.SnapshotSchedule.Turns;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Always grants the snapshot turn, unless a test says otherwise. */
+final class AlwaysMine implements Turns {
+    final AtomicInteger over = new AtomicInteger();
+    volatile boolean mine = true;
+
+    @Override
+    public boolean tryAcquire() {
+        return mine;
+    }
+
+    @Override
+    public void release() {
+        over.incrementAndGet();
+    }
+}

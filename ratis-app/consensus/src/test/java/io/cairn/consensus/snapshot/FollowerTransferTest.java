@@ -1,0 +1,366 @@
+package io.cairn.consensus.snapshot;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.consensus.apply.AppliedEntries;
+import io.cairn.consensus.peer.PeerService;
+import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.protocol.ChunkRequest;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerRequest.CallCase;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.snapshot.Snapshot;
+import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
+import io.cairn.store.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Peer 1 needs a snapshot. The leader (2) has one at index 50, the follower (3) at 40; the log starts at 31. */
+class FollowerTransferTest {
+    private static final int CHUNKS = 4;
+
+    @TempDir
+    Path directory;
+
+    private final SimulatedTime time = new SimulatedTime();
+    private final ScriptedLog log = new ScriptedLog();
+    private final Map<Long, Sender> senders = new HashMap<>();
+    private final List<PeerRequest> requests = new CopyOnWriteArrayList<>();
+    private long logStart = 31;
+    private volatile long freeBytes = Long.MAX_VALUE;
+
+    /** Checked for each chunk the follower sends. */
+    private volatile BooleanSupplier followerIsCut = () -> false;
+
+    private AppliedEntries receiver;
+    private ReceivingPeer peer;
+    private SnapshotFetcher fetcher;
+
+    private final class Sender implements AutoCloseable {
+        private final SnapshotStore snapshots;
+        private final OutgoingTransfers outgoing;
+        private final SnapshotService service;
+        private final PeerService calls;
+        private volatile long term = 5;
+
+        Sender(long id, long lastIncluded) throws IOException {
+            snapshots = SnapshotStore.open(directory.resolve("snapshots" + id), 2);
+            snapshot(id, lastIncluded);
+            calls = new PeerService(id, () -> 9);
+            outgoing = new OutgoingTransfers(snapshots::newestIndex, member -> 0, () -> id == 2, time);
+            service = new SnapshotService(
+                    new SnapshotService.Source("n" + id, snapshots, () -> term, 0, () -> Set.of(id), () -> false),
+                    outgoing,
+                    new Unsent(snapshots),
+                    time,
+                    new InlineScheduler(time));
+            service.register(calls);
+            calls.serve(CallCase.HOLD, new HoldService(log, () -> logStart, outgoing));
+        }
+
+        private Snapshot snapshot(long id, long lastIncluded) throws IOException {
+            return snapshots.create(
+                    new SnapshotInfo(new EntryId(5, lastIncluded), 1, 1, 9),
+                    dir -> {
+                        Files.createDirectory(dir);
+                        byte[] table = new byte[CHUNKS * TransferLimits.CHUNK_BYTES];
+                        Arrays.fill(table, (byte) id);
+                        Files.write(dir.resolve("000001.sst"), table);
+                    },
+                    () -> false);
+        }
+
+        List<Long> holds() {
+            return outgoing.holds().stream().map(RaftLogHolds.Hold::index).toList();
+        }
+
+        @Override
+        public void close() {
+            service.close();
+        }
+    }
+
+    @BeforeEach
+    void connect() throws IOException {
+        log.term = 5;
+        log.leader = 2;
+        log.ready = true;
+        log.commit = 60;
+        log.configuration = new Configuration(
+                List.of(
+                        new Participant(1, "1", true),
+                        new Participant(2, "2", true),
+                        new Participant(3, "3", true),
+                        new Participant(4, "4", false)),
+                List.of());
+        senders.put(2L, new Sender(2, 50));
+        senders.put(3L, new Sender(3, 40));
+        receiver = new AppliedEntries(directory.resolve("receiver"));
+        peer = new ReceivingPeer(directory.resolve("receiver"), receiver, (what, cause) -> {}, time);
+        // The files of these snapshots are no tables, so they have no blocks to check.
+        var self = new SnapshotFetcher.Receiver(
+                1, "n1", log, directory.resolve("receiver/incoming"), () -> freeBytes, (files, progress) -> {});
+        // Everything runs on this one thread, which is also the only one to move the time.
+        fetcher = peer.fetcher(self, this::carry, new ThreadScheduler("fetcher"));
+    }
+
+    @AfterEach
+    void close() {
+        fetcher.close();
+        peer.close();
+        senders.values().forEach(Sender::close);
+        receiver.close();
+    }
+
+    private CompletableFuture<byte[]> carry(String address, byte[] bytes, Duration timeout, boolean quick) {
+        try {
+            PeerRequest request = PeerRequest.parseFrom(bytes);
+            requests.add(request);
+            if (request.getTarget() == 3 && request.hasChunk() && followerIsCut.getAsBoolean()) {
+                return CompletableFuture.failedFuture(new IOException("cut"));
+            }
+            return senders.get(Long.parseLong(address)).calls.handle(bytes);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private EntryId fetch(long first) throws Exception {
+        return fetchFor(2, first);
+    }
+
+    private EntryId fetchFor(long leader, long first) throws Exception {
+        return fetcher.fetch(leader, new EntryId(5, first), log.configuration).get(60, TimeUnit.SECONDS);
+    }
+
+    private List<Long> sentChunks() {
+        return requests.stream()
+                .filter(PeerRequest::hasChunk)
+                .map(PeerRequest::getTarget)
+                .toList();
+    }
+
+    private void assertFilesOf(long sender) throws IOException {
+        byte[] table = new byte[CHUNKS * TransferLimits.CHUNK_BYTES];
+        Arrays.fill(table, (byte) sender);
+        assertArrayEquals(table, Files.readAllBytes(peer.fetchedFiles().resolve("000001.sst")));
+    }
+
+    @Test
+    void shouldFetchFromAFollowerWhileTheLeaderHoldsItsLog() throws Exception {
+        assertEquals(new EntryId(5, 40), fetch(31));
+        assertEquals(List.of(3L, 3L, 3L, 3L), sentChunks());
+        assertFilesOf(3);
+        assertEquals(List.of(40L), senders.get(2L).holds());
+        String reason = senders.get(2L).outgoing.holds().get(0).reason();
+        assertTrue(reason.contains("transfer to n1: it is catching up from the snapshot at 40"), reason);
+        assertEquals(0, senders.get(2L).outgoing.sentBytes());
+    }
+
+    @Test
+    void shouldReportToTheLeaderBeforeTheFirstChunkAndOnCompletion() throws Exception {
+        fetch(31);
+        List<PeerRequest> holds = requests.stream().filter(PeerRequest::hasHold).toList();
+        assertTrue(requests.indexOf(holds.get(0))
+                < requests.indexOf(requests.stream()
+                        .filter(PeerRequest::hasChunk)
+                        .findFirst()
+                        .orElseThrow()));
+        assertTrue(holds.stream().allMatch(h -> h.getTarget() == 2));
+        assertEquals("n3", holds.get(0).getHold().getSource());
+        assertEquals(30, holds.get(0).getHold().getMinIndex());
+        assertEquals(
+                holds.get(0).getHold().getTotal(),
+                holds.get(holds.size() - 1).getHold().getReceived());
+    }
+
+    @Test
+    void shouldFetchFromTheLeaderWhenNoFollowerHasARecentSnapshot() throws Exception {
+        assertEquals(new EntryId(5, 50), fetch(42));
+        assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
+    }
+
+    /**
+     * The follower's snapshot at 40 would be followed by a gap. Even without a gap, Ratis no longer has the entry
+     * before 41 to take the previous term from, and sends nothing.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {41, 42})
+    void shouldFetchFromTheLeaderWhenItsLogStartsAfterTheFollowersSnapshot(long logStart) throws Exception {
+        this.logStart = logStart;
+        assertEquals(new EntryId(5, 50), fetch(31));
+        assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
+        assertEquals(List.of(50L), senders.get(2L).holds());
+    }
+
+    /** Otherwise the receiver would hold files from a term its log has never seen, and could not restart. */
+    @Test
+    void shouldNotFetchFromAFollowerInALaterTerm() throws Exception {
+        senders.get(3L).term = 6;
+        assertEquals(new EntryId(5, 50), fetch(31));
+        assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
+    }
+
+    @Test
+    void shouldNotFetchFromAFollowerWhenTheLeaderIsDeposed() throws Exception {
+        log.ready = false;
+        assertEquals(new EntryId(5, 50), fetch(31));
+        assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
+    }
+
+    /** A leader that does not know the snapshot is committed may be a stale leader. */
+    @Test
+    void shouldNotFetchFromAFollowerThatIsAheadOfTheLeadersCommit() throws Exception {
+        log.commit = 39;
+        assertEquals(new EntryId(5, 50), fetch(31));
+        assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
+    }
+
+    @Test
+    void shouldFetchFromTheLeaderWhenTheFollowerFailsMidTransfer() throws Exception {
+        AtomicInteger chunks = new AtomicInteger();
+        followerIsCut = () -> chunks.incrementAndGet() > 2;
+        assertEquals(new EntryId(5, 50), fetch(31));
+        assertFilesOf(2);
+        assertEquals(4, sentChunks().stream().filter(id -> id == 2).count());
+        assertEquals(List.of(50L), senders.get(2L).holds());
+        assertEquals(-1, senders.get(2L).outgoing.outrunNeedMillis(), "no writer has outrun it");
+    }
+
+    /** The log fails a pending fetch when the leader changes; the new leader may request the same one. */
+    @Test
+    void shouldStopWhenCancelledAndResumeForTheNextLeader() throws Exception {
+        CompletableFuture<CompletableFuture<EntryId>> pending = new CompletableFuture<>();
+        AtomicInteger chunks = new AtomicInteger();
+        followerIsCut = () -> {
+            boolean third = chunks.incrementAndGet() == 3;
+            if (third) {
+                pending.join().completeExceptionally(new IOException("led by 3 now"));
+            }
+            return third;
+        };
+        pending.complete(fetcher.fetch(2, new EntryId(5, 31), log.configuration));
+        assertEquals(new EntryId(5, 40), fetchFor(3, 31));
+        assertEquals(List.of(3L, 3L, 3L, 3L, 3L), sentChunks(), "the third one twice");
+        assertFilesOf(3);
+        List<Long> wanted = requests.stream()
+                .filter(PeerRequest::hasSnapshot)
+                .map(PeerRequest::getTarget)
+                .toList();
+        assertEquals(List.of(3L, 3L), wanted, "the former leader was contacted too");
+    }
+
+    /** The leader changed before it asked again. */
+    @Test
+    void shouldNotRefetchWhenTheResultWasNotInstalled() throws Exception {
+        assertEquals(new EntryId(5, 40), fetch(31));
+        requests.clear();
+        assertEquals(new EntryId(5, 40), fetchFor(3, 31));
+        assertEquals(List.of(), sentChunks());
+        assertFilesOf(3);
+    }
+
+    /** The chunks already received cannot be reused for another peer's snapshot. */
+    @Test
+    void shouldResumeFromTheFollowerAfterABriefOutage() throws Exception {
+        AtomicInteger chunks = new AtomicInteger();
+        followerIsCut = () -> chunks.incrementAndGet() == 3;
+        assertEquals(new EntryId(5, 40), fetch(31));
+        assertFilesOf(3);
+        List<Long> offsets = requests.stream()
+                .filter(PeerRequest::hasChunk)
+                .map(PeerRequest::getChunk)
+                .map(ChunkRequest::getOffset)
+                .toList();
+        long mib = TransferLimits.CHUNK_BYTES;
+        assertEquals(List.of(0L, mib, 2 * mib, 2 * mib, 3 * mib), offsets);
+    }
+
+    /** The leader died too; the next leader asks again. */
+    @Test
+    void shouldResumeFromTheSameFollowerAtTheNextAttempt() throws Exception {
+        AtomicInteger chunks = new AtomicInteger();
+        followerIsCut = () -> chunks.incrementAndGet() > 2;
+        Sender leader = senders.get(2L);
+        leader.snapshots.quarantine(leader.snapshots.newest());
+        assertNull(fetch(31), "the leader has none, and that counts");
+        followerIsCut = () -> false;
+        requests.clear();
+        assertEquals(new EntryId(5, 40), fetch(31));
+        assertEquals(List.of(3L, 3L), sentChunks());
+    }
+
+    @Test
+    void shouldFailWhenNoPeerCanSend() {
+        senders.get(3L).term = 6;
+        log.term = 4;
+        assertThrows(ExecutionException.class, () -> fetch(31));
+        assertEquals(List.of(), sentChunks());
+    }
+
+    @Test
+    void shouldNotBeginWithoutSpaceForTheMissingBytes() throws Exception {
+        freeBytes = CHUNKS * TransferLimits.CHUNK_BYTES - 1;
+        assertThrows(ExecutionException.class, () -> fetch(31));
+        assertEquals(List.of(), sentChunks(), "from the leader neither");
+        assertTrue(fetcher.noSpace().startsWith("has no space for a snapshot: 4 MiB"), fetcher::noSpace);
+        freeBytes = CHUNKS * TransferLimits.CHUNK_BYTES;
+        assertEquals(new EntryId(5, 40), fetch(31));
+        assertEquals("", fetcher.noSpace());
+    }
+
+    /** Something else fills the disk mid-transfer; received data is kept, so only the remainder needs space. */
+    @Test
+    void shouldResumeWhenTheRemainingBytesFit() throws Exception {
+        AtomicInteger chunks = new AtomicInteger();
+        followerIsCut = () -> chunks.incrementAndGet() > 2;
+        Sender leader = senders.get(2L);
+        leader.snapshots.quarantine(leader.snapshots.newest());
+        fetch(31);
+        followerIsCut = () -> false;
+        freeBytes = TransferLimits.CHUNK_BYTES;
+        assertThrows(ExecutionException.class, () -> fetch(31));
+        freeBytes = 2 * TransferLimits.CHUNK_BYTES;
+        requests.clear();
+        assertEquals(new EntryId(5, 40), fetch(31));
+        assertEquals(List.of(3L, 3L), sentChunks());
+    }
+
+    /** The leader's writers outran the transfer, even though the leader was not the sender. */
+    @Test
+    void shouldCountAsOutrunWhenTheLogWasPurgedDuringTheTransfer() throws Exception {
+        fetch(31);
+        fetcher.install();
+        senders.get(3L).snapshot(3, 55);
+        logStart = 46;
+        assertEquals(new EntryId(5, 55), fetch(46));
+        assertEquals(0, senders.get(2L).outgoing.outrunNeedMillis(), "writers wait for it");
+    }
+}

@@ -1,0 +1,62 @@
+package io.cairn.consensus.snapshot;
+
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.SnapshotControl;
+import io.cairn.consensus.apply.AppliedEntries;
+import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.ratis.RatisLog;
+import io.cairn.store.snapshot.Snapshot;
+import io.cairn.store.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/** Peer 1 of cluster 9, which fetches snapshots and takes its own only on request. */
+final class ReceivingPeer implements AutoCloseable {
+    final SnapshotStore snapshots;
+    final SnapshotControl control;
+    final Path incoming;
+    final Provenance provenance;
+    private final LocalState state;
+    private final Snapshotter snapshotter;
+    private final SimulatedTime time;
+
+    ReceivingPeer(Path directory, AppliedEntries entries, FailStop failStop, SimulatedTime time) throws IOException {
+        this.time = time;
+        snapshots = SnapshotStore.open(directory.resolve("snapshots"), 2);
+        incoming = directory.resolve("incoming");
+        provenance = new Provenance(directory.resolve("provenance"), 1);
+        state = new LocalState(
+                entries.store(),
+                entries.progress(),
+                snapshots,
+                () -> 9,
+                provenance,
+                () -> snapshots.adopt(incoming).lastIncluded());
+        NoLog log = NoLog.in(directory.resolve("log"));
+        var policy = new SnapshotPolicy(
+                1 << 30, RatisLog.SEGMENT_BYTES, Long.MAX_VALUE, 1 << 20, 1 << 20, Duration.ofDays(1));
+        var schedule =
+                new SnapshotSchedule(policy, entries.progress().lastIncluded(), new AlwaysMine(), List::of, time);
+        snapshotter = new Snapshotter(state, log, schedule, micros -> {}, failStop, time, new InlineScheduler(time));
+        control = new SnapshotAdmin(state, log, schedule, snapshotter, time);
+    }
+
+    SnapshotFetcher fetcher(SnapshotFetcher.Receiver self, PeerCalls.Transport transport, Scheduler scheduler) {
+        return new SnapshotFetcher(
+                self, state, new PeerCalls(transport, 1, () -> 9, Long::toString), snapshotter, time, scheduler);
+    }
+
+    Path fetchedFiles() {
+        return incoming.resolve(Snapshot.FILES);
+    }
+
+    @Override
+    public void close() {
+        snapshotter.halt();
+    }
+}

@@ -1,0 +1,130 @@
+package io.cairn.consensus.snapshot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.consensus.ratis.RatisLog;
+import io.cairn.consensus.snapshot.SnapshotSchedule.ApplyPoint;
+import io.cairn.store.model.EntryId;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Retains 1000 bytes of batches before the reported snapshot, until the log is three quarters full. */
+class RetentionTest {
+    private static final long LOG_MAX = 100L << 20;
+    private static final long ENTRIES_MAX = 200;
+    private static final long NO_HOLD = Long.MAX_VALUE;
+
+    /** Three segments below the bound. */
+    private static final long HOLD_LIMIT = LOG_MAX - (24 << 20);
+
+    private static final long FULL = LOG_MAX;
+    private List<RaftLogHolds.Hold> holds = List.of();
+    private final SnapshotSchedule schedule = new SnapshotSchedule(
+            new SnapshotPolicy(LOG_MAX, RatisLog.SEGMENT_BYTES, ENTRIES_MAX, 1000, 50, Duration.ofSeconds(10)),
+            at(0),
+            new AlwaysMine(),
+            () -> holds,
+            new SimulatedTime());
+
+    private void taken(EntryId lastIncluded, long appliedBytes) {
+        schedule.taken(new ApplyPoint(lastIncluded, appliedBytes));
+    }
+
+    private void measure(long logBytes, long heldFrom) {
+        holds = heldFrom == NO_HOLD ? List.of() : List.of(new RaftLogHolds.Hold(heldFrom, "transfer"));
+        schedule.logMeasured(logBytes);
+    }
+
+    private EntryId target(long appliedIndex, long appliedBytes, long logBytes, long heldFrom) {
+        measure(logBytes, heldFrom);
+        return schedule.purgeTarget(new ApplyPoint(at(appliedIndex), appliedBytes));
+    }
+
+    private EntryId forcedTarget(long logBytes, long heldFrom) {
+        measure(logBytes, heldFrom);
+        return schedule.forcedPurgeTarget();
+    }
+
+    private static EntryId at(long index) {
+        return new EntryId(1, index);
+    }
+
+    @Test
+    void shouldRetainNoMoreEntriesThanTheHeapAllows() {
+        taken(at(10), 500);
+        assertNull(target(109, 600, 0, NO_HOLD));
+        assertEquals(at(10), target(110, 600, 0, NO_HOLD));
+    }
+
+    @Test
+    void shouldRetainTheLogForLaggingFollowers() {
+        taken(at(10), 500);
+        assertNull(target(30, 1499, 0, NO_HOLD));
+        assertEquals(at(10), target(30, 1500, 0, NO_HOLD));
+        schedule.purged(at(10));
+        assertNull(target(30, 9000, 0, NO_HOLD), "already purged");
+    }
+
+    @Test
+    void shouldPurgeToTheNewestSnapshotThatIsOldEnough() {
+        taken(at(10), 500);
+        taken(at(20), 1000);
+        taken(at(30), 1600);
+        assertEquals(at(20), target(30, 2000, 0, NO_HOLD));
+        schedule.purged(at(20));
+        assertEquals(at(30), target(30, 2600, 0, NO_HOLD));
+        schedule.purged(at(30));
+        assertNull(target(30, 9000, FULL, NO_HOLD));
+    }
+
+    @Test
+    void shouldPurgeToTheNewestSnapshotWhenTheLogIsNearlyFull() {
+        taken(at(10), 500);
+        taken(at(20), 1000);
+        assertEquals(at(20), target(30, 1000, FULL, NO_HOLD));
+        schedule.purged(at(20));
+        assertNull(target(30, 9000, FULL, NO_HOLD));
+    }
+
+    @Test
+    void shouldPurgeToTheNewestSnapshotWhenForced() {
+        assertNull(forcedTarget(0, NO_HOLD));
+        taken(at(10), 500);
+        taken(at(20), 1000);
+        assertEquals(at(20), forcedTarget(0, NO_HOLD));
+        schedule.purged(at(20));
+        assertNull(forcedTarget(0, NO_HOLD));
+    }
+
+    @Test
+    void shouldHonourHoldsWhenTheLogIsNearlyFull() {
+        taken(at(10), 500);
+        taken(at(20), 1000);
+        taken(at(30), 1600);
+        assertEquals(at(20), target(30, 9000, HOLD_LIMIT - 1, 25));
+        schedule.purged(at(20));
+        assertNull(target(30, 9000, HOLD_LIMIT - 1, 29));
+        assertEquals(at(30), target(30, 9000, HOLD_LIMIT - 1, 30), "needed no more");
+    }
+
+    @Test
+    void shouldOverrideHoldsBeforeWritesWouldStop() {
+        taken(at(10), 500);
+        taken(at(20), 1000);
+        assertNull(target(30, 9000, HOLD_LIMIT - 1, 9));
+        assertEquals(at(20), target(30, 9000, HOLD_LIMIT, 9));
+    }
+
+    @Test
+    void shouldHonourHoldsInAForcedPurge() {
+        taken(at(10), 500);
+        taken(at(20), 1000);
+        assertEquals(at(10), forcedTarget(0, 15));
+        schedule.purged(at(10));
+        assertNull(forcedTarget(0, 15));
+        assertEquals(at(20), forcedTarget(HOLD_LIMIT, 15));
+    }
+}

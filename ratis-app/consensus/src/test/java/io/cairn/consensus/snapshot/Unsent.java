@@ -1,0 +1,32 @@
+package io.cairn.consensus.snapshot;
+
+import io.cairn.store.snapshot.CorruptSnapshotException;
+import io.cairn.store.snapshot.Snapshot;
+import io.cairn.store.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** Records the snapshots that a sender could not send, and sets the damaged ones aside. */
+record Unsent(SnapshotStore snapshots, List<Long> wanted, List<String> damagedFiles)
+        implements SnapshotService.Listener {
+    Unsent(SnapshotStore snapshots) {
+        this(snapshots, new CopyOnWriteArrayList<>(), new CopyOnWriteArrayList<>());
+    }
+
+    @Override
+    public void damaged(Snapshot snapshot, CorruptSnapshotException found) {
+        damagedFiles.add(found.file());
+        try {
+            snapshots.quarantine(snapshot);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void wanted(long index) {
+        wanted.add(index);
+    }
+}

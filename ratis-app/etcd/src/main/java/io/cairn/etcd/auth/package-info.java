@@ -1,5 +1,0 @@
-/** The Auth service: users, roles, passwords and tokens. */
-@NullMarked
-package io.cairn.etcd.auth;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Memory and disk budgets for client connections, and fair queueing when they are exhausted. */
-@NullMarked
-package io.cairn.etcd.budget;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The Lock and Election services, built on keys, leases and watches. */
-@NullMarked
-package io.cairn.etcd.concurrency;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-package io.cairn.etcd.http;
-
-/** Handles requests. Called on an event loop, so it must not block: slow work belongs on other threads. */
-public interface HttpHandler {
-    void handle(Exchange exchange);
-}

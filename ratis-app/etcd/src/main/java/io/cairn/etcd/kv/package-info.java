@@ -1,5 +1,0 @@
-/** The KV service, and the sessions that make its writes exactly-once. */
-@NullMarked
-package io.cairn.etcd.kv;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The Lease service. Only the leader tracks deadlines; the other peers forward to it. */
-@NullMarked
-package io.cairn.etcd.lease;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The service for logs: appends, pages of records, and readers that wait at the end of a log. */
-@NullMarked
-package io.cairn.etcd.logs;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Services for operators: members, alarms, snapshots, health and traffic. */
-@NullMarked
-package io.cairn.etcd.maintenance;
-
-import org.jspecify.annotations.NullMarked;

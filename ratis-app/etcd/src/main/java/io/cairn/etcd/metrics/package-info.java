@@ -1,5 +1,0 @@
-/** The metrics of the client API, and the Prometheus text format. */
-@NullMarked
-package io.cairn.etcd.metrics;
-
-import org.jspecify.annotations.NullMarked;

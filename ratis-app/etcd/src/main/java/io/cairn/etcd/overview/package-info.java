@@ -1,5 +1,0 @@
-/** The cluster overview: peers exchange their public status on demand. */
-@NullMarked
-package io.cairn.etcd.overview;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The store's size: its quota and alarm, compaction, garbage collection and defragmentation. */
-@NullMarked
-package io.cairn.etcd.space;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** OpenTelemetry tracing. The library is neither loaded nor required while tracing is off. */
-@NullMarked
-package io.cairn.etcd.trace;
-
-import org.jspecify.annotations.NullMarked;

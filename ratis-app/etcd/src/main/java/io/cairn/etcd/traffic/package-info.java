@@ -1,5 +1,0 @@
-/** In-memory records of this peer's client requests, for {@code cairn top}, {@code requests} and {@code history}. */
-@NullMarked
-package io.cairn.etcd.traffic;
-
-import org.jspecify.annotations.NullMarked;

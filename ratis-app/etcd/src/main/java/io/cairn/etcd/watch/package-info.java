@@ -1,5 +1,0 @@
-/** The Watch service. Watches are cursors: one thread reads new events and delivers them to the streams that are ready. */
-@NullMarked
-package io.cairn.etcd.watch;
-
-import org.jspecify.annotations.NullMarked;

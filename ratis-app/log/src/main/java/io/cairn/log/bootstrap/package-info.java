@@ -1,5 +1,0 @@
-/** Bootstrap from a data directory into a cluster: identity, founding, and rejoining after data loss. */
-@NullMarked
-package io.cairn.log.bootstrap;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The consensus log's API. Start with {@link io.cairn.log.ReplicatedLog}; {@code node.RaftNode} implements it from the
- * other packages. Nothing in this module knows gRPC or etcd's API.
- */
-@NullMarked
-package io.cairn.log;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What the log's logic needs from Raft, and what Raft needs from it. {@code ratis} implements it. */
-@NullMarked
-package io.cairn.log.raft;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Ratis' own metrics, kept in plain Dropwizard registries that the rest of the server can read. */
-@NullMarked
-package io.cairn.log.ratis.metrics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Plugs the peer transport into Ratis, in place of Ratis' gRPC module. */
-@NullMarked
-package io.cairn.log.ratis.rpc;
-
-import org.jspecify.annotations.NullMarked;

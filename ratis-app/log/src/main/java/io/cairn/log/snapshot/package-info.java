@@ -1,8 +1,0 @@
-/**
- * Snapshots, and the log that they bound. {@code SnapshotSchedule} decides when to take one and how far to purge;
- * {@code Snapshotter} does it. {@code SnapshotService} sends snapshots to peers, {@code SnapshotFetcher} receives them.
- */
-@NullMarked
-package io.cairn.log.snapshot;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The time in the log: what the voters' clocks agree on, and entries for timers that are due. */
-@NullMarked
-package io.cairn.log.time;
-
-import org.jspecify.annotations.NullMarked;

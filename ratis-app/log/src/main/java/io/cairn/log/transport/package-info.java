@@ -1,5 +1,0 @@
-/** Requests and responses between peers, as length-prefixed frames over Netty. Knows nothing of their content. */
-@NullMarked
-package io.cairn.log.transport;
-
-import org.jspecify.annotations.NullMarked;

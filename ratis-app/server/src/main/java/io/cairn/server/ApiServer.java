@@ -1,0 +1,123 @@
+package io.cairn.server;
+
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.common.CloseStack;
+import io.cairn.consensus.Consensus;
+import io.cairn.consensus.ConsensusOptions;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.transport.EventLoops;
+import io.cairn.server.admin.ReplicaInfo;
+import io.cairn.server.config.ApiOptions;
+import io.cairn.server.etcd.lease.PeerLeases;
+import io.cairn.server.integrity.Witnesses;
+import io.cairn.server.machine.MachineHost;
+import io.cairn.server.port.ClientConnections;
+import io.cairn.server.rpc.PeerInfo;
+import io.cairn.server.rpc.ReplicatedStore;
+import io.cairn.tls.endpoint.LiveCredentials;
+import io.cairn.tls.endpoint.TlsProtocols;
+import java.io.IOException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves etcd's API from a {@link Consensus}. Its owner calls {@link #open} before the log starts, {@link #start}
+ * once the log has joined its cluster, {@link #serve} once it has caught up, and at the end {@link #stop} and {@link #close}.
+ */
+public final class ApiServer implements AutoCloseable {
+    /**
+     * What the process provides, and closes after the server.
+     *
+     * @param tls the credentials for the client port; null for plaintext
+     */
+    public record Host(
+            ConsensusOptions consensus,
+            MachineHost machineHost,
+            Witnesses witnesses,
+            EventLoops loops,
+            @Nullable LiveCredentials tls,
+            TlsProtocols tlsProtocols,
+            MetricRegistry metrics,
+            FailStop failStop) {}
+
+    private final CloseStack resources;
+
+    /** What {@link #stop} closes. */
+    private final CloseStack frontend;
+
+    private final PeerInfo info;
+    private final Backend backend;
+    private final ServerPorts ports;
+    private volatile boolean serves;
+
+    /** Opens the HTTP port, for health and metrics. */
+    public static ApiServer open(ReplicatedStore replicated, ApiOptions options, Host host) throws IOException {
+        CloseStack resources = new CloseStack();
+        try {
+            return new ApiServer(replicated, options, host, resources);
+        } catch (IOException | RuntimeException | Error e) {
+            resources.close();
+            throw e;
+        }
+    }
+
+    private ApiServer(ReplicatedStore replicated, ApiOptions options, Host host, CloseStack resources)
+            throws IOException {
+        this.resources = resources;
+        info = new ReplicaInfo(replicated.consensus().replica(), host.consensus(), () -> serves);
+        backend = Backend.open(replicated, options, host, resources);
+        frontend = resources.push(new CloseStack());
+        Services services = new Services(backend, info, options, host, frontend);
+        ports = new ServerPorts(services, replicated.consensus().replica().network(), options, host, frontend);
+    }
+
+    /** Starts the background work that needs a cluster. */
+    public void start() {
+        backend.start();
+    }
+
+    /** Opens the client port, after the initial corruption check if that is enabled. Blocks. */
+    public void serve() throws IOException, InterruptedException {
+        backend.checks().checkInitially();
+        ports.client().open();
+        serves = true;
+    }
+
+    /** Whether the client port is open. */
+    public boolean serves() {
+        return serves;
+    }
+
+    public PeerInfo info() {
+        return info;
+    }
+
+    /** The way into the log that enforces the quotas. */
+    public Proposals proposals() {
+        return backend.housekeeping().proposals();
+    }
+
+    /** For tests. */
+    public ClientConnections connections() {
+        return ports.client().connections();
+    }
+
+    /** For tests. */
+    public PeerLeases leases() {
+        return backend.leases();
+    }
+
+    /** Closes the ports, after waiting up to the timeout for the calls in progress. */
+    public void stop(Duration timeout) {
+        serves = false;
+        CloseStack.inOrder(backend::stop, () -> ports.drain(timeout), frontend);
+    }
+
+    /** Releases everything, whether or not the server was started or stopped. */
+    @Override
+    public void close() {
+        serves = false;
+        resources.close();
+    }
+}

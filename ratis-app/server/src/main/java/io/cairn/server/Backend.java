@@ -1,0 +1,54 @@
+package io.cairn.server;
+
+import io.cairn.common.CloseStack;
+import io.cairn.consensus.FailStop;
+import io.cairn.server.config.ApiOptions;
+import io.cairn.server.etcd.lease.PeerLeases;
+import io.cairn.server.etcd.watch.WatchPump;
+import io.cairn.server.integrity.FullChecks;
+import io.cairn.server.rpc.ReplicatedStore;
+import io.cairn.server.space.Housekeeping;
+
+/** What a peer does for etcd's API whether or not clients are connected. */
+record Backend(
+        ReplicatedStore replicated,
+        PeerLeases leases,
+        WatchPump watches,
+        Housekeeping housekeeping,
+        FullChecks checks) {
+    /** @param resources receives everything that has to be closed */
+    static Backend open(ReplicatedStore replicated, ApiOptions options, ApiServer.Host host, CloseStack resources) {
+        FailStop failStop = host.failStop();
+        PeerLeases leases = resources.push(new PeerLeases(replicated, host.consensus(), failStop));
+        replicated.consensus().register(leases);
+        WatchPump watches = resources.push(new WatchPump(
+                replicated::local,
+                options.watchProgressInterval(),
+                host.consensus().memory(),
+                failStop));
+        replicated.store().listen(watches);
+        watches.start();
+        Housekeeping housekeeping = resources.push(new Housekeeping(
+                replicated,
+                leases.proposals(),
+                options.quotaBytes(),
+                options.autoCompaction(),
+                watches::deliveredRevision,
+                failStop));
+        FullChecks checks =
+                resources.push(new FullChecks(replicated, host.witnesses(), options.corruptionChecks(), failStop));
+        return new Backend(replicated, leases, watches, housekeeping, checks);
+    }
+
+    /** Call once the peer has joined its cluster. */
+    void start() {
+        housekeeping.start();
+        leases.start();
+        checks.start();
+    }
+
+    /** Ends the work that calls in progress do not need. */
+    void stop() {
+        CloseStack.inOrder(housekeeping::stop, checks);
+    }
+}

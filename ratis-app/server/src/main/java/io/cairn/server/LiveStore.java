@@ -1,0 +1,36 @@
+package io.cairn.server;
+
+import io.cairn.consensus.MemoryPlan;
+import io.cairn.store.ReplicatedState;
+import io.cairn.store.Store;
+import io.cairn.store.rocksdb.StoreOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Opens a peer's store once consensus has checked its directory, and keeps it for the services. Not thread-safe. */
+final class LiveStore implements ReplicatedState.Factory {
+    private final StoreOptions options;
+    private @Nullable Store store;
+
+    LiveStore(MemoryPlan memory) {
+        this.options = options(memory);
+    }
+
+    private static StoreOptions options(MemoryPlan memory) {
+        long cache = memory.storeCacheBytes();
+        return new StoreOptions(cache, Math.min(cache, StoreOptions.DEFAULT_MEMTABLE_BYTES))
+                .withRangeCacheUpTo(memory.rangeCacheBytes());
+    }
+
+    @Override
+    public Store open(Path directory) throws IOException {
+        store = Store.open(directory, options);
+        return store;
+    }
+
+    Store get() {
+        return Objects.requireNonNull(store, "the store was never opened");
+    }
+}

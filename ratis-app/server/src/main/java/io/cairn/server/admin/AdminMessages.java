@@ -1,0 +1,155 @@
+package io.cairn.server.admin;
+
+import io.cairn.api.admin.CreateSnapshotResponse;
+import io.cairn.api.admin.Disk;
+import io.cairn.api.admin.ExplainRaftLogResponse;
+import io.cairn.api.admin.FinalizeUpgradeResponse;
+import io.cairn.api.admin.GapCount;
+import io.cairn.api.admin.ListSnapshotsResponse;
+import io.cairn.api.admin.ListStandingsResponse;
+import io.cairn.api.admin.RaftLogExtent;
+import io.cairn.api.admin.RaftLogPart;
+import io.cairn.api.admin.Snapshot;
+import io.cairn.api.admin.Standing;
+import io.cairn.api.admin.Transfer;
+import io.cairn.api.admin.UserDataSize;
+import io.cairn.api.admin.VersionSet;
+import io.cairn.consensus.ApplyGaps;
+import io.cairn.consensus.DiskSpace;
+import io.cairn.consensus.MemberControl.MemberProgress;
+import io.cairn.consensus.SnapshotControl;
+import io.cairn.consensus.TransferStatus;
+import io.cairn.consensus.UpgradeControl;
+import io.cairn.store.UserDataUsage;
+import io.cairn.store.command.Versions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Converts a peer's status to cairn.v1.Admin messages. */
+public final class AdminMessages {
+    private AdminMessages() {}
+
+    static VersionSet versions(Versions versions) {
+        VersionSet.Builder wire = VersionSet.newBuilder().setCluster(versions.cluster());
+        Versions.Machine machine = versions.machine();
+        if (machine != null) {
+            wire.setMachineName(machine.name()).setMachineVersion(machine.version());
+        }
+        return wire.build();
+    }
+
+    static FinalizeUpgradeResponse upgrade(UpgradeControl.Plan plan) {
+        return FinalizeUpgradeResponse.newBuilder()
+                .setBefore(versions(plan.active()))
+                .setAfter(versions(plan.target()))
+                .addAllObstacles(plan.obstacles())
+                .build();
+    }
+
+    public static Disk disk(DiskSpace disk) {
+        return Disk.newBuilder()
+                .setFreeBytes(disk.freeBytes())
+                .setTotalBytes(disk.totalBytes())
+                .setReserveBytes(disk.reserveBytes())
+                .setLevel(disk.level().name().toLowerCase(Locale.ROOT))
+                .build();
+    }
+
+    public static Transfer transfer(TransferStatus transfer) {
+        return Transfer.newBuilder()
+                .setSending(transfer.sending())
+                .setPeerId(transfer.peer())
+                .setPeerName(transfer.peerName())
+                .setIndex(transfer.index())
+                .setBytes(transfer.bytes())
+                .setTotalBytes(transfer.totalBytes())
+                .setReusedBytes(transfer.reusedBytes())
+                .setBytesPerSecond(transfer.bytesPerSecond())
+                .setEtaMs(transfer.etaMillis())
+                .build();
+    }
+
+    static CreateSnapshotResponse created(SnapshotControl.SnapshotResult created) {
+        return CreateSnapshotResponse.newBuilder()
+                .setSnapshot(snapshot(created.snapshot()))
+                .setTookMicros(created.tookMicros())
+                .setMaxApplyDelayMicros(created.gaps().longestMicros())
+                .addAllApplyGaps(gaps(created.gaps()))
+                .setRaftLogBefore(extent(created.before()))
+                .setRaftLogAfter(extent(created.after()))
+                .build();
+    }
+
+    private static List<GapCount> gaps(ApplyGaps gaps) {
+        List<GapCount> counts = new ArrayList<>();
+        for (int i = 0; i < gaps.counts().size(); i++) {
+            boolean bounded = i < ApplyGaps.BOUNDS_MICROS.size();
+            counts.add(GapCount.newBuilder()
+                    .setUpToMicros(bounded ? ApplyGaps.BOUNDS_MICROS.get(i) : 0)
+                    .setCount(gaps.counts().get(i))
+                    .build());
+        }
+        return counts;
+    }
+
+    static ListSnapshotsResponse list(List<SnapshotControl.SnapshotMetadata> taken) {
+        ListSnapshotsResponse.Builder response = ListSnapshotsResponse.newBuilder();
+        taken.forEach(one -> response.addSnapshots(snapshot(one)));
+        return response.build();
+    }
+
+    static ExplainRaftLogResponse log(List<SnapshotControl.SegmentStatus> parts, long maxBytes) {
+        ExplainRaftLogResponse.Builder response =
+                ExplainRaftLogResponse.newBuilder().setMaxBytes(maxBytes);
+        for (SnapshotControl.SegmentStatus part : parts) {
+            response.addParts(RaftLogPart.newBuilder()
+                    .setExtent(extent(part.extent()))
+                    .setHeldBy(part.heldBy())
+                    .setWhy(part.reason()));
+        }
+        return response.build();
+    }
+
+    static ListStandingsResponse standings(List<MemberProgress> standings, long commit) {
+        ListStandingsResponse.Builder response =
+                ListStandingsResponse.newBuilder().setCommit(commit);
+        for (MemberProgress progress : standings) {
+            response.addStandings(Standing.newBuilder()
+                    .setId(progress.id())
+                    .setVoter(progress.voter())
+                    .setAnswers(progress.responsive())
+                    .setCommit(progress.commit()));
+        }
+        return response.build();
+    }
+
+    private static Snapshot snapshot(SnapshotControl.SnapshotMetadata taken) {
+        return Snapshot.newBuilder()
+                .setTerm(taken.lastIncluded().term())
+                .setIndex(taken.lastIncluded().index())
+                .setRevision(taken.revision())
+                .setBytes(taken.bytes())
+                .setCreatedMs(taken.createdMillis())
+                .build();
+    }
+
+    private static RaftLogExtent extent(SnapshotControl.RaftLogExtent extent) {
+        return RaftLogExtent.newBuilder()
+                .setFirstIndex(extent.firstIndex())
+                .setLastIndex(extent.lastIndex())
+                .setBytes(extent.bytes())
+                .build();
+    }
+
+    static UserDataSize userData(UserDataUsage usage) {
+        return UserDataSize.newBuilder()
+                .setLogs(usage.logs())
+                .setRecords(usage.records())
+                .setRecordBytes(usage.recordBytes())
+                .setMachineKeys(usage.machineKeys())
+                .setTimers(usage.timers())
+                .setMachineBytes(usage.machineBytes())
+                .build();
+    }
+}

@@ -1,0 +1,257 @@
+package io.cairn.server.admin;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
+import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.admin.BeginCheckRequest;
+import io.cairn.api.admin.BeginCheckResponse;
+import io.cairn.api.admin.Checks;
+import io.cairn.api.admin.CreateSnapshotRequest;
+import io.cairn.api.admin.CreateSnapshotResponse;
+import io.cairn.api.admin.DescribeCheckRequest;
+import io.cairn.api.admin.DescribeCheckResponse;
+import io.cairn.api.admin.ExplainRaftLogRequest;
+import io.cairn.api.admin.ExplainRaftLogResponse;
+import io.cairn.api.admin.FinalizeUpgradeRequest;
+import io.cairn.api.admin.FinalizeUpgradeResponse;
+import io.cairn.api.admin.ListSnapshotsRequest;
+import io.cairn.api.admin.ListSnapshotsResponse;
+import io.cairn.api.admin.ListStandingsRequest;
+import io.cairn.api.admin.ListStandingsResponse;
+import io.cairn.api.admin.NoteBackupRequest;
+import io.cairn.api.admin.NoteBackupResponse;
+import io.cairn.api.admin.PeerStatusRequest;
+import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.ProbePeersRequest;
+import io.cairn.api.admin.ProbePeersResponse;
+import io.cairn.api.admin.ReadEntriesRequest;
+import io.cairn.api.admin.ReadEntriesResponse;
+import io.cairn.api.admin.ReplaceMemberRequest;
+import io.cairn.api.admin.ReplaceMemberResponse;
+import io.cairn.api.admin.SaveBackupRequest;
+import io.cairn.api.admin.SaveBackupResponse;
+import io.cairn.common.Version;
+import io.cairn.consensus.MemberControl;
+import io.cairn.consensus.MemberControl.MemberChange;
+import io.cairn.consensus.SnapshotControl;
+import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.UpgradeControl;
+import io.cairn.server.etcd.snapshotfile.BackupSource;
+import io.cairn.server.health.HealthRules;
+import io.cairn.server.integrity.CheckControl;
+import io.cairn.server.rpc.Audit;
+import io.cairn.server.rpc.Caller;
+import io.cairn.server.rpc.EtcdVersion;
+import io.cairn.server.rpc.PeerInfo;
+import io.cairn.server.rpc.Replies;
+import io.cairn.server.rpc.ServiceContext;
+import io.cairn.server.rpc.Streaming;
+import io.cairn.server.space.StoreSize;
+import io.cairn.store.View;
+import io.cairn.store.command.ClusterCommand.RecordBackup;
+import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.model.BackupStatus;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** cairn.v1.Admin: this peer's status, snapshots and log. */
+public final class AdminService extends AdminGrpc.AdminImplBase implements Streaming {
+    /**
+     * A snapshot takes milliseconds plus the fsync and checksums of new files; past this deadline something is wrong.
+     */
+    private static final long SNAPSHOT_DEADLINE_SECONDS = 120;
+
+    private final ServiceContext context;
+    private final PeerInfo peer;
+    private final SnapshotControl snapshots;
+    private final StoreSize size;
+    private final MemberControl members;
+    private final UpgradeControl upgrades;
+    private final Supplier<CompletableFuture<ProbePeersResponse>> probes;
+    private final CheckControl checks;
+    private final HealthRules health;
+    private final Replies replies;
+    private final BackupSender backups;
+    private final EntrySender entries;
+
+    public AdminService(
+            ServiceContext context,
+            SnapshotControl snapshots,
+            BackupSource backups,
+            EntrySender entries,
+            StoreSize size,
+            MemberControl members,
+            UpgradeControl upgrades,
+            Supplier<CompletableFuture<ProbePeersResponse>> probes,
+            CheckControl checks,
+            HealthRules health) {
+        this.context = context;
+        this.peer = context.peer();
+        this.snapshots = snapshots;
+        this.entries = entries;
+        this.size = size;
+        this.members = members;
+        this.upgrades = upgrades;
+        this.probes = probes;
+        this.checks = checks;
+        this.health = health;
+        this.replies = context.replies();
+        this.backups = new BackupSender(backups, () -> peer.status().getName(), replies);
+    }
+
+    /** Also responds while the peer has no state to read from yet: then the revisions are 0. */
+    @Override
+    public void status(PeerStatusRequest request, StreamObserver<PeerStatusResponse> call) {
+        replies.respond(call, this::status);
+    }
+
+    @Override
+    public void createSnapshot(CreateSnapshotRequest request, StreamObserver<CreateSnapshotResponse> call) {
+        replies.later(
+                snapshots.create().orTimeout(SNAPSHOT_DEADLINE_SECONDS, TimeUnit.SECONDS),
+                call,
+                AdminMessages::created);
+    }
+
+    @Override
+    public void listSnapshots(ListSnapshotsRequest request, StreamObserver<ListSnapshotsResponse> call) {
+        replies.respond(call, () -> AdminMessages.list(snapshots.list()));
+    }
+
+    @Override
+    public void explainRaftLog(ExplainRaftLogRequest request, StreamObserver<ExplainRaftLogResponse> call) {
+        replies.respond(
+                call,
+                () -> AdminMessages.log(
+                        snapshots.explainRaftLog(), peer.status().getRaftLogMaxBytes()));
+    }
+
+    @Override
+    public void replaceMember(ReplaceMemberRequest request, StreamObserver<ReplaceMemberResponse> call) {
+        MemberChange.Replace replace = new MemberChange.Replace(request.getId(), request.getBy());
+        replies.later(members.change(replace), call, cluster -> ReplaceMemberResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void listStandings(ListStandingsRequest request, StreamObserver<ListStandingsResponse> call) {
+        replies.respond(
+                call,
+                () -> AdminMessages.standings(members.progress(), peer.status().getCommit()));
+    }
+
+    @Override
+    public void probePeers(ProbePeersRequest request, StreamObserver<ProbePeersResponse> call) {
+        replies.later(probes.get(), call, found -> found);
+    }
+
+    @Override
+    public void beginCheck(BeginCheckRequest request, StreamObserver<BeginCheckResponse> call) {
+        Audit audit = Audit.ofCall();
+        replies.later(checks.begin(Caller.ofCall().requester()), call, index -> {
+            audit.changed("a full check was begun");
+            return BeginCheckResponse.newBuilder().setIndex(index).build();
+        });
+    }
+
+    @Override
+    public void describeCheck(DescribeCheckRequest request, StreamObserver<DescribeCheckResponse> call) {
+        replies.later(checks.describe(), call, found -> found);
+    }
+
+    @Override
+    public void saveBackup(SaveBackupRequest request, StreamObserver<SaveBackupResponse> call) {
+        backups.send(request.getHaveList(), call);
+    }
+
+    @Override
+    public void readEntries(ReadEntriesRequest request, StreamObserver<ReadEntriesResponse> call) {
+        Caller caller = Caller.ofCall();
+        replies.respond(context.reads().linearizable(), replies.reader(), call, view -> {
+            caller.check(view, RequiredPermission.ADMIN);
+            return entries.read(request, view);
+        });
+    }
+
+    @Override
+    public void noteBackup(NoteBackupRequest request, StreamObserver<NoteBackupResponse> call) {
+        BackupStatus note = new BackupStatus(
+                Math.max(0, request.getGoodMs()), Math.max(0, request.getIntervalMs()), request.getContinuous());
+        replies.write(
+                context.proposals()
+                        .propose(new RecordBackup(note), Caller.ofCall().requester()),
+                call,
+                outcome -> NoteBackupResponse.getDefaultInstance());
+    }
+
+    /** The permission is not checked at apply time, and local state may lack recent changes of users. */
+    @Override
+    public void finalizeUpgrade(FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> call) {
+        Caller caller = Caller.ofCall();
+        Audit audit = Audit.ofCall();
+        CompletableFuture<UpgradeControl.Plan> done = replies.query(
+                        context.reads().linearizable(), view -> {
+                            caller.check(view, RequiredPermission.ADMIN);
+                            return request.getPlan();
+                        })
+                .thenCompose(planOnly -> planOnly ? upgrades.plan() : finalizeUpgrade(audit));
+        replies.later(done, call, AdminMessages::upgrade);
+    }
+
+    private CompletableFuture<UpgradeControl.Plan> finalizeUpgrade(Audit audit) {
+        return upgrades.finalizeUpgrade().thenApply(plan -> {
+            if (!plan.obstacles().isEmpty()) {
+                throw Status.FAILED_PRECONDITION
+                        .withDescription("cairn: nothing was finalized: " + String.join(". ", plan.obstacles()))
+                        .asRuntimeException();
+            }
+            if (plan.isReady()) {
+                audit.changed("the active versions: " + plan.target());
+            }
+            return plan;
+        });
+    }
+
+    @Override
+    public void endStreams() {
+        backups.endStreams();
+    }
+
+    /** This peer's status. Thread-safe; accesses the disk. */
+    public PeerStatusResponse status() {
+        PeerStatusResponse.Builder response = peer.status().toBuilder()
+                .setCairnVersion(Version.current())
+                .setEtcdVersion(EtcdVersion.SERVER)
+                .setBackupArchiveAgeMs(entries.archivedAgeMillis())
+                .setDbBytes(size.bytesOnDisk());
+        try (View view = context.reads().local()) {
+            response.setRevision(view.revision())
+                    .setCompactRevision(view.compactedRevision())
+                    .setUserData(AdminMessages.userData(view.usage()))
+                    .setBackupAgeMs(view.backups().ageMillis(System.currentTimeMillis()))
+                    .setBackupContinuous(view.backups().continuous())
+                    .setBackupIntervalMs(view.backups().intervalMillis());
+            response.setChecks(Checks.newBuilder()
+                    .setAgeMs(view.checks().ageMillis(System.currentTimeMillis()))
+                    .setIntervalMs(checks.interval().toMillis())
+                    .setIncomplete(view.checks().incomplete())
+                    .setDamage(checks.damage()));
+        } catch (UnavailableException e) {
+            response.setRevision(0).setCompactRevision(0).setBackupAgeMs(-1);
+        }
+        return health.judge(response.build());
+    }
+
+    /** The {@link #status()} as JSON for the HTTP port, where it is available even while the client port is closed. */
+    public String statusJson() {
+        JsonFormat.Printer printer =
+                JsonFormat.printer().preservingProtoFieldNames().alwaysPrintFieldsWithNoPresence();
+        try {
+            return printer.print(status()) + "\n";
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+}

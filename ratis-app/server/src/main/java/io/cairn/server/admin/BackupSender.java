@@ -1,0 +1,132 @@
+package io.cairn.server.admin;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.cairn.api.admin.BackupFile;
+import io.cairn.api.admin.BackupHead;
+import io.cairn.api.admin.SaveBackupResponse;
+import io.cairn.server.etcd.snapshotfile.BackupSource;
+import io.cairn.server.etcd.snapshotfile.BackupSource.PinnedFiles;
+import io.cairn.server.rpc.BackupStreams;
+import io.cairn.server.rpc.BackupStreams.Readiness;
+import io.cairn.server.rpc.Replies;
+import io.cairn.server.rpc.Streaming;
+import io.cairn.store.backup.BackupState;
+import io.cairn.store.model.CrashPoint;
+import io.cairn.store.model.StoredState;
+import io.cairn.store.snapshot.Manifest.FileSum;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+
+/** Streams the files that a caller lacks. A stalled caller blocks only its own stream, until a timeout. */
+final class BackupSender implements Streaming {
+
+    /** Large enough to keep per-message overhead low, small enough to detect a slow reader. */
+    private static final int CHUNK_BYTES = 256 << 10;
+
+    /** Each pins a snapshot and a view; operators take one backup at a time. */
+    private static final int STREAMS_MAX = 2;
+
+    private static final BackupStreams.Errors ERRORS = new BackupStreams.Errors(
+            Status.UNAVAILABLE.withDescription("cairn: this peer is stopping"),
+            Status.RESOURCE_EXHAUSTED.withDescription(
+                    "cairn: " + STREAMS_MAX + " backups are being saved from this peer"),
+            Status.DEADLINE_EXCEEDED.withDescription(
+                    "cairn: the caller read nothing for " + BackupStreams.STALL_TIMEOUT),
+            "");
+
+    private final BackupSource backups;
+    private final Supplier<String> peerName;
+    private final BackupStreams streams;
+
+    BackupSender(BackupSource backups, Supplier<String> peerName, Replies replies) {
+        this.backups = backups;
+        this.peerName = peerName;
+        this.streams = new BackupStreams("cairn-backup", STREAMS_MAX, ERRORS, replies);
+    }
+
+    void send(List<BackupFile> have, StreamObserver<SaveBackupResponse> observer) {
+        ServerCallStreamObserver<SaveBackupResponse> call = (ServerCallStreamObserver<SaveBackupResponse>) observer;
+        streams.send(
+                call,
+                backups.pinFiles(),
+                PinnedFiles::close,
+                (files, client) -> send(files, new HashSet<>(have), call, client));
+    }
+
+    private void send(
+            PinnedFiles files, Set<BackupFile> have, StreamObserver<SaveBackupResponse> call, Readiness client)
+            throws IOException, InterruptedException {
+        CrashPoint.BACKUP_PINNED.reached();
+        call.onNext(SaveBackupResponse.newBuilder().setHead(head(files)).build());
+        for (FileSum file : files.manifest().files()) {
+            if (!have.contains(message(file)) && !send(files, file, call, client)) {
+                return;
+            }
+        }
+        call.onNext(SaveBackupResponse.newBuilder().setProof(proof(files)).build());
+        call.onCompleted();
+    }
+
+    @Override
+    public void endStreams() {
+        streams.stop();
+    }
+
+    private BackupHead head(PinnedFiles files) {
+        BackupHead.Builder head = BackupHead.newBuilder()
+                .setManifest(UnsafeByteOperations.unsafeWrap(files.manifest().encode()))
+                .setRevision(files.state().revision())
+                .setPeer(peerName.get());
+        files.manifest().files().forEach(file -> head.addFiles(message(file)));
+        return head.build();
+    }
+
+    private static BackupFile message(FileSum file) {
+        return BackupFile.newBuilder()
+                .setName(file.name())
+                .setSize(file.size())
+                .setCrc32C(file.crc32c())
+                .build();
+    }
+
+    /** False when the caller has disconnected. */
+    private boolean send(PinnedFiles files, FileSum file, StreamObserver<SaveBackupResponse> call, Readiness client)
+            throws IOException, InterruptedException {
+        CRC32C sum = new CRC32C();
+        for (long at = 0; at < file.size(); at += CHUNK_BYTES) {
+            byte[] chunk = files.read(file.name(), at, (int) Math.min(CHUNK_BYTES, file.size() - at));
+            sum.update(chunk);
+            if (!client.await()) {
+                return false;
+            }
+            call.onNext(SaveBackupResponse.newBuilder()
+                    .setData(UnsafeByteOperations.unsafeWrap(chunk))
+                    .build());
+            CrashPoint.BACKUP_PART_SENT.reached();
+        }
+        if ((int) sum.getValue() != file.crc32c()) {
+            throw new IOException(file.name() + " of this peer's snapshot is corrupt");
+        }
+        return true;
+    }
+
+    private ByteString proof(PinnedFiles files) {
+        StoredState state = files.state();
+        BackupState proof = new BackupState(
+                peerName.get(),
+                state.revision(),
+                state.compactedRevision(),
+                files.hash(),
+                files.lineage(),
+                files.timeMillis());
+        return UnsafeByteOperations.unsafeWrap(proof.encode());
+    }
+}

@@ -1,0 +1,104 @@
+package io.cairn.server.admin;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.cairn.api.admin.CommittedEntries;
+import io.cairn.api.admin.CommittedEntry;
+import io.cairn.api.admin.RaftMember;
+import io.cairn.api.admin.RaftMembers;
+import io.cairn.api.admin.ReadEntriesRequest;
+import io.cairn.api.admin.ReadEntriesResponse;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.AppliedRaftLog;
+import io.cairn.store.View;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.grpc.Status;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves committed entries to whoever archives the Raft log, and remembers how far behind that is. The age is not replicated:
+ * each report would be an entry to archive. Thread-safe.
+ */
+public final class EntrySender {
+    /** Bounds the memory of a call; one entry may exceed it. */
+    private static final int PAGE_BYTES = 1 << 20;
+
+    private record Report(long ageMillis, long nanos) {}
+
+    private final AppliedRaftLog log;
+    private final LongSupplier clusterId;
+    private final Clock clock;
+    private volatile @Nullable Report report;
+
+    public EntrySender(AppliedRaftLog log, LongSupplier clusterId, Clock clock) {
+        this.log = log;
+        this.clusterId = clusterId;
+        this.clock = clock;
+    }
+
+    /** Milliseconds since the archive had all acknowledged writes; -1 if no archiver has told this peer. */
+    public long archivedAgeMillis() {
+        Report last = report;
+        return last == null ? -1 : last.ageMillis() + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - last.nanos());
+    }
+
+    /** Reads the disk. The view must be linearizable, or a partitioned peer would look like an idle cluster. */
+    ReadEntriesResponse read(ReadEntriesRequest request, View view) {
+        CommittedEntries.Builder entries = CommittedEntries.newBuilder()
+                .setClusterId(clusterId.getAsLong())
+                .setStateIndex(view.lastEntry().index())
+                .setRevision(view.revision())
+                .setTimeMs(view.timeMillis())
+                .setChecksum(view.checksum());
+        if (request.getClusterId() == entries.getClusterId()) {
+            if (request.hasArchivedAgeMs() && request.getArchivedAgeMs() >= 0) {
+                report = new Report(request.getArchivedAgeMs(), clock.nanoTime());
+            }
+            AppliedRaftLog.Page page = page(request.getFirstIndex(), entries.getStateIndex());
+            entries.setFirstIndex(page.firstIndex());
+            page.entries().forEach(entry -> entries.addEntries(message(entry)));
+        }
+        return ReadEntriesResponse.newBuilder()
+                .setEntries(entries.build().toByteString())
+                .build();
+    }
+
+    private AppliedRaftLog.Page page(long firstIndex, long lastIndex) {
+        try {
+            return log.read(firstIndex, lastIndex, PAGE_BYTES);
+        } catch (IOException e) {
+            throw Status.DATA_LOSS
+                    .withDescription("cairn: cannot read this peer's Raft log: " + e.getMessage())
+                    .asRuntimeException();
+        }
+    }
+
+    private static CommittedEntry message(AppliedRaftLog.StoredEntry entry) {
+        CommittedEntry.Builder message = CommittedEntry.newBuilder().setTerm(entry.term());
+        ByteBuffer commands = entry.commands();
+        Configuration configuration = entry.configuration();
+        if (commands != null) {
+            message.setCommands(UnsafeByteOperations.unsafeWrap(commands));
+        } else if (configuration != null) {
+            message.setConfiguration(RaftMembers.newBuilder()
+                    .addAllCurrent(members(configuration.current()))
+                    .addAllPrevious(members(configuration.previous())));
+        }
+        return message.build();
+    }
+
+    private static List<RaftMember> members(List<Participant> participants) {
+        return participants.stream()
+                .map(member -> RaftMember.newBuilder()
+                        .setId(member.id())
+                        .setAddress(member.address())
+                        .setVoter(member.voter())
+                        .build())
+                .toList();
+    }
+}

@@ -1,0 +1,88 @@
+package io.cairn.server.admin;
+
+import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.Role;
+import io.cairn.consensus.ConsensusOptions;
+import io.cairn.consensus.Replica;
+import io.cairn.consensus.ReplicaStatus;
+import io.cairn.consensus.SnapshotControl.SnapshotMetadata;
+import io.cairn.consensus.bootstrap.RepairEvidence;
+import io.cairn.server.rpc.PeerInfo;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Reports the log's status in the terms of the client API.
+ *
+ * @param serves whether the client port is open
+ */
+public record ReplicaInfo(Replica replica, ConsensusOptions options, BooleanSupplier serves) implements PeerInfo {
+    @Override
+    public long memberId() {
+        return replica.memberId();
+    }
+
+    @Override
+    public long clusterId() {
+        return replica.clusterId();
+    }
+
+    @Override
+    public long term() {
+        return replica.raft().term();
+    }
+
+    @Override
+    public long leaderId() {
+        return replica.followedLeader();
+    }
+
+    @Override
+    public Role role() {
+        return switch (replica.role()) {
+            case LEADER -> Role.LEADER;
+            case FOLLOWER -> Role.FOLLOWER;
+            case CANDIDATE -> Role.CANDIDATE;
+            case LISTENER -> Role.LISTENER;
+        };
+    }
+
+    @Override
+    public PeerStatusResponse status() {
+        ReplicaStatus status = replica.status();
+        SnapshotMetadata snapshot = status.snapshot();
+        String reason = status.notReady().isEmpty() && !serves.getAsBoolean()
+                ? "the client port is not open"
+                : status.notReady();
+        PeerStatusResponse.Builder response = PeerStatusResponse.newBuilder();
+        RepairEvidence.in(options.dataDir())
+                .recentTime()
+                .ifPresent(
+                        time -> response.setRepairAgeMs(Math.max(0, System.currentTimeMillis() - time.toEpochMilli())));
+        return response.setName(options.name())
+                .setId(memberId())
+                .setClusterId(clusterId())
+                .setRole(role())
+                .setLeaderId(replica.raft().leader())
+                .setTerm(term())
+                .setIndex(status.raftLog().lastIndex())
+                .setCommit(status.commit())
+                .setApplied(status.applied())
+                .setLag(Math.max(0, status.commit() - status.applied()))
+                .setSnapshotIndex(snapshot == null ? 0 : snapshot.lastIncluded().index())
+                .setSnapshotAgeMs(
+                        snapshot == null ? -1 : Math.max(0, System.currentTimeMillis() - snapshot.createdMillis()))
+                .setRaftLogStartIndex(status.raftLog().firstIndex())
+                .setRaftLogBytes(status.raftLog().bytes())
+                .setRaftLogMaxBytes(options.snapshots().raftLogMaxBytes())
+                .setToleratedFailures(status.toleratedFailures())
+                .setReady(reason.isEmpty())
+                .setReason(reason)
+                .setActiveVersions(AdminMessages.versions(status.active()))
+                .setSupportedVersions(AdminMessages.versions(status.supported()))
+                .setClockSkewMs(status.clockSkewMillis())
+                .setDisk(AdminMessages.disk(status.disk()))
+                .addAllTransfers(
+                        status.transfers().stream().map(AdminMessages::transfer).toList())
+                .build();
+    }
+}

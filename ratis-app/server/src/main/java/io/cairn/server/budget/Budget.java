@@ -1,0 +1,129 @@
+package io.cairn.server.budget;
+
+import io.cairn.consensus.ClientId;
+import io.cairn.consensus.propose.FairQueue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * A number of bytes that clients share. What can wait is {@linkplain #acquire acquired} in turns. What has already
+ * arrived is {@linkplain #charge charged} regardless, and may overdraw the budget to twice its limit before connections
+ * are closed. Thread-safe; never blocks.
+ */
+public final class Budget {
+    /** A shortage is remembered for longer than connections take between two checks for stalled transfers. */
+    private static final long SHORTAGE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private record Claim(Account owner, long bytes, Runnable granted) {}
+
+    private final String name;
+    private final LongUnaryOperator limit;
+
+    /** Bounded by the open connections, which have one claim each, or one for each pipelined request. */
+    private final FairQueue<Claim> claims = new FairQueue<>();
+
+    private long used;
+    private long shortages;
+    private long lastShortage;
+
+    public Budget(String name, long limitBytes) {
+        this(name, used -> limitBytes);
+    }
+
+    /** @param limit gives the current limit from the bytes in use */
+    Budget(String name, LongUnaryOperator limit) {
+        this.name = name;
+        this.limit = limit;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public synchronized long limit() {
+        return limit.applyAsLong(used);
+    }
+
+    public synchronized long used() {
+        return used;
+    }
+
+    /** How often bytes were requested and not available at once. */
+    public synchronized long shortages() {
+        return shortages;
+    }
+
+    /** Whether {@link #tryAcquire} would succeed; if not, that counts as a shortage. */
+    public synchronized boolean hasAvailable(long bytes) {
+        if (claims.isEmpty() && used + bytes <= limit()) {
+            return true;
+        }
+        shortages++;
+        lastShortage = System.nanoTime();
+        return false;
+    }
+
+    /** Takes the bytes if they are available and no claim is waiting. */
+    public synchronized boolean tryAcquire(long bytes) {
+        boolean available = hasAvailable(bytes);
+        if (available) {
+            used += bytes;
+        }
+        return available;
+    }
+
+    /**
+     * Takes the bytes when it is the client's turn. A claim above half the limit is granted once half is available, so
+     * that none waits for an idle peer.
+     *
+     * @param granted runs on any thread, possibly before this method returns; must not block
+     */
+    void acquire(Account owner, ClientId client, long bytes, Runnable granted) {
+        synchronized (this) {
+            claims.add(client, new Claim(owner, bytes, granted), bytes);
+        }
+        release(0);
+    }
+
+    synchronized void withdrawClaimsOf(Account owner) {
+        claims.removeIf(claim -> claim.owner() == owner);
+    }
+
+    /** Takes the bytes whether or not they are available. Returns false if the budget is overdrawn. */
+    public synchronized boolean charge(long bytes) {
+        used += bytes;
+        return used <= 2 * limit();
+    }
+
+    public void release(long bytes) {
+        for (Claim claim : grantAfter(bytes)) {
+            claim.granted().run();
+        }
+    }
+
+    private synchronized List<Claim> grantAfter(long released) {
+        used -= released;
+        if (claims.isEmpty()) {
+            return List.of();
+        }
+        List<Claim> granted = new ArrayList<>();
+        long limit = limit();
+        for (Claim next = claims.peek();
+                next != null && used + Math.min(next.bytes(), limit / 2) <= limit;
+                next = claims.peek()) {
+            claims.poll();
+            used += next.bytes();
+            granted.add(next);
+        }
+        return granted;
+    }
+
+    /** Whether there is a shortage, or was one a moment ago. */
+    public synchronized boolean isContended() {
+        return !claims.isEmpty()
+                || used > Math.max(0, limit())
+                || shortages > 0 && System.nanoTime() - lastShortage < SHORTAGE_NANOS;
+    }
+}

@@ -1,0 +1,17 @@
+package io.cairn.server.budget;
+
+import io.netty.channel.Channel;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+
+/** A client's address, for logs and statistics. */
+public final class ClientAddress {
+    /** Clients of a Unix socket have no address, but they are on this machine. */
+    private static final InetSocketAddress LOCAL = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+
+    private ClientAddress() {}
+
+    public static InetSocketAddress of(Channel connection) {
+        return connection.remoteAddress() instanceof InetSocketAddress remote ? remote : LOCAL;
+    }
+}

@@ -1,0 +1,235 @@
+package io.cairn.server.budget;
+
+import io.cairn.common.WarningThrottle;
+import io.cairn.consensus.ClientId;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.util.AttributeKey;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What one connection holds of its port's budgets. The connection is closed if it stops making progress with bytes that
+ * others are short of. The accounts and {@link #abort} are thread-safe; all else is for the connection's event loop.
+ */
+public final class ConnectionMemory {
+    /** A healthy client sends a request, or reads some of a response, much sooner. */
+    public static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
+
+    /** For a request that is complete. Longer than any read or write may take, so that an election closes nothing. */
+    private static final Duration HANDLING_TIMEOUT = Duration.ofSeconds(15);
+
+    /** Less than this is no progress: a client could otherwise hold a budget with a byte now and then. */
+    private static final int PROGRESS_BYTES = 16 << 10;
+
+    private static final long POLL_SECONDS = 1;
+
+    /** Calls that a connection may always have, such as a watch, a lease's renewals and a request beside them. */
+    private static final int CALLS_ALLOWED = 3;
+
+    /** The most that those may cost each. */
+    private static final long ALLOWED_CALL_BYTES = 12 << 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionMemory.class);
+    private static final WarningThrottle CLOSINGS = new WarningThrottle();
+    private static final AttributeKey<ConnectionMemory> KEY = AttributeKey.valueOf(ConnectionMemory.class, "memory");
+
+    private final Channel channel;
+    private final PortBudgets budgets;
+    private final Account state;
+    private final Account requests;
+    private final Account buffers;
+    private final Account responses;
+
+    private final Set<Transfer> transfers = new HashSet<>();
+
+    private boolean polling;
+    private volatile boolean aborted;
+    private volatile int calls;
+    private volatile long idleSince = System.nanoTime();
+
+    private ConnectionMemory(Channel channel, PortBudgets budgets) {
+        this.channel = channel;
+        this.budgets = budgets;
+        ClientId client = new ClientId.Connection(ClientAddress.of(channel));
+        state = new Account(budgets.connections(), client);
+        requests = new Account(budgets.requests(), client);
+        buffers = new Account(budgets.buffers(), client);
+        responses = new Account(budgets.responses(), client);
+    }
+
+    static ConnectionMemory attach(Channel channel, PortBudgets budgets) {
+        ConnectionMemory memory = new ConnectionMemory(channel, budgets);
+        channel.attr(KEY).set(memory);
+        channel.closeFuture().addListener(closed -> memory.closeAccounts());
+        return memory;
+    }
+
+    /** For a channel that was passed to {@link PortBudgets#admit}. */
+    public static ConnectionMemory of(Channel channel) {
+        return Objects.requireNonNull(channel.attr(KEY).get(), "the connection was not admitted");
+    }
+
+    public Account requests() {
+        return requests;
+    }
+
+    public Account buffers() {
+        return buffers;
+    }
+
+    public Account responses() {
+        return responses;
+    }
+
+    public Spools spools() {
+        return budgets.spools();
+    }
+
+    /** Charges state that the connection keeps until it closes. If there is no memory for it, closes it now. */
+    public void grow(long bytes) {
+        if (!acquireState(bytes)) {
+            abort("could not be admitted", state.budget());
+        }
+    }
+
+    /** Charges the state of a call. If it returns false, the call must be rejected. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes.
+    public boolean beginCall(long bytes) {
+        boolean admitted = calls < CALLS_ALLOWED && bytes <= ALLOWED_CALL_BYTES ? allow(bytes) : acquireState(bytes);
+        calls += admitted ? 1 : 0;
+        return admitted;
+    }
+
+    /** @param bytes as passed to {@link #beginCall} */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes.
+    public void endCall(long bytes) {
+        state.release(bytes);
+        idleSince = System.nanoTime();
+        calls--;
+    }
+
+    private boolean allow(long bytes) {
+        state.charge(bytes);
+        return true;
+    }
+
+    private boolean acquireState(long bytes) {
+        while (!state.tryAcquire(bytes)) {
+            if (aborted || !channel.isOpen() || !budgets.evictIdleOtherThan(this)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    boolean isIdle() {
+        return calls == 0;
+    }
+
+    long idleSince() {
+        return idleSince;
+    }
+
+    /** Charges bytes that have already arrived or been produced, and closes the connection if it overdraws. */
+    public void charge(Account account, long bytes) {
+        if (!account.charge(bytes)) {
+            abort("held too much", account.budget());
+        }
+    }
+
+    /** Starts timing something that holds bytes of the budget until the client does its part. */
+    public Transfer begin(Budget budget) {
+        Transfer transfer = new Transfer(budget);
+        transfer.progress();
+        transfers.add(transfer);
+        pollLater();
+        return transfer;
+    }
+
+    private void poll() {
+        long now = channel.eventLoop().ticker().nanoTime();
+        for (Transfer transfer : transfers) {
+            if (now - transfer.deadline >= 0 && transfer.budget.isContended()) {
+                abort("made no progress", transfer.budget);
+                return;
+            }
+        }
+        polling = false;
+        pollLater();
+    }
+
+    private void pollLater() {
+        if (!polling && !transfers.isEmpty() && channel.isOpen()) {
+            polling = true;
+            channel.eventLoop().schedule(this::poll, POLL_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Closes the connection at once; HTTP/2 would wait for its calls to end. */
+    void abort(String why, Budget budget) {
+        if (aborted || !channel.isOpen()) {
+            return;
+        }
+        aborted = true;
+        CLOSINGS.log(
+                LOG::warn,
+                "closing the connection of " + ClientAddress.of(channel) + " to the " + budgets.port() + " port: it "
+                        + why + ", and the " + budget.name() + " budget is exhausted");
+        state.close();
+        channel.eventLoop().execute(() -> {
+            ChannelHandlerContext first = channel.pipeline().firstContext();
+            if (first != null) {
+                first.close();
+            }
+        });
+    }
+
+    private void closeAccounts() {
+        List.of(state, requests, buffers, responses).forEach(Account::close);
+    }
+
+    /** See {@link #begin}. */
+    public final class Transfer {
+        private final Budget budget;
+        private long deadline;
+        private long movedBytes;
+
+        private Transfer(Budget budget) {
+            this.budget = budget;
+        }
+
+        /** Restarts the timeout. */
+        public void progress() {
+            allow(STALL_TIMEOUT);
+        }
+
+        /** Restarts the timeout once enough bytes have moved. */
+        public void moved(long bytes) {
+            movedBytes += bytes;
+            if (movedBytes >= PROGRESS_BYTES) {
+                progress();
+            }
+        }
+
+        /** The request is complete, and it is the peer's turn. */
+        public void received() {
+            allow(HANDLING_TIMEOUT);
+        }
+
+        private void allow(Duration timeout) {
+            movedBytes = 0;
+            deadline = channel.eventLoop().ticker().nanoTime() + timeout.toNanos();
+        }
+
+        public void end() {
+            transfers.remove(this);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.cairn.server.budget;
+
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.consensus.ClientId;
+import io.cairn.consensus.propose.FairQueue;
+import java.time.Duration;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/** A fixed number of threads at which clients take turns, one task each. Thread-safe. */
+public final class FairPool {
+    private final int waitingMax;
+    private final FairQueue<Runnable> queue = new FairQueue<>();
+
+    /** Holds one anonymous turn for each task in the fair queue, which bounds it. */
+    private final ThreadPoolExecutor threads;
+
+    private final Runnable turn = this::runNext;
+
+    /** @param waitingMax tasks that may wait; as many again are accepted from clients that have none waiting */
+    public FairPool(String name, int threads, int waitingMax) {
+        this.waitingMax = waitingMax;
+        this.threads = new ThreadPoolExecutor(
+                threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named(name));
+    }
+
+    /** @throws RejectedExecutionException if the queue is full or the pool has stopped */
+    public void execute(ClientId client, Runnable task) {
+        synchronized (queue) {
+            if (threads.isShutdown() || queue.size() >= (queue.has(client) ? waitingMax : 2 * waitingMax)) {
+                throw new RejectedExecutionException();
+            }
+            queue.add(client, task, 1);
+        }
+        threads.execute(turn);
+    }
+
+    private void runNext() {
+        Runnable task;
+        synchronized (queue) {
+            task = queue.poll();
+        }
+        if (task != null) {
+            task.run();
+        }
+    }
+
+    /** Drops the tasks that wait, and interrupts those that run. */
+    public void stop() {
+        threads.shutdownNow();
+    }
+
+    public void awaitStop(Duration timeout) throws InterruptedException {
+        threads.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+}

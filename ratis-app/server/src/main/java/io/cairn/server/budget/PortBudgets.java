@@ -1,0 +1,120 @@
+package io.cairn.server.budget;
+
+import io.cairn.consensus.MemoryPlan;
+import io.netty.channel.Channel;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Everything that the clients of one port can make a peer hold. Ports share nothing, so that the callers of one cannot
+ * use up another's memory. docs/operations.md says what happens when each budget is exhausted. Thread-safe.
+ */
+public final class PortBudgets {
+    /** The state of a connection in Netty and gRPC. */
+    private static final long CONNECTION_BYTES = 12 << 10;
+
+    /** With the buffers of a TLS engine. */
+    private static final long TLS_CONNECTION_BYTES = 32 << 10;
+
+    /** For each budget of the metrics port: a few hundred connections, or a dozen scrapes at once. */
+    private static final long METRICS_PORT_BYTES = 4 << 20;
+
+    private final String port;
+    private final Budget connections;
+    private final Budget requests;
+    private final Budget buffers;
+    private final Budget renewals;
+    private final Budget responses;
+    private final Spools spools;
+    private final Set<ConnectionMemory> open = ConcurrentHashMap.newKeySet();
+
+    /**
+     * The most that may be held, in bytes.
+     *
+     * @param connections for the state of connections and calls
+     * @param requests for requests, from their first byte until their response is sent
+     * @param responses for responses that clients have not read yet
+     */
+    public record Sizes(long connections, long requests, long responses) {}
+
+    public PortBudgets(String port, Sizes sizes, SpoolDisk disk) {
+        this.port = port;
+        connections = new Budget("connections", sizes.connections());
+        // The halves leave space for overdrawing.
+        requests = new Budget("requests", sizes.requests() / 2);
+        buffers = new Budget("buffers", sizes.requests() / 4);
+        renewals = new Budget("renewals", sizes.requests() / 8);
+        responses = new Budget("responses", sizes.responses() / 2);
+        spools = new Spools(responses, disk);
+    }
+
+    public static PortBudgets ofClientPort(MemoryPlan plan, SpoolDisk disk) {
+        Sizes sizes = new Sizes(plan.connectionBytes(), plan.requestBytes(), plan.responseBytes());
+        return new PortBudgets("client", sizes, disk);
+    }
+
+    /** It takes no request bodies. */
+    public static PortBudgets ofMetricsPort(SpoolDisk disk) {
+        return new PortBudgets("metrics", new Sizes(METRICS_PORT_BYTES, 0, METRICS_PORT_BYTES), disk);
+    }
+
+    public String port() {
+        return port;
+    }
+
+    /** The state of open connections and calls. */
+    public Budget connections() {
+        return connections;
+    }
+
+    /** Requests whose turn has come. */
+    public Budget requests() {
+        return requests;
+    }
+
+    /** What clients have sent before their turn, and unfinished frames. */
+    public Budget buffers() {
+        return buffers;
+    }
+
+    /** Lease renewals that streams have in progress. */
+    public Budget renewals() {
+        return renewals;
+    }
+
+    /** Responses in memory. */
+    public Budget responses() {
+        return responses;
+    }
+
+    public Spools spools() {
+        return spools;
+    }
+
+    public List<Budget> all() {
+        return List.of(connections, requests, buffers, renewals, responses, spools.disk());
+    }
+
+    /**
+     * Charges a new connection, which {@link ConnectionMemory#of} finds from then on. Closes it if the budget is exhausted
+     * by connections that are all busy. Call it on the connection's event loop.
+     */
+    public void admit(Channel channel, boolean tls) {
+        ConnectionMemory memory = ConnectionMemory.attach(channel, this);
+        memory.grow(tls ? TLS_CONNECTION_BYTES : CONNECTION_BYTES);
+        open.add(memory);
+        channel.closeFuture().addListener(closed -> open.remove(memory));
+    }
+
+    /** Closes the connection that has had no call for longest; false if all but the given one have calls. */
+    boolean evictIdleOtherThan(ConnectionMemory requester) {
+        Optional<ConnectionMemory> idle = open.stream()
+                .filter(other -> other != requester && other.isIdle())
+                .min(Comparator.comparingLong(ConnectionMemory::idleSince));
+        idle.filter(open::remove).ifPresent(evicted -> evicted.abort("was idle", connections));
+        return idle.isPresent();
+    }
+}

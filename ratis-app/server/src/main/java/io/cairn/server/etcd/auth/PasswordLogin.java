@@ -1,0 +1,100 @@
+package io.cairn.server.etcd.auth;
+
+import io.cairn.consensus.Requester;
+import io.cairn.consensus.TooStaleException;
+import io.cairn.server.rpc.EtcdError;
+import io.cairn.server.rpc.ServiceContext;
+import io.cairn.store.View;
+import io.cairn.store.model.PasswordHash;
+import io.cairn.store.model.TokenKey;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Exchanges passwords for tokens. Thread-safe; never blocks. */
+record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens) {
+    private static final Status NO_PASSWORD_USER =
+            Status.UNKNOWN.withDescription("auth: authentication failed, password was given for no password user");
+
+    /** Not final, unlike etcd's rejection: the password may be newer than this state, so clients try another peer. */
+    private static final Status UNCONFIRMED_REJECTION = Status.UNAVAILABLE.withDescription(
+            "cairn: no leader, and the user ID or password is invalid in this peer's last state");
+
+    /** @param revision the store's revision */
+    record Granted(String token, long revision) {}
+
+    /** @param password null if there is no such user */
+    private record Credentials(TokenKey key, @Nullable PasswordHash password, long authRevision, long revision) {}
+
+    /**
+     * Fails with the client-facing error. Sees every earlier password change, made through any peer, unless this peer has
+     * no leader: then its own state decides, so that operators can diagnose an outage. A token for a former password is
+     * accepted only against a state in which that password was current, and never to change keys, users or members.
+     */
+    CompletableFuture<Granted> authenticate(Requester requester, String user, String password) {
+        Function<View, Credentials> query = view -> credentials(view, user);
+        if (context.peer().leaderId() != 0) {
+            return check(context.replies().query(context.reads().linearizable(), query), requester, user, password);
+        }
+        // Waits briefly for the barrier, in case this is only an election.
+        return check(context.replies().query(context.reads().fresh(Duration.ZERO), query), requester, user, password)
+                .exceptionallyCompose(failure -> cause(failure) instanceof TooStaleException
+                        ? checkLocally(query, requester, user, password)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<Granted> checkLocally(
+            Function<View, Credentials> query, Requester requester, String user, String password) {
+        return check(
+                        context.replies()
+                                .query(
+                                        CompletableFuture.completedFuture(
+                                                context.reads().local()),
+                                        query),
+                        requester,
+                        user,
+                        password)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        isRejection(failure) ? UNCONFIRMED_REJECTION.asRuntimeException() : failure));
+    }
+
+    private CompletableFuture<Granted> check(
+            CompletableFuture<Credentials> found, Requester requester, String user, String password) {
+        return found.thenCompose(known -> passwords
+                .matches(requester, user, password, known.password())
+                .thenApply(matches -> {
+                    if (!matches || known.password() == null) {
+                        throw EtcdError.AUTH_FAILED.exception();
+                    }
+                    return new Granted(
+                            tokens.issue(known.key(), user, known.password(), known.authRevision()), known.revision());
+                }));
+    }
+
+    /** Whether a login failed because of the credentials rather than the state of the cluster. */
+    static boolean isRejection(@Nullable Throwable failure) {
+        return cause(failure) instanceof StatusRuntimeException status
+                && List.of(NO_PASSWORD_USER, UNCONFIRMED_REJECTION, EtcdError.AUTH_FAILED.status())
+                        .contains(status.getStatus());
+    }
+
+    private static @Nullable Throwable cause(@Nullable Throwable failure) {
+        return failure instanceof CompletionException ? failure.getCause() : failure;
+    }
+
+    private static Credentials credentials(View view, String user) {
+        TokenKey key = view.auth().tokenKey();
+        if (key == null) {
+            throw EtcdError.AUTH_NOT_ENABLED.exception();
+        }
+        if (view.auth().isWithoutPassword(user)) {
+            throw NO_PASSWORD_USER.asRuntimeException();
+        }
+        return new Credentials(key, view.auth().passwordOf(user), view.auth().revision(), view.revision());
+    }
+}

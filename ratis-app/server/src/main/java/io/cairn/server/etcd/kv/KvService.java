@@ -1,0 +1,202 @@
+package io.cairn.server.etcd.kv;
+
+import io.cairn.api.etcd.CompactionRequest;
+import io.cairn.api.etcd.CompactionResponse;
+import io.cairn.api.etcd.DeleteRangeRequest;
+import io.cairn.api.etcd.DeleteRangeResponse;
+import io.cairn.api.etcd.KVGrpc;
+import io.cairn.api.etcd.PutRequest;
+import io.cairn.api.etcd.PutResponse;
+import io.cairn.api.etcd.RangeRequest;
+import io.cairn.api.etcd.RangeResponse;
+import io.cairn.api.etcd.RangeStreamResponse;
+import io.cairn.api.etcd.TxnRequest;
+import io.cairn.api.etcd.TxnResponse;
+import io.cairn.consensus.UnavailableException;
+import io.cairn.server.metrics.KvCounts;
+import io.cairn.server.rpc.Caller;
+import io.cairn.server.rpc.EtcdError;
+import io.cairn.server.rpc.MaxStaleness;
+import io.cairn.server.rpc.Replies;
+import io.cairn.server.rpc.ServiceContext;
+import io.cairn.server.space.PhysicalCompaction;
+import io.cairn.store.View;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Command.Compact;
+import io.cairn.store.command.Operation.Range;
+import io.cairn.store.command.Operation.Txn;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.command.RequiredPermission;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** etcd's KV service. Handlers run on event loops and never block. */
+public final class KvService extends KVGrpc.KVImplBase {
+    /** Deleting the rows of a huge compaction takes minutes; a client that waits longer has its own deadline. */
+    private static final long PHYSICAL_WAIT_MINUTES = 10;
+
+    private final ServiceContext context;
+    private final PhysicalCompaction compaction;
+
+    private final KvCounts counts;
+    private final KvResponses responses;
+    private final Replies replies;
+
+    /** @param counts counts reads; commands are counted where they are applied */
+    public KvService(ServiceContext context, PhysicalCompaction compaction, KvCounts counts) {
+        this.context = context;
+        this.compaction = compaction;
+        this.counts = counts;
+        this.responses = new KvResponses(context);
+        this.replies = context.replies();
+    }
+
+    @Override
+    public void range(RangeRequest request, StreamObserver<RangeResponse> call) {
+        EtcdError error = context.peer().isLearner() && !request.getSerializable()
+                ? EtcdError.LEARNER
+                : KvValidation.check(request);
+        if (error != null) {
+            call.onError(error.exception());
+            return;
+        }
+        Range range = KvRequests.range(request);
+        Caller caller = Caller.ofCall();
+        Function<View, RangeResponse> response = view -> range(caller, range, view);
+        boolean lookup = range.range().isSingle() && range.revision() <= 0;
+        if (!lookup || MaxStaleness.ofCall() != null) {
+            replies.encode(context.view(request.getSerializable(), range.revision()), call, (view, attempt, out) -> {
+                caller.check(view, new RequiredPermission.Execute(range));
+                counts.add(new RangeEncoder(view, attempt, context).range(range, out));
+            });
+        } else if (request.getSerializable()) {
+            replies.respond(context.reads().local(), call, response);
+        } else {
+            replies.respond(context.reads().linearizable(), replies.replier(), call, response);
+        }
+    }
+
+    private RangeResponse range(Caller caller, Range range, View view) {
+        caller.check(view, new RequiredPermission.Execute(range));
+        return responses.range(counted(view.range(range)));
+    }
+
+    @Override
+    public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> call) {
+        EtcdError error = KvValidation.check(request);
+        Status rejected = error != null ? error.status() : RangeStream.check(request);
+        if (rejected != null) {
+            call.onError(rejected.asRuntimeException());
+            return;
+        }
+        Range range = KvRequests.range(request);
+        Caller caller = Caller.ofCall();
+        if (request.getCountOnly()) {
+            replies.respond(
+                    context.view(request.getSerializable(), range.revision()),
+                    replies.reader(),
+                    call,
+                    view -> RangeStreamResponse.newBuilder()
+                            .setRangeResponse(range(caller, range, view))
+                            .build());
+            return;
+        }
+        ServerCallStreamObserver<RangeStreamResponse> observer = (ServerCallStreamObserver<RangeStreamResponse>) call;
+        RangeStream stream = new RangeStream(context, caller, range, observer);
+        observer.setOnReadyHandler(stream::ready);
+        stream.begin(context.view(request.getSerializable(), range.revision()));
+    }
+
+    @Override
+    public void put(PutRequest request, StreamObserver<PutResponse> call) {
+        if (!context.rejectIfInvalid(call, KvValidation.check(request), request)) {
+            write(KvRequests.put(request), call, responses::put);
+        }
+    }
+
+    @Override
+    public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> call) {
+        if (!context.rejectIfInvalid(call, KvValidation.check(request), request)) {
+            write(KvRequests.deleteRange(request), call, responses::deleteRange);
+        }
+    }
+
+    @Override
+    public void txn(TxnRequest request, StreamObserver<TxnResponse> call) {
+        boolean readOnly = TxnValidation.isReadOnly(request);
+        EtcdError error = TxnValidation.check(request, context.limits().txnOps());
+        if (error == null && !readOnly) {
+            error = context.limits().checkSize(request);
+        }
+        if (error != null) {
+            call.onError(error.exception());
+            return;
+        }
+        Txn txn = KvRequests.txn(request);
+        if (readOnly) {
+            boolean serializable = TxnValidation.isSerializable(request);
+            Caller caller = Caller.ofCall();
+            replies.encode(
+                    context.view(serializable, TxnValidation.highestRevision(request)), call, (view, attempt, out) -> {
+                        caller.check(view, new RequiredPermission.Execute(txn));
+                        counts.add(new RangeEncoder(view, attempt, context).txn(txn, out));
+                    });
+        } else {
+            write(txn, call, responses::txn);
+        }
+    }
+
+    @Override
+    public void compact(CompactionRequest request, StreamObserver<CompactionResponse> call) {
+        Caller caller = Caller.ofCall();
+        CompletableFuture<Outcome> outcome = caller.propose(context.proposals(), new Compact(request.getRevision()));
+        if (request.getPhysical()) {
+            outcome = outcome.thenCompose(applied -> afterDeletion(caller, request.getRevision(), applied));
+        }
+        replies.write(outcome, call, responses::compact);
+    }
+
+    /** Waits even if the revision was already compacted: that compaction may still be deleting rows. */
+    private CompletableFuture<Outcome> afterDeletion(Caller caller, long revision, Outcome applied) {
+        EtcdError error = applied instanceof Outcome.Rejected rejected ? EtcdError.of(rejected.reason()) : null;
+        if (error != null && error != EtcdError.COMPACTED) {
+            return CompletableFuture.completedFuture(applied);
+        }
+        return compaction
+                .done(revision, caller.requester())
+                .thenApply(deleted -> applied)
+                .orTimeout(PHYSICAL_WAIT_MINUTES, TimeUnit.MINUTES);
+    }
+
+    private Outcome counted(Outcome read) {
+        counts.add(Replies.accepted(read));
+        return read;
+    }
+
+    private <R> void write(Command command, StreamObserver<R> call, Function<Outcome, R> response) {
+        Caller caller = Caller.ofCall();
+        CompletableFuture<Outcome> outcome = caller.propose(context.proposals(), command);
+        if (context.reads().tokenKey() != null) {
+            outcome = outcome.exceptionally(failure -> {
+                throw failed(caller, command, failure);
+            });
+        }
+        replies.write(outcome, call, response);
+    }
+
+    /** As in etcd, a permission error takes precedence over NO_SPACE. */
+    private RuntimeException failed(Caller caller, Command command, Throwable failure) {
+        if (failure instanceof UnavailableException unavailable
+                && unavailable.reason() == UnavailableException.Reason.NO_SPACE) {
+            try (View view = context.reads().local()) {
+                caller.check(view, RequiredPermission.of(command));
+            }
+        }
+        return failure instanceof RuntimeException known ? known : new CompletionException(failure);
+    }
+}

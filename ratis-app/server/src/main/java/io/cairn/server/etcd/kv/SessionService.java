@@ -1,0 +1,114 @@
+package io.cairn.server.etcd.kv;
+
+import io.cairn.api.etcd.DeleteRangeRequest;
+import io.cairn.api.etcd.DeleteRangeResponse;
+import io.cairn.api.etcd.KVGrpc;
+import io.cairn.api.etcd.PutRequest;
+import io.cairn.api.etcd.PutResponse;
+import io.cairn.api.etcd.TxnRequest;
+import io.cairn.api.etcd.TxnResponse;
+import io.cairn.api.session.OpenSessionRequest;
+import io.cairn.api.session.OpenSessionResponse;
+import io.cairn.api.session.SessionGrpc;
+import io.cairn.consensus.Requester;
+import io.cairn.server.metrics.KvCounts;
+import io.cairn.server.rpc.Caller;
+import io.cairn.server.rpc.RequestIds;
+import io.cairn.server.rpc.ServiceContext;
+import io.cairn.server.space.PhysicalCompaction;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Command.OpenSession;
+import io.cairn.store.command.Command.RequestId;
+import io.cairn.store.command.Command.SessionWrite;
+import io.cairn.store.command.Command.UserCommand;
+import io.cairn.store.command.Outcome;
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.security.SecureRandom;
+import java.util.concurrent.CompletableFuture;
+
+/** cairn.v1.Session: the writes of the KV service, applied once however often they are sent. Never blocks. */
+public final class SessionService implements SessionGrpc.AsyncService, BindableService {
+    private static final Status EXPIRED = Status.ABORTED.withDescription("cairn: the session has expired");
+    private static final Status APPLIED =
+            Status.ALREADY_EXISTS.withDescription("cairn: the write was applied, but its answer was lost");
+
+    private final ServiceContext context;
+    private final KvService keys;
+
+    private final SecureRandom random = new SecureRandom();
+
+    public SessionService(ServiceContext context, PhysicalCompaction compaction, KvCounts counts) {
+        this.context = context;
+        this.keys = new KvService(context.withProposals(this::proposeOnce), compaction, counts);
+    }
+
+    /** Maps a full method name of this service to its etcd equivalent; returns other names unchanged. */
+    public static String etcdName(String method) {
+        boolean write = method.startsWith(SessionGrpc.SERVICE_NAME + "/")
+                && !method.equals(SessionGrpc.getOpenMethod().getFullMethodName());
+        return write ? method.replace(SessionGrpc.SERVICE_NAME, KVGrpc.SERVICE_NAME) : method;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return ServerInterceptors.intercept(SessionGrpc.bindService(this), new RequestIds());
+    }
+
+    @Override
+    public void open(OpenSessionRequest request, StreamObserver<OpenSessionResponse> call) {
+        Caller caller = Caller.ofCall();
+        long nonce = random.nextLong();
+        CompletableFuture<Outcome> opened = caller.propose(context.proposals(), new OpenSession(nonce));
+        context.replies()
+                .write(
+                        opened,
+                        call,
+                        outcome -> OpenSessionResponse.newBuilder()
+                                .setSession(RequestIds.session(((Outcome.SessionOpened) outcome).slot(), nonce))
+                                .build());
+    }
+
+    @Override
+    public void put(PutRequest request, StreamObserver<PutResponse> call) {
+        keys.put(request, call);
+    }
+
+    @Override
+    public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> call) {
+        keys.deleteRange(request, call);
+    }
+
+    @Override
+    public void txn(TxnRequest request, StreamObserver<TxnResponse> call) {
+        keys.txn(request, call);
+    }
+
+    /** For other services behind {@link RequestIds}: a write with a request id is applied once, like those of this one. */
+    public ServiceContext optionalSessions() {
+        return context.withProposals((command, requester) -> RequestIds.isPresent()
+                ? proposeOnce(command, requester)
+                : context.proposals().propose(command, requester));
+    }
+
+    private CompletableFuture<Outcome> proposeOnce(Command command, Requester requester) {
+        RequestId id = RequestIds.ofCall();
+        Command once = command instanceof UserCommand user
+                ? new UserCommand(user.by(), new SessionWrite(id, user.command()))
+                : new SessionWrite(id, command);
+        return context.proposals().propose(once, requester).thenApply(SessionService::orThrow);
+    }
+
+    private static Outcome orThrow(Outcome outcome) {
+        if (outcome instanceof Outcome.SessionExpired) {
+            throw EXPIRED.asRuntimeException();
+        }
+        if (outcome instanceof Outcome.AlreadyApplied) {
+            throw APPLIED.asRuntimeException();
+        }
+        return outcome;
+    }
+}

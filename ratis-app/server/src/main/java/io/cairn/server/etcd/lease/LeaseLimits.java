@@ -1,0 +1,40 @@
+package io.cairn.server.etcd.lease;
+
+import java.time.Duration;
+
+/** Limits and timeouts for lease handling. */
+final class LeaseLimits {
+    /** How often leadership is polled without a wakeup. Deadlines are met exactly, regardless of this interval. */
+    static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    /**
+     * Maximum in-flight expiries. A thousand make one log entry and a few ms of apply: 10,000 leases that expire
+     * together are gone in about ten entries, and a client's write between them waits for one entry.
+     */
+    static final int EXPIRING_MAX = 1000;
+
+    /** Initial backoff before retrying a failed expiry; doubles each time. */
+    static final Duration BACKOFF_MIN = Duration.ofMillis(250);
+
+    static final Duration BACKOFF_MAX = Duration.ofSeconds(4);
+
+    /** Maximum queued changes, beyond which the apply thread drains the queue itself. On the order of 10 MB. */
+    static final int CHANGES_MAX = 200_000;
+
+    /** Maximum pending requests per peer; beyond it, the client with the most is rejected. */
+    static final int WAITING_MAX = 65_536;
+
+    /** Maximum requests per call to the leader: about 36 KB. */
+    static final int CALL_MAX = 4096;
+
+    /** Timeout of a call to the leader, after which it is retried on the current leader. */
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Same as the write timeout. */
+    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
+
+    /** Delay before retrying a request that got no result. */
+    static final Duration RETRY_DELAY = Duration.ofMillis(50);
+
+    private LeaseLimits() {}
+}

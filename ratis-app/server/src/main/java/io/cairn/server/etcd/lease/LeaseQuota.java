@@ -1,0 +1,83 @@
+package io.cairn.server.etcd.lease;
+
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Requester;
+import io.cairn.consensus.UnavailableException;
+import io.cairn.store.View;
+import io.cairn.store.command.BatchResult;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Command.LeaseGrant;
+import io.cairn.store.command.Outcome;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rejects grants of more leases than this peer could hold as the leader, which keeps every deadline on its heap. Otherwise
+ * each new leader would run out of memory in turn. Grants that are already in flight may exceed the limit. Thread-safe.
+ */
+final class LeaseQuota implements Proposals {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseQuota.class);
+
+    private final long leasesMax;
+    private final Supplier<View> views;
+    private final Proposals proposals;
+    private final AtomicBoolean warned = new AtomicBoolean();
+
+    /** Written by the apply thread. */
+    private final AtomicLong leases = new AtomicLong();
+
+    /** The last entry that {@link #leases} includes; -1 before the first count. Apply thread only. */
+    private long counted = -1;
+
+    LeaseQuota(long leasesMax, Supplier<View> views, Proposals proposals) {
+        this.leasesMax = leasesMax;
+        this.views = views;
+        this.proposals = proposals;
+    }
+
+    @Override
+    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
+        if (command instanceof LeaseGrant && leases.get() >= leasesMax) {
+            if (warned.compareAndSet(false, true)) {
+                LOG.warn("rejecting new leases while there are {}: --memory-limit allows no more", leasesMax);
+            }
+            return CompletableFuture.failedFuture(
+                    new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS));
+        }
+        return proposals.propose(command, requester);
+    }
+
+    /** Call on the apply thread, once the entry is published. After a gap, such as an installed snapshot, scans all leases. */
+    void applied(long index, List<BatchResult> applied) {
+        if (index == counted + 1) {
+            long change = 0;
+            for (BatchResult batch : applied) {
+                change += batch instanceof BatchResult.Executed executed ? change(executed.outcomes()) : 0;
+            }
+            leases.addAndGet(change);
+            counted = index;
+        } else if (index > counted) {
+            try (View view = views.get()) {
+                leases.set(view.leases().size());
+                counted = view.lastEntry().index();
+            }
+        }
+    }
+
+    private static long change(List<Outcome> outcomes) {
+        long change = 0;
+        for (Outcome outcome : outcomes) {
+            if (outcome instanceof Outcome.Granted) {
+                change++;
+            } else if (outcome instanceof Outcome.Revoked) {
+                change--;
+            }
+        }
+        return change;
+    }
+}

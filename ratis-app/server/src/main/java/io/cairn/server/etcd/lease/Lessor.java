@@ -1,0 +1,276 @@
+package io.cairn.server.etcd.lease;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Wakeup;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Requester;
+import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.raft.RaftState;
+import io.cairn.store.View;
+import io.cairn.store.command.BatchResult;
+import io.cairn.store.command.Command.LeaseExpire;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Lease;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks lease deadlines while this peer is leader, and revokes expired leases. Starts once this peer has applied an
+ * entry of its own term, and gives every lease its full TTL, because renewals are not in the log. If the previous
+ * leader is reachable, its remaining TTLs are adopted. A renewal is acknowledged only after a majority has subsequently
+ * confirmed this peer's leadership: any successor unaware of it started later and also gave the full TTL.
+ */
+final class Lessor implements AutoCloseable {
+    /** Confirms this peer's leadership: completes with an index that covers every write acknowledged before. */
+    @FunctionalInterface
+    interface Barrier {
+        CompletableFuture<Long> index();
+    }
+
+    /** The previous leader, if it is still reachable. */
+    @FunctionalInterface
+    interface Predecessor {
+        /**
+         * Requests the remaining TTLs in batches.
+         *
+         * @param term the term in which it must have been leader
+         * @param results receives each batch of leases with their remaining milliseconds; negative if unknown
+         */
+        void requestTtls(long term, List<Lease> leases, BiConsumer<List<Lease>, List<Long>> results);
+    }
+
+    /**
+     * What the lessor needs to know about this peer's leadership.
+     *
+     * @param termBefore maps a term in which this peer leads to the latest earlier term with a log entry, or 0 if not known yet. Any leader in between never led a majority, and renewed nothing
+     */
+    record Leadership(RaftState log, Barrier barrier, LongUnaryOperator termBefore, Predecessor predecessor) {}
+
+    /** @param index the log index of the state that was queried */
+    record TimesToLive(long index, List<LeaseSchedule.Left> left) {}
+
+    private final RaftState log;
+    private final Supplier<View> views;
+    private final Leadership leadership;
+    private final Proposals proposals;
+    private final FailStop failStop;
+    private final long extensionMillis;
+    private final LeaseSchedule schedule;
+    private final AtomicInteger expiring = new AtomicInteger();
+    private final AtomicLong skippedMillis = new AtomicLong();
+    private final Wakeup wakeup = new Wakeup();
+    private final Thread thread;
+    private volatile boolean closed;
+
+    /** Lessor thread only. */
+    private boolean handoverRequested;
+
+    /**
+     * @param views supplies views of the published state
+     * @param extension extra time that leases get on a leader change: roughly the duration of the change
+     */
+    Lessor(
+            Leadership leadership,
+            Supplier<View> views,
+            Proposals proposals,
+            Duration extension,
+            Clock clock,
+            FailStop failStop) {
+        this.leadership = leadership;
+        this.log = leadership.log();
+        this.views = views;
+        this.proposals = proposals;
+        this.extensionMillis = extension.toMillis();
+        this.failStop = failStop;
+        long origin = clock.nanoTime();
+        this.schedule = new LeaseSchedule(
+                log::term, () -> TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - origin) + skippedMillis.get());
+        this.thread = DaemonThreads.of("lessor", this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /** Advances the lease clock. For tests; thread-safe. */
+    void skip(Duration time) {
+        skippedMillis.addAndGet(time.toMillis());
+        wake();
+    }
+
+    /** Leadership may have changed. Thread-safe. */
+    void wake() {
+        wakeup.wake();
+    }
+
+    /** Call on the apply thread, once the entry is published. */
+    void applied(long index, List<BatchResult> applied) {
+        schedule.applied(index, applied);
+    }
+
+    private void run() {
+        try {
+            while (!closed) {
+                long pause = poll();
+                wakeup.sleep(TimeUnit.MILLISECONDS.toNanos(pause));
+            }
+        } catch (RuntimeException | Error e) {
+            if (!closed) {
+                failStop.stop("expiring leases", e);
+            }
+        }
+    }
+
+    /** Runs one pass; returns the milliseconds until the next is due. Lessor thread only. */
+    long poll() {
+        long leading = leadingTerm();
+        if (leading != schedule.term()) {
+            schedule.end();
+            if (leading != 0) {
+                begin(leading);
+            }
+        }
+        if (leading != 0 && !handoverRequested) {
+            requestHandover(leading);
+        }
+        long pause = leading == 0 ? Long.MAX_VALUE : expireDue(leading);
+        return Math.min(LeaseLimits.POLL_INTERVAL.toMillis(), pause);
+    }
+
+    /** The current term if this peer is leader and knows all committed entries, otherwise 0. */
+    private long leadingTerm() {
+        long now = log.term();
+        return log.leadsReady() && log.term() == now ? now : 0;
+    }
+
+    private void begin(long leading) {
+        schedule.collect();
+        try (View view = views.get()) {
+            schedule.begin(leading, view, extensionMillis);
+        }
+        handoverRequested = false;
+    }
+
+    private void requestHandover(long leading) {
+        long before = leadership.termBefore().applyAsLong(leading);
+        if (before == 0) {
+            return;
+        }
+        handoverRequested = true;
+        List<Lease> assumed = schedule.assumed(leading);
+        if (assumed.isEmpty()) {
+            return;
+        }
+        List<Long> own = handOver(
+                before,
+                assumed.stream().map(Lease::id).toList(),
+                assumed.stream().map(Lease::granted).toList());
+        if (own != null) {
+            schedule.takeOver(leading, assumed, own, extensionMillis);
+        } else {
+            leadership.predecessor().requestTtls(before, assumed, (leases, left) -> {
+                schedule.takeOver(leading, leases, left, extensionMillis);
+                wake();
+            });
+        }
+    }
+
+    /** Serves the next leader's request; see {@link LeaseSchedule#handOver}. Thread-safe. */
+    @Nullable
+    List<Long> handOver(long term, List<Long> ids, List<Long> grants) {
+        return schedule.handOver(term, ids, grants);
+    }
+
+    private long expireDue(long leading) {
+        LeaseSchedule.Due due = schedule.takeDue(leading, LeaseLimits.EXPIRING_MAX - expiring.get());
+        due.leases().forEach(lease -> expire(lease, leading));
+        return due.pauseMillis();
+    }
+
+    /** The term is checked when the entry is applied, so a late entry is harmless. */
+    private void expire(Lease lease, long leading) {
+        expiring.incrementAndGet();
+        proposals
+                .propose(new LeaseExpire(lease.id(), lease.granted(), leading), Requester.CLUSTER)
+                .whenComplete((outcome, failure) -> settled(lease, outcome instanceof Outcome.Revoked));
+    }
+
+    /**
+     * Usually runs on the apply thread. A full revocation arrives as a change; anything else, including a partial one,
+     * is retried.
+     */
+    private void settled(Lease lease, boolean revoked) {
+        if (!revoked) {
+            schedule.failed(lease);
+        }
+        if (expiring.decrementAndGet() == LeaseLimits.EXPIRING_MAX / 2) {
+            wake();
+        }
+    }
+
+    /**
+     * Renews leases. Returns for each, in order: seconds granted, {@link LeaseSchedule#UNKNOWN} or
+     * {@link LeaseSchedule#EXPIRING}. Fails with {@link UnavailableException} if this peer is not, or no longer, the leader.
+     * Thread-safe.
+     */
+    CompletableFuture<List<Long>> renew(List<Long> ids) {
+        long before = trackedTerm();
+        List<Long> first = schedule.restart(ids, before);
+        return leadership.barrier().index().thenCompose(index -> {
+            // Only after the barrier is every lease granted before the request known here.
+            List<Long> second = new ArrayList<>(first);
+            boolean found = false;
+            List<Long> again = schedule.restart(unknown(ids, first), before);
+            for (int i = 0, next = 0; i < ids.size(); i++) {
+                if (first.get(i) == LeaseSchedule.UNKNOWN) {
+                    second.set(i, again.get(next));
+                    found |= again.get(next++) > 0;
+                }
+            }
+            return found
+                    ? leadership.barrier().index().thenApply(later -> schedule.confirmed(ids, second, before))
+                    : CompletableFuture.completedFuture(schedule.confirmed(ids, second, before));
+        });
+    }
+
+    private static List<Long> unknown(List<Long> ids, List<Long> results) {
+        List<Long> unknown = new ArrayList<>();
+        for (int i = 0; i < ids.size(); i++) {
+            if (results.get(i) == LeaseSchedule.UNKNOWN) {
+                unknown.add(ids.get(i));
+            }
+        }
+        return unknown;
+    }
+
+    /** The remaining TTLs. Fails like {@link #renew}. Thread-safe. */
+    CompletableFuture<TimesToLive> left(List<Long> ids) {
+        long before = trackedTerm();
+        return leadership.barrier().index().thenApply(index -> new TimesToLive(index, schedule.left(ids, before)));
+    }
+
+    private long trackedTerm() {
+        long term = schedule.term();
+        if (term == 0) {
+            throw new UnavailableException(UnavailableException.Reason.NO_LEADER);
+        }
+        return term;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        wake();
+    }
+}

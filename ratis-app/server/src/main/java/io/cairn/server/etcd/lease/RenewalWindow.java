@@ -1,0 +1,45 @@
+package io.cairn.server.etcd.lease;
+
+import io.cairn.server.budget.Budget;
+
+/** How many renewals one stream may have in progress. It doubles when the stream uses it up and the budget allows. Thread-safe. */
+final class RenewalWindow {
+    /** Part of what every call is charged. */
+    static final int INITIAL = 4;
+
+    /** Enough to renew thousands of leases a second through a distant leader. */
+    private static final int MAX = 512;
+
+    /** A renewal's future, its response header and its place in the queue. */
+    private static final int RENEWAL_BYTES = 160;
+
+    private final Budget budget;
+    private int size = INITIAL;
+    private int inProgress;
+    private boolean closed;
+
+    RenewalWindow(Budget budget) {
+        this.budget = budget;
+    }
+
+    /** Counts a request, and returns by how many the window has grown. */
+    synchronized int received() {
+        if (++inProgress < size || size == MAX || closed || !budget.tryAcquire((long) size * RENEWAL_BYTES)) {
+            return 0;
+        }
+        size *= 2;
+        return size / 2;
+    }
+
+    synchronized void responded() {
+        inProgress--;
+    }
+
+    /** Idempotent. */
+    synchronized void close() {
+        if (!closed) {
+            closed = true;
+            budget.release((long) (size - INITIAL) * RENEWAL_BYTES);
+        }
+    }
+}

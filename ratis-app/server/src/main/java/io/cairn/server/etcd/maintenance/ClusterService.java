@@ -1,0 +1,175 @@
+package io.cairn.server.etcd.maintenance;
+
+import com.google.protobuf.MessageLite;
+import io.cairn.api.etcd.ClusterGrpc;
+import io.cairn.api.etcd.Member;
+import io.cairn.api.etcd.MemberAddRequest;
+import io.cairn.api.etcd.MemberAddResponse;
+import io.cairn.api.etcd.MemberListRequest;
+import io.cairn.api.etcd.MemberListResponse;
+import io.cairn.api.etcd.MemberPromoteRequest;
+import io.cairn.api.etcd.MemberPromoteResponse;
+import io.cairn.api.etcd.MemberRemoveRequest;
+import io.cairn.api.etcd.MemberRemoveResponse;
+import io.cairn.api.etcd.MemberUpdateRequest;
+import io.cairn.api.etcd.MemberUpdateResponse;
+import io.cairn.consensus.MemberControl;
+import io.cairn.consensus.MemberControl.MemberChange;
+import io.cairn.server.rpc.EtcdError;
+import io.cairn.server.rpc.Replies;
+import io.cairn.server.rpc.ServiceContext;
+import io.cairn.store.View;
+import io.grpc.stub.StreamObserver;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** etcd's Cluster service. Its response headers have revision 0. */
+public final class ClusterService extends ClusterGrpc.ClusterImplBase {
+    private final ServiceContext context;
+    private final MemberControl members;
+    private final Replies replies;
+    private final RandomGenerator ids = new SecureRandom();
+
+    public ClusterService(ServiceContext context, MemberControl members) {
+        this.context = context;
+        this.members = members;
+        this.replies = context.replies();
+    }
+
+    @Override
+    public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> call) {
+        if (request.getLinearizable()) {
+            context.linearizable(call, this::list);
+        } else {
+            context.local(call, this::list);
+        }
+    }
+
+    @Override
+    public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> call) {
+        List<String> urls = request.getPeerURLsList().stream().sorted().toList();
+        if (rejectIfInvalid(request, urls, call)) {
+            return;
+        }
+        MemberChange.Add add = new MemberChange.Add(newId(), urls, request.getIsLearner());
+        replies.later(
+                members.change(add),
+                call,
+                cluster -> MemberAddResponse.newBuilder()
+                        .setHeader(context.header(0))
+                        .setMember(Member.newBuilder()
+                                .setID(add.id())
+                                .addAllPeerURLs(urls)
+                                .setIsLearner(add.learner()))
+                        .addAllMembers(all(cluster.members()).toList())
+                        .build());
+    }
+
+    private boolean rejectIfInvalid(MessageLite request, List<String> urls, StreamObserver<?> call) {
+        return context.rejectIfInvalid(call, MemberUrls.areValid(urls) ? null : EtcdError.MEMBER_URLS_INVALID, request);
+    }
+
+    private long newId() {
+        long id = 0;
+        while (id == 0) {
+            id = ids.nextLong();
+        }
+        return id;
+    }
+
+    @Override
+    public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> call) {
+        long id = request.getID();
+        // If this peer is the one being removed, it will not see its own removal.
+        replies.later(
+                members.change(new MemberChange.Remove(id)),
+                call,
+                cluster -> MemberRemoveResponse.newBuilder()
+                        .setHeader(context.header(0))
+                        .addAllMembers(all(cluster.members())
+                                .filter(m -> m.getID() != id)
+                                .toList())
+                        .build());
+    }
+
+    @Override
+    public void memberUpdate(MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> call) {
+        if (rejectIfInvalid(request, request.getPeerURLsList(), call)) {
+            return;
+        }
+        MemberChange update = new MemberChange.Update(request.getID(), request.getPeerURLsList());
+        replies.later(
+                members.change(update),
+                call,
+                cluster -> MemberUpdateResponse.newBuilder()
+                        .setHeader(context.header(0))
+                        .addAllMembers(all(cluster.members()).toList())
+                        .build());
+    }
+
+    @Override
+    public void memberPromote(MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> call) {
+        MemberChange promote = new MemberChange.Promote(request.getID());
+        replies.later(
+                members.change(promote),
+                call,
+                cluster -> MemberPromoteResponse.newBuilder()
+                        .setHeader(context.header(0))
+                        .addAllMembers(all(cluster.members()).toList())
+                        .build());
+    }
+
+    private MemberListResponse list(View view) {
+        return MemberListResponse.newBuilder()
+                .setHeader(context.header(0))
+                .addAllMembers(all(view.members()).toList())
+                .build();
+    }
+
+    private static Stream<Member> all(List<io.cairn.store.model.Member> members) {
+        return members.stream().map(ClusterService::member);
+    }
+
+    private static Member member(io.cairn.store.model.Member member) {
+        return Member.newBuilder()
+                .setID(member.id())
+                .setName(member.name())
+                .addAllPeerURLs(member.peerUrls())
+                .addAllClientURLs(member.clientUrls())
+                .setIsLearner(!member.voter())
+                .build();
+    }
+
+    /** etcd's rules for the URLs of a new member: a known scheme, a host with a port, and nothing after them. */
+    static final class MemberUrls {
+        private static final Set<String> SCHEMES = Set.of("http", "https", "unix", "unixs");
+
+        /** {@link URI#getHost} does not support underscores, which occur in container host names. */
+        private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[[^\\]@]+\\]|[^\\[\\]:@]+):[1-9][0-9]{0,4}");
+
+        private MemberUrls() {}
+
+        static boolean areValid(List<String> urls) {
+            return !urls.isEmpty() && urls.stream().allMatch(MemberUrls::isValid);
+        }
+
+        private static boolean isValid(String url) {
+            try {
+                URI uri = new URI(url);
+                return uri.getScheme() != null
+                        && SCHEMES.contains(uri.getScheme())
+                        && uri.getRawAuthority() != null
+                        && HOST_AND_PORT.matcher(uri.getRawAuthority()).matches()
+                        && (uri.getRawPath() == null || uri.getRawPath().isEmpty());
+            } catch (URISyntaxException e) {
+                return false;
+            }
+        }
+    }
+}

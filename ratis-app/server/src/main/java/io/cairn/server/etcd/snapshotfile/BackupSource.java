@@ -1,0 +1,68 @@
+package io.cairn.server.etcd.snapshotfile;
+
+import io.cairn.consensus.UnavailableException;
+import io.cairn.store.model.Restore;
+import io.cairn.store.model.StoredState;
+import io.cairn.store.snapshot.Manifest;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** Creates backups of this peer's state. Thread-safe; never blocks. */
+public interface BackupSource {
+    /** A copy of the state as of now, in one file; the caller closes it. Fails with {@link UnavailableException}. */
+    CompletableFuture<Backup> open();
+
+    /** The files of the state as of now or a moment later; the caller closes it. Fails with {@link UnavailableException}. */
+    CompletableFuture<PinnedFiles> pinFiles();
+
+    /** Files that stay unchanged until closed, and the state they hold. Not thread-safe. */
+    interface PinnedFiles extends AutoCloseable {
+        Manifest manifest();
+
+        /** The state in the files, which may be newer than the last included position of the manifest. */
+        StoredState state();
+
+        /** Reads all of the state, seconds to minutes: etcd's HashKV at the revision of the files. */
+        int hash();
+
+        /** The restores that led to this cluster, newest first. */
+        List<Restore> lineage();
+
+        /** A time of the log that no entry in the files is later than, in milliseconds since the epoch. */
+        long timeMillis();
+
+        /**
+         * A part of a file.
+         *
+         * @throws IOException when it cannot be read
+         */
+        byte[] read(String file, long offset, int length) throws IOException;
+
+        @Override
+        void close();
+    }
+
+    /** An etcd snapshot file, generated as it is read; see docs/backup-format.md. Not thread-safe. */
+    interface Backup extends AutoCloseable {
+        /**
+         * The total size, a multiple of 512. Reads the whole state, which takes seconds to minutes.
+         *
+         * @param wanted polled periodically; false cancels the call
+         * @throws InterruptedIOException if cancelled
+         */
+        long bytes(BooleanSupplier wanted) throws InterruptedIOException;
+
+        /**
+         * The next bytes, in order; empty at the end.
+         *
+         * @throws IOException on failure, which makes the data read so far unusable
+         */
+        byte[] next(int atMost) throws IOException;
+
+        @Override
+        void close();
+    }
+}

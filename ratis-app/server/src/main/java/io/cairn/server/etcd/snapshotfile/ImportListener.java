@@ -1,0 +1,12 @@
+package io.cairn.server.etcd.snapshotfile;
+
+/** Notified while a snapshot of etcd is read. */
+public interface ImportListener {
+    ImportListener NONE = new ImportListener() {};
+
+    /** Reports something that the operator should know, but that is no failure. */
+    default void warn(String text) {}
+
+    /** Reports how much of a step is done, in any unit. */
+    default void progress(String step, long done, long total) {}
+}

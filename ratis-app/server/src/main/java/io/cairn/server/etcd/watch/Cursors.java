@@ -1,0 +1,218 @@
+package io.cairn.server.etcd.watch;
+
+import io.cairn.common.Bytes;
+import io.cairn.consensus.MemoryPlan;
+import io.cairn.server.etcd.watch.Cursor.State;
+import io.cairn.statemachine.KeyRange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** All watches of a peer, and which of them are behind. Pump thread only, except for the counts. */
+@SuppressWarnings("NonAtomicVolatileUpdate") // Only the pump thread writes the counts.
+final class Cursors {
+    private final CursorIndex index = new CursorIndex();
+    private final TreeSet<Cursor> unsynced = new TreeSet<>(Cursor.FURTHEST_BEHIND);
+    private final Set<WatchStream> streams = new LinkedHashSet<>();
+    private final MemoryPlan memory;
+    private long cursorsCreated;
+    private long keyBytes;
+    private int ended;
+    private volatile int active;
+    private volatile int synced;
+    private volatile int open;
+
+    Cursors(MemoryPlan memory) {
+        this.memory = memory;
+    }
+
+    /** The number of active watches. Thread-safe. */
+    int active() {
+        return active;
+    }
+
+    /** The number of lagging watches. Thread-safe. */
+    int slow() {
+        return Math.max(0, active - synced);
+    }
+
+    /** Open streams. Thread-safe. */
+    int streams() {
+        return open;
+    }
+
+    boolean hasSpaceFor(WatchSpec spec) {
+        return active + ended < memory.watches() && keyBytes + spec.keyBytes() <= memory.watchKeyBytes();
+    }
+
+    void open(WatchStream stream) {
+        streams.add(stream);
+        open = streams.size();
+    }
+
+    /** Adds a watch, which stays inactive until it is given a state. */
+    Cursor add(WatchStream stream, long id, WatchSpec spec, long next) {
+        Cursor cursor = new Cursor(stream, id, spec, cursorsCreated++, next);
+        stream.cursors().put(id, cursor);
+        keyBytes += spec.keyBytes();
+        ended++;
+        return cursor;
+    }
+
+    /** Marks the cursor as caught up with the broadcaster. */
+    void markSynced(Cursor cursor) {
+        enter(cursor, State.SYNCED);
+        synced++;
+    }
+
+    /** Marks the cursor as missing events from {@link Cursor#next} on. */
+    void markUnsynced(Cursor cursor) {
+        enter(cursor, State.UNSYNCED);
+        unsynced.add(cursor);
+    }
+
+    /** Marks the cursor as behind and blocked on its stream. */
+    void stall(Cursor cursor) {
+        enter(cursor, State.STALLED);
+        cursor.stream().stall(cursor);
+    }
+
+    private void enter(Cursor cursor, State state) {
+        if (cursor.state() == State.ENDED) {
+            index.add(cursor);
+            active++;
+            ended--;
+        }
+        leave(cursor);
+        cursor.state(state);
+    }
+
+    private void leave(Cursor cursor) {
+        if (cursor.state() == State.SYNCED) {
+            synced--;
+        } else if (cursor.state() == State.UNSYNCED) {
+            unsynced.remove(cursor);
+        }
+    }
+
+    /** Ends the cursor, but keeps its id reserved. */
+    void end(Cursor cursor) {
+        if (cursor.state() != State.ENDED) {
+            leave(cursor);
+            cursor.state(State.ENDED);
+            cursor.clearBatch();
+            index.remove(cursor);
+            active--;
+            ended++;
+        }
+    }
+
+    void remove(Cursor cursor) {
+        end(cursor);
+        ended--;
+        keyBytes -= cursor.spec().keyBytes();
+        cursor.stream().cursors().remove(cursor.id());
+    }
+
+    void removeAll(WatchStream stream) {
+        List.copyOf(stream.cursors().values()).forEach(this::remove);
+        streams.remove(stream);
+        open = streams.size();
+    }
+
+    /** Resumes the stalled cursors of a stream that accepts events again. */
+    void resume(WatchStream stream) {
+        for (Cursor cursor : stream.takeStalled()) {
+            if (cursor.state() == State.STALLED) {
+                markUnsynced(cursor);
+            }
+        }
+    }
+
+    @Nullable
+    Cursor furthestBehind() {
+        return unsynced.isEmpty() ? null : unsynced.first();
+    }
+
+    /** Removes a cursor from the catch-up queue until it is given a new state. */
+    void hold(Cursor cursor) {
+        unsynced.remove(cursor);
+    }
+
+    /** Every cursor whose range contains the key; none may change its state meanwhile. */
+    void forEachContaining(Bytes key, Consumer<Cursor> found) {
+        index.forEachContaining(key, found);
+    }
+
+    /** Returns a copy, so that cursors may end during iteration. */
+    List<Cursor> synced() {
+        List<Cursor> all = new ArrayList<>(synced);
+        for (WatchStream stream : streams) {
+            for (Cursor cursor : stream.cursors().values()) {
+                if (cursor.state() == State.SYNCED) {
+                    all.add(cursor);
+                }
+            }
+        }
+        return all;
+    }
+
+    List<WatchStream> allStreams() {
+        return List.copyOf(streams);
+    }
+
+    /**
+     * Finds the cursors watching a key. Cursors on the same range share an entry, and most watch a single key. An event
+     * therefore costs a hash lookup and a tree descent plus its matches, however many cursors there are.
+     */
+    static final class CursorIndex {
+        private final Map<Bytes, Set<Cursor>> keys = new HashMap<>();
+        private final Map<KeyRange, Set<Cursor>> ranges = new HashMap<>();
+        private final IntervalTree<Set<Cursor>> tree = new IntervalTree<>();
+
+        void add(Cursor cursor) {
+            KeyRange range = cursor.spec().range();
+            if (range.isSingle()) {
+                keys.computeIfAbsent(range.start(), first -> new LinkedHashSet<>())
+                        .add(cursor);
+                return;
+            }
+            Set<Cursor> same = ranges.get(range);
+            if (same == null) {
+                same = new LinkedHashSet<>();
+                ranges.put(range, same);
+                tree.add(range, same);
+            }
+            same.add(cursor);
+        }
+
+        void remove(Cursor cursor) {
+            KeyRange range = cursor.spec().range();
+            Map<?, Set<Cursor>> where = range.isSingle() ? keys : ranges;
+            Object place = range.isSingle() ? range.start() : range;
+            Set<Cursor> same = where.get(place);
+            if (same == null || !same.remove(cursor) || !same.isEmpty()) {
+                return;
+            }
+            where.remove(place);
+            if (!range.isSingle()) {
+                tree.remove(range);
+            }
+        }
+
+        /** Cursors must be neither added nor removed meanwhile. */
+        void forEachContaining(Bytes key, Consumer<Cursor> found) {
+            Set<Cursor> single = keys.get(key);
+            if (single != null) {
+                single.forEach(found);
+            }
+            tree.forEachContaining(key, cursors -> cursors.forEach(found));
+        }
+    }
+}

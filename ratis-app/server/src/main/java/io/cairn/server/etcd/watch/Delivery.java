@@ -1,0 +1,225 @@
+package io.cairn.server.etcd.watch;
+
+import io.cairn.server.etcd.watch.Cursor.State;
+import io.cairn.store.View;
+import io.cairn.store.model.Event;
+import io.cairn.store.model.Events;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Delivers events and responses to listeners. A listener that throws loses its stream; others are unaffected. */
+final class Delivery {
+    private final Cursors cursors;
+    private final PreviousValues previousValues = new PreviousValues();
+    private final LongAdder events = new LongAdder();
+
+    Delivery(Cursors cursors) {
+        this.cursors = cursors;
+    }
+
+    /** Events delivered so far, to all watches. Thread-safe. */
+    long events() {
+        return events.sum();
+    }
+
+    /** Sends a message to a stream's client. */
+    void send(WatchStream stream, Consumer<WatchListener> message) {
+        if (stream.isClosed()) {
+            return;
+        }
+        try {
+            message.accept(stream.listener());
+        } catch (RuntimeException e) {
+            abort(stream, e);
+        }
+    }
+
+    /** Closes a stream that can no longer be written to. */
+    void abort(WatchStream stream, RuntimeException cause) {
+        if (!stream.isClosed()) {
+            close(stream);
+            stream.listener().failed(cause);
+        }
+    }
+
+    /**
+     * Delivers a cursor's batch and clears it. Ends early, between two revisions, if the previous values are large.
+     *
+     * @param revision the revision for the response's header
+     * @param previousAfter events up to this revision have no previous value
+     * @return the first revision that was not delivered, if it ended early
+     */
+    OptionalLong batch(Cursor cursor, View view, long revision, long previousAfter) {
+        List<SharedEvent> batch = cursor.batch();
+        int sent = 0;
+        try (OpenResponse response = new OpenResponse(cursor, view, revision, previousAfter)) {
+            while (sent < batch.size() && !response.isFullBefore(batch.get(sent))) {
+                response.add(batch.get(sent++));
+            }
+            OptionalLong rest = sent == batch.size()
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(batch.get(sent).event().revision());
+            cursor.clearBatch();
+            response.send();
+            return rest;
+        }
+    }
+
+    /**
+     * Delivers a {@linkplain Events.Large large} revision straight from the history, in one pass for many cursors.
+     *
+     * @param wants called once for each cursor that an event matches; must not change the cursor's state
+     * @return the cursors that wanted it and were left for another pass, for lack of memory
+     */
+    Set<Cursor> large(View view, long large, long revision, long previousAfter, Predicate<Cursor> wants) {
+        try (Pass pass = new Pass(cursor -> new OpenResponse(cursor, view, revision, previousAfter), wants)) {
+            view.events(large, pass::add);
+            pass.open.values().forEach(OpenResponse::send);
+            return pass.deferred;
+        }
+    }
+
+    /** The responses that one pass over a large revision has open. */
+    private final class Pass implements AutoCloseable {
+        private final Function<Cursor, OpenResponse> begin;
+        private final Predicate<Cursor> wants;
+        private final Set<Cursor> visited = new HashSet<>();
+        private final Map<Cursor, OpenResponse> open = new LinkedHashMap<>();
+        private final Set<Cursor> deferred = new LinkedHashSet<>();
+        private long heapBytes;
+
+        Pass(Function<Cursor, OpenResponse> begin, Predicate<Cursor> wants) {
+            this.begin = begin;
+            this.wants = wants;
+        }
+
+        void add(Event event) {
+            SharedEvent shared = new SharedEvent(event);
+            cursors.forEachContaining(event.key(), cursor -> {
+                if (cursor.spec().matches(event)) {
+                    add(cursor, shared);
+                }
+            });
+        }
+
+        private void add(Cursor cursor, SharedEvent event) {
+            if (visited.add(cursor) && wants.test(cursor)) {
+                open.put(cursor, begin.apply(cursor));
+            }
+            OpenResponse response = open.get(cursor);
+            if (response == null) {
+                return;
+            }
+            heapBytes -= response.heapBytes();
+            response.add(event);
+            if (heapBytes + response.heapBytes() <= WatchLimits.PASS_BYTES) {
+                heapBytes += response.heapBytes();
+            } else {
+                open.remove(cursor);
+                response.close();
+                deferred.add(cursor);
+            }
+        }
+
+        @Override
+        public void close() {
+            open.values().forEach(OpenResponse::close);
+        }
+    }
+
+    /** A failure of the listener is kept until {@link #send}, since cursors must not end while they are iterated. */
+    private final class OpenResponse implements AutoCloseable {
+        private final Cursor cursor;
+        private final View view;
+        private final long previousAfter;
+        private WatchListener.@Nullable Response response;
+        private @Nullable RuntimeException failure;
+        private long count;
+        private long eventBytes;
+        private long previousBytes;
+        private long lastRevision;
+
+        OpenResponse(Cursor cursor, View view, long revision, long previousAfter) {
+            this.cursor = cursor;
+            this.view = view;
+            this.previousAfter = previousAfter;
+            try {
+                response = cursor.stream().listener().events(cursor.id(), revision, cursor.spec());
+            } catch (RuntimeException e) {
+                failure = e;
+            }
+        }
+
+        /** What the listener cannot move to disk, roughly. */
+        long heapBytes() {
+            return Math.min(
+                    WatchLimits.RESPONSE_BUFFER_BYTES, count * WatchLimits.EVENT_BYTES + eventBytes + previousBytes);
+        }
+
+        boolean isFullBefore(SharedEvent next) {
+            return previousBytes >= WatchLimits.COLLECTED_BYTES_GOAL
+                    && next.event().revision() != lastRevision;
+        }
+
+        void add(SharedEvent event) {
+            if (response == null) {
+                return;
+            }
+            if (cursor.spec().previous()) {
+                previousValues.load(event, view, previousAfter);
+                previousBytes += event.previousBytes();
+            }
+            lastRevision = event.event().revision();
+            count++;
+            eventBytes += event.bytes();
+            try {
+                response.add(event);
+            } catch (RuntimeException e) {
+                failure = e;
+                close();
+            }
+        }
+
+        void send() {
+            WatchListener.Response complete = response;
+            if (complete != null) {
+                Delivery.this.send(cursor.stream(), to -> complete.send());
+                cursor.markNotified();
+                events.add(count);
+            } else if (failure != null) {
+                abort(cursor.stream(), failure);
+            }
+        }
+
+        @Override
+        public void close() {
+            if (response != null) {
+                response.close();
+                response = null;
+            }
+        }
+    }
+
+    /** Ends a watch that has lost events. */
+    void compacted(Cursor cursor, long compactedRevision) {
+        if (cursor.state() != State.ENDED) {
+            cursors.end(cursor);
+            Delivery.this.send(cursor.stream(), to -> to.compacted(cursor.id(), compactedRevision));
+        }
+    }
+
+    void close(WatchStream stream) {
+        stream.markClosed();
+        cursors.removeAll(stream);
+    }
+}

@@ -1,0 +1,152 @@
+package io.cairn.server.etcd.watch;
+
+import io.cairn.server.etcd.watch.Cursor.State;
+import io.cairn.server.etcd.watch.EventWindow.RevisionEvents;
+import io.cairn.store.View;
+import io.cairn.store.model.Events;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * Delivers new events to caught-up cursors. Reads them page by page from the history of a published view, like any
+ * reader: watches see what reads see, and an installed snapshot is just a longer page. A cursor whose stream is not
+ * ready falls behind at that event, and the broadcaster continues.
+ */
+final class EventBroadcaster {
+    private final Cursors cursors;
+    private final Delivery delivery;
+    private final EventWindow window;
+    private final List<Cursor> touched = new ArrayList<>();
+    private long collectedBytes;
+    private volatile long head;
+
+    EventBroadcaster(Cursors cursors, Delivery delivery, long windowBytes) {
+        this.cursors = cursors;
+        this.delivery = delivery;
+        this.window = new EventWindow(windowBytes);
+    }
+
+    /** All events up to this revision have been dispatched. Thread-safe. */
+    long head() {
+        return head;
+    }
+
+    EventWindow window() {
+        return window;
+    }
+
+    /** Starts after this revision; no cursor is synced yet. */
+    void start(long revision) {
+        head = revision;
+        window.reset(revision + 1);
+    }
+
+    /** Delivers one page of new events; returns whether there is more. */
+    boolean advance(View view) {
+        if (cursors.active() == 0 || head >= view.revision()) {
+            return false;
+        }
+        Events events = view.events(head + 1, view.revision(), WatchLimits.PAGE);
+        if (events instanceof Events.Compacted compacted) {
+            skipTo(compacted.revision());
+            return true;
+        }
+        if (events instanceof Events.Large large) {
+            deliverLarge(view, large.revision());
+            return true;
+        }
+        Events.Page page = (Events.Page) events;
+        List<RevisionEvents> revisions = RevisionEvents.of(page.events());
+        for (RevisionEvents revision : revisions) {
+            match(revision);
+            if (collectedBytes >= WatchLimits.COLLECTED_BYTES_GOAL) {
+                flush(view);
+            }
+        }
+        flush(view);
+        window.add(revisions, page.next());
+        head = page.next() - 1;
+        return head < view.revision();
+    }
+
+    /** The window cannot hold it, so it restarts after it. */
+    private void deliverLarge(View view, long revision) {
+        List<Cursor> notReady = new ArrayList<>();
+        Set<Cursor> deferred = delivery.large(view, revision, revision, 0, cursor -> {
+            boolean wants = cursor.state() == State.SYNCED && cursor.next() <= revision;
+            if (wants && !cursor.stream().listener().ready()) {
+                notReady.add(cursor);
+                return false;
+            }
+            return wants;
+        });
+        for (Cursor cursor : notReady) {
+            if (cursor.state() == State.SYNCED) {
+                cursor.next(revision);
+                cursors.stall(cursor);
+            }
+        }
+        for (Cursor cursor : deferred) {
+            if (cursor.state() == State.SYNCED) {
+                cursor.next(revision);
+                cursors.markUnsynced(cursor);
+            }
+        }
+        start(revision);
+    }
+
+    /** An installed snapshot starts past the broadcaster's head: watches that needed the gap are ended as compacted. */
+    private void skipTo(long compacted) {
+        for (Cursor cursor : cursors.synced()) {
+            if (cursor.next() < compacted) {
+                delivery.compacted(cursor, compacted);
+            }
+        }
+        start(compacted - 1);
+    }
+
+    /** Sends each watch one response, however many revisions it covers: the cost is per response, not per event. */
+    private void flush(View view) {
+        for (Cursor cursor : touched) {
+            if (cursor.state() != State.SYNCED) {
+                continue;
+            }
+            List<SharedEvent> batch = cursor.batch();
+            if (cursor.stream().listener().ready()) {
+                OptionalLong rest = delivery.batch(
+                        cursor, view, batch.get(batch.size() - 1).event().revision(), 0);
+                if (rest.isPresent() && cursor.state() == State.SYNCED) {
+                    cursor.next(rest.getAsLong());
+                    cursors.markUnsynced(cursor);
+                }
+            } else {
+                cursor.next(batch.get(0).event().revision());
+                cursor.clearBatch();
+                cursors.stall(cursor);
+            }
+        }
+        touched.clear();
+        collectedBytes = 0;
+    }
+
+    private void match(RevisionEvents revision) {
+        for (SharedEvent event : revision.events()) {
+            cursors.forEachContaining(event.event().key(), cursor -> collect(cursor, revision.revision(), event));
+        }
+    }
+
+    private void collect(Cursor cursor, long revision, SharedEvent event) {
+        boolean wants = cursor.state() == State.SYNCED
+                && cursor.next() <= revision
+                && cursor.spec().matches(event.event());
+        if (wants) {
+            if (cursor.batch().isEmpty()) {
+                touched.add(cursor);
+            }
+            cursor.batch().add(event);
+            collectedBytes += event.bytes();
+        }
+    }
+}

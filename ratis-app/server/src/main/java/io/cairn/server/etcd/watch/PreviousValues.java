@@ -1,0 +1,32 @@
+package io.cairn.server.etcd.watch;
+
+import io.cairn.store.View;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Loads the previous values of events for watches that request them, and keeps only the last few: a page of deletes is
+ * small, while the values that they deleted can have any size. Pump thread only.
+ */
+final class PreviousValues {
+    /** Enough for the watches that are sent the same page to share its values. */
+    private static final long BYTES_MAX = 2 * WatchLimits.PAGE_BYTES;
+
+    private final List<SharedEvent> loaded = new ArrayList<>();
+    private long bytes;
+
+    /** @param after events up to this revision have no previous value */
+    void load(SharedEvent shared, View view, long after) {
+        if (!shared.lacksPrevious()) {
+            return;
+        }
+        if (bytes > BYTES_MAX) {
+            loaded.forEach(SharedEvent::forgetPrevious);
+            loaded.clear();
+            bytes = 0;
+        }
+        shared.previous(shared.event().revision() > after ? view.previous(shared.event()) : null);
+        loaded.add(shared);
+        bytes += WatchLimits.EVENT_BYTES + shared.bytes() + shared.previousBytes();
+    }
+}

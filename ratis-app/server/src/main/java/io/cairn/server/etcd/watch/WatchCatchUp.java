@@ -1,0 +1,141 @@
+package io.cairn.server.etcd.watch;
+
+import io.cairn.server.etcd.watch.Cursor.State;
+import io.cairn.server.etcd.watch.EventWindow.EventPage;
+import io.cairn.server.etcd.watch.EventWindow.RevisionEvents;
+import io.cairn.store.View;
+import io.cairn.store.model.Events;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Catches lagging cursors up to the broadcaster's head. Each turn serves one page to the cursor furthest behind and all near
+ * it. Many watches resuming from the same revision thus share one pass over the history, and a long backlog delays the
+ * others by at most a page.
+ */
+final class WatchCatchUp {
+    private final Cursors cursors;
+    private final Delivery delivery;
+    private final EventBroadcaster broadcaster;
+    private final List<Cursor> turn = new ArrayList<>();
+    /** The last page read: the next turn often needs it again. */
+    private EventPage last = new EventPage(0, List.of(), 0);
+
+    WatchCatchUp(Cursors cursors, Delivery delivery, EventBroadcaster broadcaster) {
+        this.cursors = cursors;
+        this.delivery = delivery;
+        this.broadcaster = broadcaster;
+    }
+
+    /** One turn; returns whether another could do more. */
+    boolean turn(View view) {
+        Cursor first = nextReady();
+        if (first == null) {
+            last = new EventPage(0, List.of(), 0);
+            return false;
+        }
+        EventPage page = cached(first.next());
+        Events events = page != null ? null : read(view, first.next());
+        if (events instanceof Events.Large large) {
+            page = new EventPage(first.next(), List.of(), large.revision() + 1);
+        } else if (events instanceof Events.Page read) {
+            last = new EventPage(first.next(), RevisionEvents.of(read.events()), read.next());
+            page = last;
+        } else if (page == null) {
+            delivery.compacted(first, view.compactedRevision());
+            return true;
+        }
+        gather(page);
+        page.revisions().forEach(this::fill);
+        Set<Cursor> deferred = events instanceof Events.Large large
+                ? delivery.large(view, large.revision(), view.revision(), view.compactedRevision(), Cursor::inTurn)
+                : Set.of();
+        for (Cursor cursor : turn) {
+            cursor.inTurn(false);
+            if (deferred.contains(cursor) && cursor.state() != State.ENDED) {
+                cursors.markUnsynced(cursor);
+            } else {
+                finish(cursor, page, view);
+            }
+        }
+        turn.clear();
+        return true;
+    }
+
+    private @Nullable Cursor nextReady() {
+        for (Cursor first = cursors.furthestBehind(); first != null; first = cursors.furthestBehind()) {
+            if (first.stream().listener().ready()) {
+                return first;
+            }
+            cursors.stall(first);
+        }
+        return null;
+    }
+
+    private @Nullable EventPage cached(long from) {
+        if (broadcaster.window().covers(from)) {
+            return broadcaster.window().page(from, WatchLimits.PAGE_REVISIONS, WatchLimits.PAGE_BYTES);
+        }
+        return last.covers(from) ? last : null;
+    }
+
+    private Events read(View view, long from) {
+        return from < view.compactedRevision()
+                ? new Events.Compacted(view.compactedRevision())
+                : view.events(from, broadcaster.head(), WatchLimits.PAGE);
+    }
+
+    /** Moves the furthest-behind cursors that the page covers from the catch-up queue into this turn. */
+    private void gather(EventPage page) {
+        while (turn.size() < WatchLimits.CURSORS_PER_TURN) {
+            Cursor cursor = nextReady();
+            if (cursor == null || cursor.next() >= page.next()) {
+                return;
+            }
+            cursor.inTurn(true);
+            turn.add(cursor);
+            cursors.hold(cursor);
+        }
+    }
+
+    private void fill(RevisionEvents revision) {
+        for (SharedEvent event : revision.events()) {
+            cursors.forEachContaining(event.event().key(), cursor -> {
+                boolean wants = cursor.inTurn()
+                        && cursor.next() <= revision.revision()
+                        && cursor.spec().matches(event.event());
+                if (wants) {
+                    cursor.batch().add(event);
+                }
+            });
+        }
+    }
+
+    private void finish(Cursor cursor, EventPage page, View view) {
+        if (cursor.state() == State.ENDED) {
+            return;
+        }
+        long next = page.next();
+        if (!cursor.batch().isEmpty()) {
+            if (!cursor.stream().listener().ready()) {
+                // Other cursors filled the stream first; this one retries the page when the stream is writable.
+                cursor.clearBatch();
+                cursors.stall(cursor);
+                return;
+            }
+            next = delivery.batch(cursor, view, view.revision(), view.compactedRevision())
+                    .orElse(next);
+        }
+        if (cursor.state() == State.ENDED) {
+            return;
+        }
+        cursor.next(next);
+        if (cursor.next() > broadcaster.head()) {
+            cursors.markSynced(cursor);
+        } else {
+            cursors.markUnsynced(cursor);
+        }
+    }
+}

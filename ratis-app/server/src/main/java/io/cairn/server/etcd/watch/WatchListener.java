@@ -1,0 +1,73 @@
+package io.cairn.server.etcd.watch;
+
+/**
+ * One client's stream, as the pump writes to it. All methods are called by the pump's thread and must not block; the
+ * listener must buffer or send what it is given immediately.
+ */
+public interface WatchListener {
+    /** Whether it accepts events now. After returning false, it must call {@link WatchStream#ready} once it does. */
+    boolean ready();
+
+    /** The watch was created; precedes all other calls for that id. */
+    void created(long id, long revision);
+
+    /** The request to create a watch was rejected. */
+    void rejected(Rejection why, long revision);
+
+    /**
+     * Begins a response with a watch's matching events from one or more whole revisions. Several may be open at once.
+     *
+     * @param revision the store's revision when they were collected
+     */
+    Response events(long id, long revision, WatchSpec spec);
+
+    /** Takes at least one event, and is closed whether or not it was sent. */
+    interface Response extends AutoCloseable {
+        /** The event must not be retained after the call. */
+        void add(SharedEvent event);
+
+        default void send() {}
+
+        @Override
+        default void close() {}
+    }
+
+    /** The watch has received everything up to this revision. */
+    void progress(long id, long revision);
+
+    /** All watches of the stream have received everything up to this revision. */
+    void progressOfAll(long revision);
+
+    /** The user lost permission to watch; nothing more follows for that id. */
+    void ended(long id, Rejection why, long revision);
+
+    /** The client canceled the watch; nothing more follows for that id. */
+    void canceled(long id, long revision);
+
+    /** The watch ended because events it still needed were compacted. */
+    void compacted(long id, long compactedRevision);
+
+    /** The peer has stopped serving watches. */
+    void stopped();
+
+    /** One of the methods above threw, so the stream is unusable. */
+    void failed(RuntimeException why);
+
+    /** Why a watch was rejected or ended. */
+    enum Rejection {
+        /** Authentication is on and the caller is anonymous. */
+        NO_USER,
+        /** The user or password that the caller logged in with no longer exists. */
+        LOGGED_OUT,
+        /** The user may not read all keys of the range. */
+        DENIED,
+        /** The range ends where it begins, or before. */
+        EMPTY_RANGE,
+        /** The id is already in use on this stream. */
+        DUPLICATE_ID,
+        /** A start revision below 0. */
+        COMPACTED,
+        /** This peer has reached its watch limit. */
+        TOO_MANY
+    }
+}

@@ -1,0 +1,184 @@
+package io.cairn.server.health;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.api.admin.Checks;
+import io.cairn.api.admin.Finding;
+import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.common.ByteSize;
+import io.cairn.common.GoDuration;
+import io.cairn.consensus.metrics.MetricName;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Judges a peer's status. All thresholds are here: {@code cairn doctor} and the page print the findings, and the alerts read them
+ * from a metric. Thread-safe.
+ *
+ * @param metrics has the size of the data and the lifetime of the certificates
+ */
+public record HealthRules(MetricRegistry metrics) {
+    /** Of a limit: high enough to avoid false alarms, and low enough to leave time to react. */
+    private static final double ALMOST = 0.8;
+
+    /** In committed entries. At five times as many, a peer rejects the writes of its own clients. */
+    private static final long LAG_MAX = 1000;
+
+    /** The cluster's time is sampled with a timeout of one second, and may be that far behind. */
+    private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(2);
+
+    /** From then on, the peer also logs a warning. */
+    private static final int CERTIFICATE_DAYS_MIN = 14;
+
+    /** One backup may fail and be retried, and a member may be down for maintenance during one check. */
+    private static final int MISSED_MAX = 2;
+
+    /** Outlasts an election and a restart of the schedule. */
+    private static final Duration ARCHIVE_AGE_MAX = Duration.ofMinutes(1);
+
+    /** Adds the gauge {@code cairn_finding} for each rule, which is 1 while the status has such a finding. */
+    public void register(Supplier<PeerStatusResponse> status) {
+        for (Rule rule : Rule.values()) {
+            Gauge<Integer> found = () -> status.get().getFindingsList().stream()
+                            .anyMatch(finding -> finding.getRule().equals(rule.label()))
+                    ? 1
+                    : 0;
+            metrics.register(MetricName.of("cairn_finding", "rule", rule.label()), found);
+        }
+    }
+
+    /** The status with its findings. */
+    public PeerStatusResponse judge(PeerStatusResponse status) {
+        List<Finding> findings = Stream.of(
+                        lag(status),
+                        disk(status),
+                        raftLog(status),
+                        quota(),
+                        clock(status),
+                        certificate("client"),
+                        certificate("peer"),
+                        repair(status),
+                        damage(status.getChecks()),
+                        check(status.getChecks()),
+                        backup(status),
+                        archive(status))
+                .flatMap(Optional::stream)
+                .toList();
+        return status.toBuilder().addAllFindings(findings).build();
+    }
+
+    private static Optional<Finding> when(boolean broken, Supplier<Finding> finding) {
+        return broken ? Optional.of(finding.get()) : Optional.empty();
+    }
+
+    private static Optional<Finding> lag(PeerStatusResponse status) {
+        return when(status.getLag() > LAG_MAX, () -> Rule.LAGGING.ofPeer("is " + status.getLag() + " entries behind"));
+    }
+
+    private static Optional<Finding> disk(PeerStatusResponse status) {
+        String level = status.getDisk().getLevel();
+        return when(
+                !level.isEmpty() && !level.equals("ok"),
+                () -> Rule.DISK_LOW.ofPeer(
+                        "has " + ByteSize.format(status.getDisk().getFreeBytes()) + " left on its disk (level: " + level
+                                + ")"));
+    }
+
+    private static Optional<Finding> raftLog(PeerStatusResponse status) {
+        long limit = status.getRaftLogMaxBytes();
+        return when(
+                limit > 0 && status.getRaftLogBytes() > ALMOST * limit,
+                () -> Rule.RAFT_LOG_ALMOST_FULL.ofPeer("has a Raft log of " + ByteSize.format(status.getRaftLogBytes())
+                        + "; the limit is " + ByteSize.format(limit)));
+    }
+
+    private Optional<Finding> quota() {
+        long used = (long) gauge("etcd_mvcc_db_total_size_in_use_in_bytes");
+        long quota = (long) gauge("etcd_server_quota_backend_bytes");
+        return when(
+                quota > 0 && used > ALMOST * quota,
+                () -> Rule.QUOTA_ALMOST_USED.ofPeer(
+                        "has " + ByteSize.format(used) + " of data, its quota is " + ByteSize.format(quota)));
+    }
+
+    private static Optional<Finding> clock(PeerStatusResponse status) {
+        long skew = status.getClockSkewMs();
+        return when(
+                Math.abs(skew) > CLOCK_SKEW_MAX.toMillis(),
+                () -> Rule.CLOCK_SKEWED.ofPeer("has a clock that is " + seconds(Math.abs(skew))
+                        + (skew < 0 ? " behind" : " ahead of") + " the cluster's time"));
+    }
+
+    private Optional<Finding> certificate(String port) {
+        double days = gauge(MetricName.of("cairn_certificate_days_left", "port", port));
+        String expiry = days < 0 ? "has expired" : "expires in " + (long) Math.ceil(days) + " d";
+        return when(
+                days < CERTIFICATE_DAYS_MIN,
+                () -> Rule.CERTIFICATE_EXPIRING.ofPeer(
+                        "has a certificate that " + expiry + ", for its " + port + " port"));
+    }
+
+    private static Optional<Finding> repair(PeerStatusResponse status) {
+        return when(
+                status.hasRepairAgeMs(),
+                () -> Rule.REPAIRED.ofPeer("repaired damaged data " + seconds(status.getRepairAgeMs())
+                        + " ago, and would not do so again within a day"));
+    }
+
+    private static Optional<Finding> damage(Checks checks) {
+        return when(
+                !checks.getDamage().isEmpty(),
+                () -> Rule.DAMAGED.ofPeer(
+                        "has damaged data, and no other member to repair it from: " + checks.getDamage()));
+    }
+
+    private static Optional<Finding> check(Checks checks) {
+        long age = checks.getAgeMs();
+        boolean overdue = age < 0 ? checks.getIncomplete() > MISSED_MAX : age > MISSED_MAX * checks.getIntervalMs();
+        String last = age < 0
+                ? "there has been no complete check of all data"
+                : "the last complete check of all data was " + seconds(age) + " ago";
+        return when(
+                checks.getIntervalMs() > 0 && overdue,
+                () -> Rule.CHECK_OVERDUE.ofCluster(last + scheduled(checks.getIntervalMs()), age));
+    }
+
+    private static Optional<Finding> backup(PeerStatusResponse status) {
+        long age = status.getBackupAgeMs();
+        long interval = status.getBackupIntervalMs();
+        String last = age < 0 ? "there is no good backup yet" : "the last good backup is " + seconds(age) + " old";
+        return when(
+                interval > 0 && (age < 0 || age > MISSED_MAX * interval),
+                () -> Rule.BACKUP_OVERDUE.ofCluster(last + scheduled(interval), age));
+    }
+
+    /** Only the peer from which the Raft log is archived knows the age. */
+    private static Optional<Finding> archive(PeerStatusResponse status) {
+        long age = status.getBackupArchiveAgeMs();
+        String problem = age < 0
+                ? "backups are continuous, but no peer that responds knows of an archive"
+                : "the archive is " + seconds(age) + " behind";
+        return when(
+                status.getBackupContinuous() && (age < 0 || age > ARCHIVE_AGE_MAX.toMillis()),
+                () -> Rule.ARCHIVE_BEHIND.ofCluster(problem, age));
+    }
+
+    private static String scheduled(long intervalMillis) {
+        return ", and one is scheduled every " + seconds(intervalMillis);
+    }
+
+    private static String seconds(long millis) {
+        return GoDuration.format(Duration.ofMillis(millis).truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    /** Not a number if there is no such gauge. */
+    private double gauge(String name) {
+        return metrics.getMetrics().get(name) instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number
+                ? number.doubleValue()
+                : Double.NaN;
+    }
+}

@@ -1,0 +1,51 @@
+package io.cairn.server.health;
+
+import io.cairn.api.admin.Finding;
+import java.util.Locale;
+
+/** What can be wrong, and what to do then. */
+enum Rule {
+    LAGGING("wait; if this persists, its disk or its CPU is too slow: look for 'slow:' in its log"),
+    DISK_LOW("free disk space; the peer then recovers automatically"),
+    RAFT_LOG_ALMOST_FULL("see why it is retained: cairn snapshot explain"),
+    QUOTA_ALMOST_USED(
+            "delete keys and compact, or restart the peers one at a time with a larger --quota-backend-bytes"),
+    CLOCK_SKEWED(
+            "synchronize the clocks of all members. The cluster's time is what a majority of the voters' clocks have"
+                    + " reached, and never goes back"),
+    CERTIFICATE_EXPIRING("overwrite the certificate and its key; the peer reloads them"),
+    REPAIRED("read evidence/reason in its data directory, and check its disk and memory; then move or delete evidence"),
+    DAMAGED("check its disk and memory, and restore a backup: cairn backup restore --help"),
+    CHECK_OVERDUE("run `cairn check`, which says why a member does not take part"),
+    BACKUP_OVERDUE("check the output of 'cairn backup schedule'" + Rule.UNSCHEDULE),
+    ARCHIVE_BEHIND("check the output of 'cairn backup schedule --continuous'" + Rule.UNSCHEDULE);
+
+    private static final String UNSCHEDULE = "; if it was stopped on purpose: cairn backup unschedule";
+
+    private final String advice;
+
+    Rule(String advice) {
+        this.advice = advice;
+    }
+
+    /** As conf/monitoring/alerts.yml names it. */
+    String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** @param problem phrased to follow the peer's name */
+    Finding ofPeer(String problem) {
+        return Finding.newBuilder()
+                .setRule(label())
+                .setProblem(problem)
+                .setAdvice(advice)
+                .build();
+    }
+
+    /** @param ageMillis the age millis of what is overdue; negative if it has never happened */
+    Finding ofCluster(String problem, long ageMillis) {
+        return ofPeer(problem).toBuilder()
+                .setOverdueAgeMs(ageMillis < 0 ? Long.MAX_VALUE : ageMillis)
+                .build();
+    }
+}

@@ -1,0 +1,93 @@
+package io.cairn.server.integrity;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.store.model.CheckStatus;
+import java.time.Duration;
+
+/**
+ * Decides when a check begins. The times of earlier checks are replicated, so restarts and elections neither
+ * repeat nor postpone one. Not thread-safe.
+ */
+final class CheckSchedule {
+    /** A cluster that was never checked is left alone while it is being set up, restored or upgraded. */
+    static final Duration FIRST_DELAY = Duration.ofMinutes(10);
+
+    /** After an incomplete check; doubles with each further one, up to the interval. */
+    static final Duration RETRY_DELAY = Duration.ofMinutes(1);
+
+    /** Leaves a peer that has copied a snapshot time to catch up, before all members read all their data. */
+    static final Duration COPY_DELAY = Duration.ofMinutes(1);
+
+    /** Keeps the doubling from overflowing. */
+    private static final int DOUBLINGS_MAX = 20;
+
+    private final CorruptionChecks settings;
+    private final Clock clock;
+    private final long startedAt;
+    private long checkedCompaction;
+    private long copiedIndex;
+    private long copiedAt;
+
+    CheckSchedule(CorruptionChecks settings, Clock clock) {
+        this.settings = settings;
+        this.clock = clock;
+        this.startedAt = clock.nanoTime();
+    }
+
+    /**
+     * Whether a check should begin once the newest has ended.
+     *
+     * @param nowMillis the cluster's time
+     * @param allRespond whether a check could be complete now; otherwise repeating an incomplete one early is pointless
+     */
+    boolean isDue(CheckStatus status, long compactedRevision, long nowMillis, boolean allRespond) {
+        Duration since = status.index() == 0
+                ? Duration.ofNanos(clock.nanoTime() - startedAt)
+                : Duration.ofMillis(nowMillis - status.begunMillis());
+        if (compactedRevision > checkedCompaction && hasPassed(settings.compactionInterval(), since)) {
+            return true;
+        }
+        if (settings.interval().isZero()) {
+            return false;
+        }
+        if (status.index() == 0) {
+            return hasPassed(settings.interval(), since) || hasPassed(FIRST_DELAY, since);
+        }
+        return hasPassed(settings.interval(), since)
+                || (!status.isComplete() && allRespond && hasPassed(retryDelay(status), since));
+    }
+
+    /**
+     * Whether this peer should begin a check because none has confirmed the snapshot that it copied. A later one that is
+     * incomplete is left to the leader to repeat.
+     *
+     * @param index the last one in that snapshot; 0 if there is no such copy
+     */
+    boolean isDueForCopy(CheckStatus status, long index) {
+        if (index != copiedIndex) {
+            copiedIndex = index;
+            copiedAt = clock.nanoTime();
+        }
+        return index > 0
+                && (status.index() <= index || status.isComplete())
+                && !settings.interval().isZero()
+                && clock.nanoTime() - copiedAt >= COPY_DELAY.toNanos();
+    }
+
+    void begunForCopy() {
+        copiedAt = clock.nanoTime();
+    }
+
+    private static Duration retryDelay(CheckStatus status) {
+        return RETRY_DELAY.multipliedBy(1L << Math.min(status.incomplete() - 1, DOUBLINGS_MAX));
+    }
+
+    /** A zero interval never passes. */
+    private static boolean hasPassed(Duration interval, Duration since) {
+        return !interval.isZero() && since.compareTo(interval) >= 0;
+    }
+
+    void begun(long compactedRevision) {
+        checkedCompaction = compactedRevision;
+    }
+}

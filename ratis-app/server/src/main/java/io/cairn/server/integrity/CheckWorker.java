@@ -1,0 +1,199 @@
+package io.cairn.server.integrity;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.consensus.Consensus;
+import io.cairn.consensus.Requester;
+import io.cairn.protocol.CheckProgressResponse;
+import io.cairn.server.rpc.ReplicatedStore;
+import io.cairn.store.View;
+import io.cairn.store.command.BatchResult;
+import io.cairn.store.command.ClusterCommand.ReportCheck;
+import io.cairn.store.model.CheckStatus;
+import io.cairn.store.model.CheckStatus.Report;
+import io.cairn.store.model.FaultException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Does this peer's part of each check that the log begins, and reports the result through the log. Thread-safe. */
+final class CheckWorker implements Consensus.Listener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CheckWorker.class);
+
+    /** Outlasts some elections. A check that cannot report for longer is incomplete, and is repeated. */
+    private static final Duration REPORT_TIMEOUT = Duration.ofMinutes(1);
+
+    /** A damaged peer tells the others if it can, but must stop in any case. */
+    private static final Duration DAMAGE_REPORT_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Between two attempts at a report. */
+    private static final Duration REPORT_PAUSE = Duration.ofMillis(200);
+
+    /** A cancelled check still reads to the end of a table. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+    private final ReplicatedStore replicated;
+    private final long ownId;
+    private final UnrepairedDamage damage;
+    private final Clock clock;
+
+    /** Its queue is short, because each check cancels the one before. */
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(DaemonThreads.named("check-reader"));
+
+    private volatile @Nullable Job job;
+
+    /** @param ended completes with the reason why this peer no longer works on the check */
+    private record Job(LocalCheck check, CompletableFuture<String> ended) {}
+
+    CheckWorker(ReplicatedStore replicated, UnrepairedDamage damage, Clock clock) {
+        this.replicated = replicated;
+        this.ownId = replicated.consensus().replica().memberId();
+        this.damage = damage;
+        this.clock = clock;
+    }
+
+    @Override
+    public void applied(long index, List<BatchResult> batches) {
+        if (replicated.store().checks().index() == index) {
+            begin(index);
+        }
+    }
+
+    /** On the apply thread, so the store is still at that entry, unless the entry is replayed onto a later state. */
+    private synchronized void begin(long index) {
+        cancel("a newer check has begun");
+        View view = replicated.store().view();
+        if (view.lastEntry().index() != index || thread.isShutdown()) {
+            view.close();
+            return;
+        }
+        Job next = new Job(
+                new LocalCheck(view, replicated.store(), replicated.consensus().snapshots(), clock),
+                new CompletableFuture<>());
+        job = next;
+        thread.execute(() -> next.ended().complete(run(next.check())));
+    }
+
+    @Override
+    public void installed() {
+        cancel("it has installed a snapshot");
+    }
+
+    private void cancel(String reason) {
+        Job current = job;
+        if (current != null) {
+            current.check().cancel(reason);
+        }
+    }
+
+    /** Cancels a check that a restarted peer has begun again while it replayed the log, once it finds its report there. */
+    void dropIfReported() {
+        Job current = job;
+        if (current != null && isReported(current.check()) && !current.check().isRead()) {
+            cancel("it reported before it restarted");
+        }
+    }
+
+    private boolean isReported(LocalCheck check) {
+        CheckStatus status = replicated.store().checks();
+        return status.index() == check.index() && status.report(ownId).isPresent();
+    }
+
+    private String run(LocalCheck check) {
+        try {
+            LocalCheck.Reading reading = check.read();
+            damage.clear();
+            List<String> replaced = reading.replacedSnapshots();
+            String note = replaced.isEmpty() ? "" : "replaced the corrupt " + String.join(", ", replaced);
+            LOG.info(
+                    "checked all data; its hash after entry {} is {}",
+                    check.index(),
+                    HexFormat.of().toHexDigits(reading.hash()));
+            return report(check, new Report(ownId, false, reading.hash(), note), REPORT_TIMEOUT);
+        } catch (FaultException fault) {
+            String what = "the full check found: " + fault.getMessage();
+            LOG.error(what);
+            report(check, new Report(ownId, true, 0, String.valueOf(fault.getMessage())), DAMAGE_REPORT_TIMEOUT);
+            damage.readFailed(what, fault);
+            return what;
+        } catch (RuntimeException e) {
+            if (!check.isCancelled()) {
+                LOG.warn("gave up the check of entry {}: {}", check.index(), e.toString());
+            }
+            return "it gave up: " + e.getMessage();
+        }
+    }
+
+    private String report(LocalCheck check, Report report, Duration timeout) {
+        long deadline = clock.nanoTime() + timeout.toNanos();
+        try {
+            while (!check.isCancelled() && clock.nanoTime() - deadline < 0) {
+                if (tryPropose(new ReportCheck(check.index(), report), deadline - clock.nanoTime())) {
+                    return "it has reported";
+                }
+                clock.sleep(REPORT_PAUSE);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return "it could not write its report to the Raft log";
+    }
+
+    private boolean tryPropose(ReportCheck command, long timeoutNanos) throws InterruptedException {
+        try {
+            replicated.propose(command, Requester.CLUSTER).get(timeoutNanos, TimeUnit.NANOSECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
+        }
+    }
+
+    /** Whether this peer's report on a check describes the store that it has now, and not one that was replaced since. */
+    boolean standsBy(CheckStatus status) {
+        Job current = job;
+        Integer reported = status.hashes().get(ownId);
+        return current != null
+                && current.check().index() == status.index()
+                && !current.check().isCancelled()
+                && reported != null
+                && current.check().found(reported);
+    }
+
+    CheckProgressResponse progress(long index) {
+        Job current = job;
+        CheckProgressResponse.Builder progress = CheckProgressResponse.newBuilder();
+        if (current == null || current.check().index() != index) {
+            return progress.setActivity(
+                            replicated.store().checks().index() < index
+                                    ? "it has not applied the check's entry yet"
+                                    : "it has restarted or installed a snapshot since the check began")
+                    .build();
+        }
+        return progress.setWorking(!current.ended().isDone())
+                .setActivity(current.ended().getNow(current.check().activity()))
+                .setReadBytes(current.check().readBytes())
+                .build();
+    }
+
+    /** Waits briefly, because the reading keeps the store's files open. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            cancel("it is stopping");
+            thread.shutdown();
+        }
+        Job last = job;
+        if (last != null) {
+            last.check().awaitRead(STOP_TIMEOUT);
+        }
+    }
+}

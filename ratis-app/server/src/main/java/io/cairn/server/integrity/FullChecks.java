@@ -1,0 +1,201 @@
+package io.cairn.server.integrity;
+
+import io.cairn.api.admin.DescribeCheckResponse;
+import io.cairn.common.CloseStack;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.Replica;
+import io.cairn.consensus.Requester;
+import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.raft.AppliedIndex;
+import io.cairn.server.rpc.ReplicatedStore;
+import io.cairn.store.View;
+import io.cairn.store.command.ClusterCommand.BeginCheck;
+import io.cairn.store.command.ClusterCommand.SetAlarm;
+import io.cairn.store.model.CheckStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Begins checks when they are due, and stops this peer for a repair if a check finds its data damaged or outvoted. Thread-safe. */
+public final class FullChecks implements CheckControl, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FullChecks.class);
+
+    /** An outvoted peer serves this much longer. A poll reads only memory unless there is something to do. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    /** A large store takes longer than a supervisor waits for a start, so its check goes on while the peer serves. */
+    private static final Duration INITIAL_WAIT = Duration.ofSeconds(30);
+
+    /** Some heartbeats, even at a long election timeout. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+
+    private final ReplicatedStore replicated;
+    private final Replica replica;
+    private final Witnesses witnesses;
+    private final CorruptionChecks settings;
+    private final FailStop failStop;
+    private final UnrepairedDamage damage;
+    private final CheckWorker worker;
+    private final CheckSurvey survey;
+    private final Scheduler thread = new ThreadScheduler("check");
+
+    /** Confined to {@link #thread}. */
+    private final CheckSchedule schedule;
+
+    /** The last check whose verdict on this peer has been acted on, and that left it running. */
+    private final AppliedIndex judged = new AppliedIndex();
+
+    /** Call before the log starts. */
+    public FullChecks(ReplicatedStore replicated, Witnesses witnesses, CorruptionChecks settings, FailStop failStop) {
+        this.witnesses = witnesses;
+        this.replicated = replicated;
+        this.replica = replicated.consensus().replica();
+        this.settings = settings;
+        this.failStop = failStop;
+        this.damage = new UnrepairedDamage(
+                () -> replica.network().configuration().get().memberIds().size() == 1, failStop);
+        this.worker = new CheckWorker(replicated, damage, Clock.SYSTEM);
+        this.survey =
+                new CheckSurvey(replicated.store()::view, replica.network(), witnesses, worker::progress, Clock.SYSTEM);
+        this.schedule = new CheckSchedule(settings, Clock.SYSTEM);
+        replicated.consensus().register(worker);
+    }
+
+    /** Call once the peer has joined its cluster. */
+    public void start() {
+        thread.every(POLL_INTERVAL, this::poll);
+    }
+
+    /** Runs the initial check, if it is enabled and there is a majority. Blocks; call it before the client port opens. */
+    public void checkInitially() throws InterruptedException {
+        if (!settings.initial()) {
+            return;
+        }
+        try {
+            begin(Requester.CLUSTER).thenCompose(judged::reach).get(INITIAL_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            LOG.warn("skipping the initial corruption check: {}", e.getMessage());
+        } catch (TimeoutException e) {
+            LOG.info("the initial corruption check has no result yet; serving clients meanwhile");
+        }
+    }
+
+    private void poll() {
+        worker.dropIfReported();
+        Tally tally;
+        long compacted;
+        try (View view = replicated.store().view()) {
+            tally = Tally.of(view);
+            compacted = view.compactedRevision();
+        }
+        try {
+            if (tally.status().index() > judged.get() && worker.standsBy(tally.status())) {
+                judge(tally);
+            }
+            if (replica.raft().leadsReady() && isDue(tally, compacted) && hasEnded(tally)) {
+                begin(Requester.CLUSTER).join();
+                schedule.begun(compacted);
+            }
+            confirmCopy(tally);
+        } catch (IOException e) {
+            LOG.warn("cannot record that a check has confirmed this peer's data: {}", e.toString());
+        } catch (CompletionException e) {
+            LOG.debug("a proposal failed; the next poll repeats it", e);
+        }
+    }
+
+    private boolean isDue(Tally tally, long compacted) {
+        boolean allRespond = tally.configuration().memberIds().stream()
+                .allMatch(id -> id == replica.memberId() || replica.silentMillis(id) < SILENCE_MAX.toMillis());
+        return schedule.isDue(tally.status(), compacted, replica.timeMillis(), allRespond);
+    }
+
+    /** False if the log has moved on, so that the next poll looks at that. */
+    private boolean hasEnded(Tally tally) {
+        return survey.describe().join().getEnded()
+                && replicated.store().checks().equals(tally.status());
+    }
+
+    /** While the alarm of a dispute is raised, nothing is replaced: an operator decides. */
+    private void judge(Tally tally) {
+        long index = tally.status().index();
+        HashVerdict verdict = tally.verdict(replica.memberId());
+        if (verdict instanceof HashVerdict.Unknown) {
+            return;
+        }
+        if (verdict instanceof HashVerdict.Confirmed || tally.disputed()) {
+            judged.publish(index);
+        } else if (verdict instanceof HashVerdict.Outvoted outvoted
+                && witnesses.areMajority(outvoted.majority()).join()) {
+            String message = "after entry " + index + ", the hash of all its data differs from that of a majority";
+            failStop.stop(message, new FailStop.OutvotedException(message, index, outvoted.majority()));
+            thread.close();
+        } else if (hasEnded(tally)) {
+            LOG.error(
+                    "members have different data after entry {}, and no independent majority agrees: raising the CORRUPT alarm",
+                    index);
+            replicated
+                    .propose(new SetAlarm(CheckStatus.DISPUTE, true), Requester.CLUSTER)
+                    .join();
+            judged.publish(index);
+        }
+    }
+
+    /** A copy is no witness until a check has compared it with all other members, so it asks for one. */
+    private void confirmCopy(Tally tally) throws IOException {
+        Provenance provenance = replica.provenance();
+        CheckStatus status = tally.status();
+        // The check may have been completed before this peer had its present store, or before it was a member.
+        if (status.isComplete()
+                && worker.standsBy(status)
+                && Set.copyOf(status.hashes().values()).size() == 1) {
+            provenance.confirmed(status.index());
+        }
+        if (schedule.isDueForCopy(status, provenance.copiedIndex()) && hasEnded(tally)) {
+            begin(Requester.CLUSTER).join();
+            schedule.begunForCopy();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Long> begin(Requester requester) {
+        return replicated
+                .propose(new BeginCheck(), requester)
+                .thenApply(outcome -> replicated.store().checks().index());
+    }
+
+    @Override
+    public CompletableFuture<DescribeCheckResponse> describe() {
+        return survey.describe();
+    }
+
+    @Override
+    public Duration interval() {
+        return settings.interval();
+    }
+
+    @Override
+    public String damage() {
+        return damage.description();
+    }
+
+    /** Stops the peer for a fault in serving a request, unless it is the only member and has read a bad block. */
+    public void requestFailed(Throwable fault) {
+        damage.readFailed("serving a request", fault);
+    }
+
+    @Override
+    public void close() {
+        CloseStack.inOrder(worker, thread);
+    }
+}

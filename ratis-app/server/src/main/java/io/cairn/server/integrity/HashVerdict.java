@@ -1,0 +1,39 @@
+package io.cairn.server.integrity;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** What a comparison of the members' hashes of one state means for one of them. Only voters make a majority. */
+public sealed interface HashVerdict {
+    /** A majority has this peer's hash. */
+    record Confirmed() implements HashVerdict {}
+
+    /** @param majority the ids of the voters that agree on another hash */
+    record Outvoted(Set<Long> majority) implements HashVerdict {}
+
+    /** A voter has another hash, and no majority agrees on any. */
+    record Disputed() implements HashVerdict {}
+
+    /** Too few voters have responded, and all of them have this peer's hash. */
+    record Unknown() implements HashVerdict {}
+
+    /** @param hashByMember the hashes of the members that have responded; must include {@code self} */
+    static HashVerdict of(long self, Map<Long, ?> hashByMember, Set<Long> voters) {
+        Object own = Objects.requireNonNull(hashByMember.get(self));
+        Map<Object, Set<Long>> votes = new HashMap<>();
+        hashByMember.forEach((member, hash) -> {
+            if (voters.contains(member)) {
+                votes.computeIfAbsent(hash, none -> new TreeSet<>()).add(member);
+            }
+        });
+        for (Map.Entry<Object, Set<Long>> agreeing : votes.entrySet()) {
+            if (agreeing.getValue().size() > voters.size() / 2) {
+                return agreeing.getKey().equals(own) ? new Confirmed() : new Outvoted(agreeing.getValue());
+            }
+        }
+        return votes.keySet().stream().allMatch(own::equals) ? new Unknown() : new Disputed();
+    }
+}

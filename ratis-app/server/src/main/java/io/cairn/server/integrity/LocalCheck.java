@@ -1,0 +1,152 @@
+package io.cairn.server.integrity;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.SnapshotControl;
+import io.cairn.store.Store;
+import io.cairn.store.View;
+import io.cairn.store.model.Alarm;
+import io.cairn.store.model.FaultException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** This peer's reading for one check: the hash of a pinned state, then its tables, then its snapshots. Thread-safe. */
+final class LocalCheck {
+    /**
+     * A pinned state keeps rows on the disk that were overwritten or deleted since. At the {@link Throttle}, this is enough to hash
+     * tens of gigabytes.
+     */
+    static final Duration PIN_MAX = Duration.ofHours(6);
+
+    /** Those rows count against the quota, so they would keep an operator from clearing the NOSPACE alarm. */
+    static final Duration PIN_WITHOUT_SPACE_MAX = Duration.ofMinutes(1);
+
+    /** What the reading found; the hash is of the pinned state. */
+    record Reading(int hash, List<String> replacedSnapshots) {}
+
+    private final View pinned;
+    private final long index;
+    private final int runningChecksum;
+    private final Store store;
+    private final SnapshotControl snapshots;
+    private final Clock clock;
+    private final long pinnedAt;
+    private final Throttle throttle;
+
+    /** Completes when {@link #read} ends; empty if it failed. */
+    private final CompletableFuture<Optional<Reading>> reading = new CompletableFuture<>();
+
+    private volatile boolean hashed;
+    private volatile String activity = "hashing its data";
+    private volatile @Nullable String cancellation;
+
+    /** @param pinned the store's newest state; closed by {@link #read} */
+    LocalCheck(View pinned, Store store, SnapshotControl snapshots, Clock clock) {
+        this.pinned = pinned;
+        this.index = pinned.lastEntry().index();
+        this.runningChecksum = store.checksums().after(index).orElse(0);
+        this.store = store;
+        this.snapshots = snapshots;
+        this.clock = clock;
+        this.pinnedAt = clock.nanoTime();
+        this.throttle = new Throttle(clock, this::requireWanted);
+    }
+
+    /**
+     * Blocks. Call exactly once, even if the check is cancelled.
+     *
+     * @throws FaultException if the store is damaged
+     * @throws CancellationException with a reason for an operator
+     */
+    Reading read() {
+        try {
+            Reading found = readAll();
+            reading.complete(Optional.of(found));
+            return found;
+        } finally {
+            reading.complete(Optional.empty());
+        }
+    }
+
+    private Reading readAll() {
+        int hash;
+        try (pinned) {
+            requireWanted();
+            // So that a complete check also settles a dispute about the running checksum.
+            hash = pinned.stateHash(throttle) ^ runningChecksum;
+        }
+        hashed = true;
+        // Before the snapshots, which share tables with the store.
+        activity = "reading its tables";
+        store.verify(throttle);
+        activity = "reading its snapshots";
+        try {
+            return new Reading(hash, snapshots.verify(throttle));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+
+    private void requireWanted() {
+        if (cancellation != null) {
+            throw new CancellationException(cancellation);
+        }
+        if (!hashed) {
+            Duration age = Duration.ofNanos(clock.nanoTime() - pinnedAt);
+            if (age.compareTo(PIN_MAX) > 0) {
+                throw new CancellationException("hashing took more than " + PIN_MAX.toHours() + " hours");
+            }
+            if (age.compareTo(PIN_WITHOUT_SPACE_MAX) > 0
+                    && store.alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.NOSPACE)) {
+                throw new CancellationException("the cluster is out of space");
+            }
+        }
+    }
+
+    /** Ends {@link #read} soon. Never blocks. */
+    void cancel(String reason) {
+        cancellation = reason;
+    }
+
+    boolean isCancelled() {
+        return cancellation != null;
+    }
+
+    /** Whether {@link #read} has ended, in any way. */
+    boolean isRead() {
+        return reading.isDone();
+    }
+
+    /** Returns when {@link #read} has ended, or after the timeout. */
+    void awaitRead(Duration timeout) {
+        reading.copy()
+                .completeOnTimeout(Optional.empty(), timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    /** Whether {@link #read} has returned this hash. */
+    boolean found(int hash) {
+        return reading.getNow(Optional.empty())
+                .filter(found -> found.hash() == hash)
+                .isPresent();
+    }
+
+    /** Of the entry that began the check. */
+    long index() {
+        return index;
+    }
+
+    String activity() {
+        return activity;
+    }
+
+    long readBytes() {
+        return throttle.bytes();
+    }
+}

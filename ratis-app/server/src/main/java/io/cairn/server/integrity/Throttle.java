@@ -1,0 +1,73 @@
+package io.cairn.server.integrity;
+
+import io.cairn.common.concurrent.Clock;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.function.LongConsumer;
+
+/**
+ * Slows a reader down by letting it rest between slices of work. Bytes alone would not do: small rows cost
+ * CPU far below any rate. For one thread, except {@link #bytes}.
+ */
+final class Throttle implements LongConsumer {
+    /** A quarter of what a small cloud disk delivers. */
+    static final long BYTES_PER_SECOND_MAX = 32 << 20;
+
+    /** Leaves nine tenths of a core to clients. */
+    static final int REST_PER_WORK = 9;
+
+    /** About as long as a write takes, so that one which waits for the core is not delayed much. */
+    private static final long SLICE_NANOS = Duration.ofMillis(1).toNanos();
+
+    /** On a busy machine a slice is mostly the wait for a core, and resting nine times that would starve the check. */
+    private static final long REST_NANOS_MAX = Duration.ofMillis(20).toNanos();
+
+    /** Bounds the time until the guard is asked again. */
+    private static final long SLEEP_NANOS_MAX = Duration.ofMillis(50).toNanos();
+
+    private static final double NANOS_PER_BYTE = (double) Duration.ofSeconds(1).toNanos() / BYTES_PER_SECOND_MAX;
+
+    private final Clock clock;
+    private final Runnable guard;
+    private volatile long bytes;
+    private long sliceBytes;
+    private long sliceBegan;
+
+    /** @param guard runs between slices, and throws to end the work */
+    Throttle(Clock clock, Runnable guard) {
+        this.clock = clock;
+        this.guard = guard;
+        this.sliceBegan = clock.nanoTime();
+    }
+
+    @Override
+    public void accept(long read) {
+        sliceBytes += read;
+        long worked = clock.nanoTime() - sliceBegan;
+        if (worked >= SLICE_NANOS) {
+            bytes = bytes() + sliceBytes;
+            long forRate = (long) (sliceBytes * NANOS_PER_BYTE) - worked;
+            rest(Math.max(forRate, Math.min(REST_PER_WORK * worked, REST_NANOS_MAX)));
+            sliceBytes = 0;
+            sliceBegan = clock.nanoTime();
+        }
+    }
+
+    private void rest(long nanos) {
+        long end = clock.nanoTime() + nanos;
+        try {
+            for (long left = nanos; left > 0; left = end - clock.nanoTime()) {
+                guard.run();
+                clock.sleep(Duration.ofNanos(Math.min(left, SLEEP_NANOS_MAX)));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("it was interrupted");
+        }
+    }
+
+    /** How much has been read. */
+    long bytes() {
+        return bytes;
+    }
+}

@@ -1,0 +1,46 @@
+package io.cairn.server.integrity;
+
+import io.cairn.consensus.FailStop;
+import io.cairn.store.model.FaultException;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Damage in the store of a cluster's only member. Nobody has another copy and most requests do not need the bad block, so
+ * that member keeps serving. Known only until the peer stops, since its next start may replace the store. Thread-safe.
+ */
+final class UnrepairedDamage {
+    private static final Logger LOG = LoggerFactory.getLogger(UnrepairedDamage.class);
+
+    private final BooleanSupplier isOnlyMember;
+    private final FailStop failStop;
+    private volatile String description = "";
+
+    UnrepairedDamage(BooleanSupplier isOnlyMember, FailStop failStop) {
+        this.isOnlyMember = isOnlyMember;
+        this.failStop = failStop;
+    }
+
+    /** Stops the peer for a fault of a read, unless that is such damage. */
+    void readFailed(String what, Throwable cause) {
+        boolean isDamage = cause instanceof FaultException fault && fault.isDamage();
+        if (!isDamage || !isOnlyMember.getAsBoolean()) {
+            failStop.stop(what, cause);
+        } else if (description.isEmpty()) {
+            description = String.valueOf(cause.getMessage());
+            LOG.error(
+                    "the store is damaged; this only member keeps serving, since it has nobody to repair from", cause);
+        }
+    }
+
+    /** Call when all data was read without a fault: the store may have dropped the bad table. */
+    void clear() {
+        description = "";
+    }
+
+    /** Empty if none is known, or if there are other members by now. */
+    String description() {
+        return !description.isEmpty() && isOnlyMember.getAsBoolean() ? description : "";
+    }
+}

@@ -1,0 +1,74 @@
+package io.cairn.server.integrity;
+
+import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.peer.PeerNetwork;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerRequest.CallCase;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.protocol.ProvenanceRequest;
+import io.cairn.protocol.ProvenanceResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Decides whether the voters that agree with each other may outvote a peer. Thread-safe; never blocks. */
+public final class Witnesses {
+    /** As long as a voter gets to break a tie. A member that stays silent is no witness. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private final Provenance own;
+    private final PeerNetwork network;
+
+    /** Starts serving the other members' requests. */
+    public Witnesses(Provenance own, PeerNetwork network) {
+        this.own = own;
+        this.network = network;
+        network.service()
+                .serve(
+                        CallCase.PROVENANCE,
+                        request -> CompletableFuture.completedFuture(PeerResponse.newBuilder()
+                                .setProvenance(ProvenanceResponse.newBuilder().addAllSources(own.sources()))));
+    }
+
+    /** Whether these voters are still a majority if those that share a source count as one. Never fails. */
+    public CompletableFuture<Boolean> areMajority(Set<Long> agreeing) {
+        Map<Long, Set<Long>> sources = new ConcurrentHashMap<>();
+        CompletableFuture<?>[] queries = agreeing.stream()
+                .map(member -> sourcesOf(member).thenAccept(ids -> sources.put(member, ids)))
+                .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(queries)
+                .handle((done, failure) -> network.configuration().get().isMajority(independent(sources)));
+    }
+
+    private CompletableFuture<Set<Long>> sourcesOf(long member) {
+        if (member == network.ownId()) {
+            return CompletableFuture.completedFuture(Set.copyOf(own.sources()));
+        }
+        PeerRequest.Builder request = PeerRequest.newBuilder().setProvenance(ProvenanceRequest.getDefaultInstance());
+        return network.calls()
+                .quickCall(member, request, TIMEOUT)
+                .thenApply(response -> Set.copyOf(response.getProvenance().getSourcesList()));
+    }
+
+    /** Members of which no two share a source. Originals come before their copies, which have more sources. */
+    private static Set<Long> independent(Map<Long, Set<Long>> sources) {
+        List<Map.Entry<Long, Set<Long>>> members = new ArrayList<>(sources.entrySet());
+        members.sort(Comparator.comparingInt(member -> member.getValue().size()));
+        Set<Long> counted = new HashSet<>(Set.of(Provenance.UNKNOWN));
+        Set<Long> witnesses = new HashSet<>();
+        for (Map.Entry<Long, Set<Long>> member : members) {
+            if (Collections.disjoint(counted, member.getValue())) {
+                counted.addAll(member.getValue());
+                witnesses.add(member.getKey());
+            }
+        }
+        return witnesses;
+    }
+}

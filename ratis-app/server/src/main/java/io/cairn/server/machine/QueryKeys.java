@@ -1,0 +1,126 @@
+package io.cairn.server.machine;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.Keys;
+import io.cairn.store.View;
+import io.cairn.store.model.FaultException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of one query, which another thread can take away at any time. The view is in use only inside the methods
+ * here, never while the machine's code runs, so a query that does not end keeps nothing open.
+ */
+final class QueryKeys implements Keys {
+    /** A scan reads ahead of its visitor: little at first, since many want only the first keys. */
+    private static final int FIRST_PAGE_KEYS = 8;
+
+    private static final int PAGE_KEYS_MAX = 1024;
+    private static final int PAGE_BYTES_MAX = 256 << 10;
+
+    private final View view;
+    private int readers;
+    private boolean revoked;
+    private volatile @Nullable FaultException fault;
+
+    /** Takes over the view. */
+    QueryKeys(View view) {
+        this.view = view;
+    }
+
+    @Override
+    public @Nullable Bytes get(Bytes key) {
+        return read(open -> open.machineKeys().get(key));
+    }
+
+    @Override
+    public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+        KeyRange rest = range;
+        for (int keys = FIRST_PAGE_KEYS; rest != null; keys = Math.min(2 * keys, PAGE_KEYS_MAX)) {
+            Page page = page(rest, keys);
+            for (Map.Entry<Bytes, Bytes> entry : page.entries) {
+                if (!visitor.test(entry.getKey(), entry.getValue())) {
+                    return;
+                }
+            }
+            rest = page.next == null ? null : new KeyRange(page.next, range.end());
+        }
+    }
+
+    private Page page(KeyRange range, int keys) {
+        return read(open -> {
+            Page page = new Page(keys);
+            open.machineKeys().scan(range, page::add);
+            return page;
+        });
+    }
+
+    /** Keeps the view open during a step, which must not run the machine's code. */
+    <T extends @Nullable Object> T read(Function<View, T> step) {
+        enter();
+        try {
+            return step.apply(view);
+        } catch (FaultException failure) {
+            fault = failure;
+            throw failure;
+        } finally {
+            leave();
+        }
+    }
+
+    private synchronized void enter() {
+        if (revoked) {
+            throw new IllegalStateException("the query has returned or timed out");
+        }
+        readers++;
+    }
+
+    private synchronized void leave() {
+        if (--readers == 0 && revoked) {
+            view.close();
+        }
+    }
+
+    /** Closes the view, as soon as the read in progress has ended. Does not block. */
+    synchronized void revoke() {
+        revoked = true;
+        if (readers == 0) {
+            view.close();
+        }
+    }
+
+    /** Throws what the store threw, even if the machine caught or wrapped it. */
+    void checkStore() {
+        FaultException failure = fault;
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    private static final class Page {
+        private final List<Map.Entry<Bytes, Bytes>> entries = new ArrayList<>();
+        private final int keysMax;
+        private long bytes;
+
+        /** Where the next page begins; null if this is the last. */
+        private @Nullable Bytes next;
+
+        Page(int keysMax) {
+            this.keysMax = keysMax;
+        }
+
+        boolean add(Bytes key, Bytes value) {
+            entries.add(Map.entry(key, value));
+            bytes += key.length() + value.length();
+            if (entries.size() == keysMax || bytes >= PAGE_BYTES_MAX) {
+                next = key.next();
+            }
+            return next == null;
+        }
+    }
+}

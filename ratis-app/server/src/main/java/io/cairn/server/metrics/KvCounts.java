@@ -1,0 +1,50 @@
+package io.cairn.server.metrics;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.store.command.BatchResult;
+import io.cairn.store.command.Outcome;
+
+/** etcd's counters of the client operations executed on this peer's store, wherever they originated. */
+public final class KvCounts {
+    private final Counter puts;
+    private final Counter deletes;
+    private final Counter ranges;
+    private final Counter txns;
+    private final Counter leasesGranted;
+    private final Counter leasesRevoked;
+
+    public KvCounts(MetricRegistry registry) {
+        puts = registry.counter("etcd_mvcc_put_total");
+        deletes = registry.counter("etcd_mvcc_delete_total");
+        ranges = registry.counter("etcd_mvcc_range_total");
+        txns = registry.counter("etcd_mvcc_txn_total");
+        leasesGranted = registry.counter("etcd_debugging_lease_granted_total");
+        leasesRevoked = registry.counter("etcd_debugging_lease_revoked_total");
+    }
+
+    /** Counts the outcomes of a batch that was applied here. Apply thread only. */
+    public void add(BatchResult applied) {
+        if (applied instanceof BatchResult.Executed executed) {
+            executed.outcomes().forEach(this::add);
+        }
+    }
+
+    /** Counts one outcome, of a command applied here or of a read served here. Thread-safe; cheap. */
+    public void add(Outcome outcome) {
+        if (outcome instanceof Outcome.Put) {
+            puts.inc();
+        } else if (outcome instanceof Outcome.Range) {
+            ranges.inc();
+        } else if (outcome instanceof Outcome.Deleted) {
+            deletes.inc();
+        } else if (outcome instanceof Outcome.Txn txn) {
+            txns.inc();
+            txn.outcomes().forEach(this::add);
+        } else if (outcome instanceof Outcome.Granted) {
+            leasesGranted.inc();
+        } else if (outcome instanceof Outcome.Revoked) {
+            leasesRevoked.inc();
+        }
+    }
+}

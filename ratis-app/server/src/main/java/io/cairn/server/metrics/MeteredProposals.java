@@ -1,0 +1,35 @@
+package io.cairn.server.metrics;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Requester;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Outcome;
+import java.util.concurrent.CompletableFuture;
+
+/** Counts the proposals that wait for their outcome and those that failed, as etcd does. */
+public final class MeteredProposals implements Proposals {
+    private final Proposals proposals;
+    private final Counter pending;
+    private final Counter failed;
+
+    public MeteredProposals(Proposals proposals, MetricRegistry registry) {
+        this.proposals = proposals;
+        this.pending = registry.counter("etcd_server_proposals_pending");
+        this.failed = registry.counter("etcd_server_proposals_failed_total");
+    }
+
+    @Override
+    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
+        pending.inc();
+        CompletableFuture<Outcome> outcome = proposals.propose(command, requester);
+        outcome.whenComplete((done, error) -> {
+            pending.dec();
+            if (error != null) {
+                failed.inc();
+            }
+        });
+        return outcome;
+    }
+}

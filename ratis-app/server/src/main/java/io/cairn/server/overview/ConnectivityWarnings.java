@@ -1,0 +1,78 @@
+package io.cairn.server.overview;
+
+import io.cairn.api.admin.PeerProbe;
+import io.cairn.api.admin.ProbePeersResponse;
+import io.cairn.common.concurrent.SharedScheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs which members this peer cannot reach while it has no leader, and whether the cluster knows it at a wrong address. */
+public final class ConnectivityWarnings implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectivityWarnings.class);
+
+    /** Longer than an election, so that two checks in a row do not see the same one. */
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
+
+    /** Repeats a warning every half minute. */
+    private static final int CHECKS_PER_WARNING = 10;
+
+    private final String name;
+    private final Reachability reachability;
+    private final BooleanSupplier hasLeader;
+    private final Future<?> schedule;
+
+    /** Confined to the scheduler's thread. */
+    private long failedChecks;
+
+    public ConnectivityWarnings(String name, Reachability reachability, BooleanSupplier hasLeader) {
+        this.name = name;
+        this.reachability = reachability;
+        this.hasLeader = hasLeader;
+        this.schedule = SharedScheduler.every(CHECK_INTERVAL, this::check);
+    }
+
+    private void check() {
+        if (hasLeader.getAsBoolean() && !reachability.hasMoved()) {
+            failedChecks = 0;
+        } else if (failedChecks++ % CHECKS_PER_WARNING == 1) {
+            reachability.get().thenAccept(found -> warnings(found).forEach(LOG::warn));
+        }
+    }
+
+    private List<String> warnings(ProbePeersResponse found) {
+        List<String> warnings = new ArrayList<>();
+        List<String> unreachable = new ArrayList<>();
+        for (PeerProbe probe : found.getProbesList()) {
+            if (probe.getError().isEmpty()) {
+                continue;
+            }
+            boolean own = probe.getId() == reachability.network().ownId();
+            if (own && reachability.hasMoved()) {
+                warnings.add(moved(probe.getAddress()));
+            } else {
+                unreachable.add((own ? "its own address " : "") + probe.getAddress() + " (" + probe.getError() + ")");
+            }
+        }
+        if (!unreachable.isEmpty() && !hasLeader.getAsBoolean()) {
+            warnings.add("no leader; this peer cannot reach " + String.join(", ", unreachable));
+        }
+        return warnings;
+    }
+
+    private String moved(String knownAddress) {
+        return "this peer's URL is " + reachability.advertisedUrl() + ", but the cluster calls it at " + knownAddress
+                + ". If a member leads, run `cairn member update " + name + " --peer-urls="
+                + reachability.advertisedUrl()
+                + "` against it; otherwise see \"Addresses have changed\" in docs/operations.md";
+    }
+
+    @Override
+    public void close() {
+        schedule.cancel(false);
+    }
+}

@@ -1,0 +1,98 @@
+package io.cairn.server.overview;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.api.admin.CallDurations;
+import io.cairn.api.admin.PeerOverview;
+import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.consensus.metrics.BucketTimer;
+import io.cairn.consensus.metrics.MetricName;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * This peer's overview, available without authentication. Built only from its status and metrics, so that it reveals no
+ * more than they do. Thread-safe; accesses the disk.
+ */
+public final class OwnOverview implements Supplier<PeerOverview> {
+    private static final List<String> READS = List.of("etcdserverpb.KV/Range", "cairn.v1.Machine/Query");
+    private static final List<String> WRITES = List.of(
+            "etcdserverpb.KV/Put",
+            "etcdserverpb.KV/DeleteRange",
+            "etcdserverpb.KV/Txn",
+            "cairn.v1.Session/Put",
+            "cairn.v1.Session/DeleteRange",
+            "cairn.v1.Session/Txn",
+            "cairn.v1.Log/Append",
+            "cairn.v1.Machine/Submit");
+    private static final List<String> PORTS = List.of("client", "peer");
+    private static final double MICROS_PER_SECOND = 1e6;
+
+    private final Supplier<PeerStatusResponse> status;
+    private final MetricRegistry registry;
+
+    public OwnOverview(Supplier<PeerStatusResponse> status, MetricRegistry registry) {
+        this.status = status;
+        this.registry = registry;
+    }
+
+    @Override
+    public PeerOverview get() {
+        PeerOverview.Builder overview = PeerOverview.newBuilder()
+                .setStatus(status.get())
+                .setDbInUseBytes((long) gauge("etcd_mvcc_db_total_size_in_use_in_bytes", 0))
+                .setDbMaxBytes((long) gauge("etcd_server_quota_backend_bytes", 0))
+                .setUptimeMs(ManagementFactory.getRuntimeMXBean().getUptime())
+                .setReads(durations(READS))
+                .setWrites(durations(WRITES));
+        for (String port : PORTS) {
+            double days = gauge(MetricName.of("cairn_certificate_days_left", "port", port), Double.NaN);
+            if (!Double.isNaN(days)) {
+                overview.putCertificateDaysLeft(port, days);
+            }
+        }
+        return overview.build();
+    }
+
+    private double gauge(String name, double otherwise) {
+        return registry.getMetrics().get(name) instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number
+                ? number.doubleValue()
+                : otherwise;
+    }
+
+    /** The latencies of these unary methods together; empty if none is served yet. All have the same buckets. */
+    private CallDurations durations(List<String> methods) {
+        List<BucketTimer> timers = new ArrayList<>();
+        for (String method : methods) {
+            String[] parts = method.split("/", 2);
+            String name = MetricName.of(
+                    "grpc_server_handling_seconds",
+                    "grpc_type",
+                    "unary",
+                    "grpc_service",
+                    parts[0],
+                    "grpc_method",
+                    parts[1]);
+            if (registry.getMetrics().get(name) instanceof BucketTimer timer) {
+                timers.add(timer);
+            }
+        }
+        if (timers.isEmpty()) {
+            return CallDurations.getDefaultInstance();
+        }
+        CallDurations.Builder sum = CallDurations.newBuilder();
+        BucketTimer first = timers.get(0);
+        for (int i = 0; i <= first.buckets(); i++) {
+            int bucket = i;
+            sum.addCounts(
+                    timers.stream().mapToLong(timer -> timer.countIn(bucket)).sum());
+            if (i < first.buckets()) {
+                sum.addUpToMicros(Math.round(first.boundSeconds(i) * MICROS_PER_SECOND));
+            }
+        }
+        double seconds = timers.stream().mapToDouble(BucketTimer::sumSeconds).sum();
+        return sum.setTotalMicros(Math.round(seconds * MICROS_PER_SECOND)).build();
+    }
+}

@@ -1,0 +1,69 @@
+package io.cairn.server.overview;
+
+import io.cairn.api.admin.PeerProbe;
+import io.cairn.api.admin.ProbePeersResponse;
+import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
+import io.cairn.consensus.peer.PeerNetwork;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.Refusal;
+import io.cairn.protocol.TermRequest;
+import io.cairn.store.model.Configuration.Participant;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/**
+ * Calls every member at the address that the cluster knows. That includes this peer, which thereby learns whether that address
+ * is still its own. Thread-safe; never blocks.
+ *
+ * @param advertisedUrl this peer's URL according to its settings
+ */
+public record Reachability(PeerNetwork network, String advertisedUrl)
+        implements Supplier<CompletableFuture<ProbePeersResponse>> {
+    /** Longer than a connection attempt, so that its failure is reported; shorter than the CLI's default timeout. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
+
+    /** The system call before the reason, and the socket address after it. */
+    private static final Pattern NETTY_DETAIL = Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: |: \\S*/\\S+$");
+
+    @Override
+    public CompletableFuture<ProbePeersResponse> get() {
+        List<CompletableFuture<PeerProbe>> probes = network.configuration().get().current().stream()
+                .map(this::probe)
+                .toList();
+        return CompletableFuture.allOf(probes.toArray(CompletableFuture[]::new))
+                .thenApply(done -> ProbePeersResponse.newBuilder()
+                        .setAdvertisedUrl(advertisedUrl)
+                        .addAllProbes(
+                                probes.stream().map(CompletableFuture::join).toList())
+                        .build());
+    }
+
+    /** Whether the cluster knows this peer at another address than its settings name. */
+    boolean hasMoved() {
+        return network.configuration().get().current().stream()
+                .anyMatch(member -> member.id() == network.ownId() && !advertisedUrl.endsWith("//" + member.address()));
+    }
+
+    private CompletableFuture<PeerProbe> probe(Participant member) {
+        PeerRequest.Builder request = PeerRequest.newBuilder().setTerm(TermRequest.getDefaultInstance());
+        return network.calls()
+                .quickCall(member.id(), request, REQUEST_TIMEOUT)
+                .handle((response, failure) -> PeerProbe.newBuilder()
+                        .setId(member.id())
+                        .setAddress(member.address())
+                        .setError(failure == null ? "" : reason(member, failure))
+                        .build());
+    }
+
+    private static String reason(Participant member, Throwable failure) {
+        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+        return cause instanceof PeerRefusalException refusal && refusal.reason() == Refusal.Reason.WRONG_TARGET
+                ? "another member or another cluster responds there"
+                : NETTY_DETAIL
+                        .matcher(String.valueOf(cause.getMessage()).replace(member.address() + ": ", ""))
+                        .replaceAll("");
+    }
+}

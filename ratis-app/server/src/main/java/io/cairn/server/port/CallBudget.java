@@ -1,0 +1,184 @@
+package io.cairn.server.port;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Message;
+import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.log.LogGrpc;
+import io.cairn.server.budget.Budget;
+import io.cairn.server.budget.PortBudgets;
+import io.cairn.server.rpc.EtcdError;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.InternalMetadata;
+import io.grpc.KnownLength;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Charges the calls of one method for what the transport cannot see: large headers, the heap of a parsed request, and
+ * responses. It works on encoded messages.
+ */
+final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
+    /** Headers and fields up to these sizes are part of {@link InboundFrames#CALL_BYTES}. */
+    private static final int ORDINARY_HEADER_BYTES = 2 << 10;
+
+    private static final int ORDINARY_FIELDS = 32;
+
+    /** The heap of a parsed field and of what the handlers make of it, roughly. */
+    private static final int FIELD_BYTES = 96;
+
+    /** The queues of reads and writes drop a cancelled request within their timeout of seven seconds. */
+    private static final long CANCELLED_SECONDS = 10;
+
+    private final ServerCallHandler<InputStream, InputStream> next;
+    private final Descriptor requestType;
+    private final PortBudgets budgets;
+
+    /**
+     * @param method with the marshallers that the handler parses with
+     * @param next must not throw
+     */
+    CallBudget(MethodDescriptor<?, ?> method, ServerCallHandler<InputStream, InputStream> next, PortBudgets budgets) {
+        Object prototype =
+                ((MethodDescriptor.PrototypeMarshaller<?>) method.getRequestMarshaller()).getMessagePrototype();
+        this.requestType = ((Message) prototype).getDescriptorForType();
+        this.next = next;
+        this.budgets = budgets;
+    }
+
+    @Override
+    public ServerCall.Listener<InputStream> startCall(ServerCall<InputStream, InputStream> call, Metadata headers) {
+        GrpcConnection connection = call.getAttributes().get(GrpcConnection.KEY);
+        long headerBytes = connection == null ? 0 : largeHeaderBytes(headers);
+        if (headerBytes > 0 && !connection.memory().beginCall(headerBytes)) {
+            call.close(EtcdError.TOO_MANY_REQUESTS.status(), new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        Runnable ended = headerBytes == 0 ? () -> {} : () -> connection.memory().endCall(headerBytes);
+        MeteredCall metered = new MeteredCall(call, budgets.spools(), connection);
+        ServerCall.Listener<InputStream> handler = next.startCall(metered, headers);
+        metered.notifyWhenReady(handler);
+        return new Requests(handler, metered, ended);
+    }
+
+    /** Names and values are kept both as Netty decoded them and as gRPC converted them. */
+    private static long largeHeaderBytes(Metadata headers) {
+        long bytes = 0;
+        for (byte[] part : InternalMetadata.serialize(headers)) {
+            bytes += part.length + Long.BYTES;
+        }
+        return bytes > ORDINARY_HEADER_BYTES ? 2 * bytes : 0;
+    }
+
+    private final class Requests extends SimpleForwardingServerCallListener<InputStream> {
+        private final MeteredCall call;
+        private final Runnable ended;
+        private int requestBytes;
+        private boolean rejected;
+
+        Requests(ServerCall.Listener<InputStream> handler, MeteredCall call, Runnable ended) {
+            super(handler);
+            this.call = call;
+            this.ended = ended;
+        }
+
+        @Override
+        public void onMessage(InputStream encoded) {
+            if (rejected) {
+                return;
+            }
+            InputStream message;
+            try {
+                message = charged(encoded);
+            } catch (StatusRuntimeException | IOException e) {
+                rejected = true;
+                call.close(Status.fromThrowable(e), new Metadata());
+                return;
+            }
+            super.onMessage(message);
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (!rejected) {
+                super.onHalfClose();
+            }
+        }
+
+        /** A compressed message, or one from this process, has to be read to know its length. */
+        private InputStream charged(InputStream encoded) throws IOException {
+            boolean plain = encoded instanceof KnownLength && encoded.markSupported();
+            InputStream message = plain ? encoded : new ByteArrayInputStream(encoded.readAllBytes());
+            requestBytes = message.available();
+            int fields = requestBytes <= 2 * ORDINARY_FIELDS ? 0 : FieldCount.of(message, requestBytes, requestType);
+            boolean inflated = !(encoded instanceof KnownLength) && requestBytes > RequestAdmission.SMALL_BYTES;
+            charge(fields <= ORDINARY_FIELDS ? 0 : (long) fields * FIELD_BYTES, inflated ? requestBytes : 0);
+            return message;
+        }
+
+        private void charge(long fieldBytes, long inflatedBytes) {
+            long bytes = fieldBytes + inflatedBytes;
+            if (bytes == 0) {
+                return;
+            }
+            MethodDescriptor<?, ?> method = call.getMethodDescriptor();
+            boolean retained = method.getType().clientSendsOneMessage();
+            // Nothing would limit how long a lock or a stream holds the charge. Backups list many files, but are few.
+            boolean endless = OpenStreams.isStream(method) && !isBackup(method) || isLongPoll(method);
+            if (fieldBytes > budgets.requests().limit() || retained && endless) {
+                throw EtcdError.REQUEST_TOO_LARGE.exception();
+            }
+            if (retained && !chargeUntilHandled(bytes)) {
+                throw EtcdError.TOO_MANY_REQUESTS.exception();
+            }
+        }
+
+        private static boolean isLongPoll(MethodDescriptor<?, ?> method) {
+            return method.getFullMethodName().equals(LogGrpc.getReadMethod().getFullMethodName());
+        }
+
+        private static boolean isBackup(MethodDescriptor<?, ?> method) {
+            return method.getFullMethodName()
+                    .equals(AdminGrpc.getSaveBackupMethod().getFullMethodName());
+        }
+
+        private boolean chargeUntilHandled(long bytes) {
+            Budget requests = budgets.requests();
+            boolean covered = requests.charge(bytes);
+            call.handled().thenRun(() -> requests.release(bytes));
+            return covered;
+        }
+
+        /** The stream has returned its bytes, but the request may still be in a queue. */
+        @Override
+        public void onCancel() {
+            CompletableFuture<Void> handled = call.handled();
+            if (!handled.isDone() && call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+                if (requestBytes > RequestAdmission.SMALL_BYTES) {
+                    chargeUntilHandled(requestBytes);
+                }
+                if (handled.getNumberOfDependents() > 0) {
+                    handled.completeOnTimeout(null, CANCELLED_SECONDS, TimeUnit.SECONDS);
+                }
+            }
+            call.cancelled();
+            ended.run();
+            super.onCancel();
+        }
+
+        @Override
+        public void onComplete() {
+            call.handled().complete(null);
+            ended.run();
+            super.onComplete();
+        }
+    }
+}

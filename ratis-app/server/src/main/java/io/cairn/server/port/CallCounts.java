@@ -1,0 +1,144 @@
+package io.cairn.server.port;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.api.log.LogGrpc;
+import io.cairn.consensus.metrics.BucketTimer;
+import io.cairn.consensus.metrics.MetricName;
+import io.cairn.server.etcd.kv.SessionService;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Counts and times calls under etcd's gRPC metric names. A tracer, not an interceptor: it also sees calls that the
+ * client cancels or the transport rejects. Only methods that are served are counted, since clients can make up any
+ * number of others.
+ */
+final class CallCounts extends ServerStreamTracer.Factory {
+    private static final ServerStreamTracer NOTHING = new ServerStreamTracer() {};
+
+    private final MetricRegistry registry;
+    private final Counter received;
+    private final Counter sent;
+    private final Map<String, Method> methods = new HashMap<>();
+
+    CallCounts(MetricRegistry registry, Iterable<ServerServiceDefinition> services) {
+        this.registry = registry;
+        this.received = registry.counter("etcd_network_client_grpc_received_bytes_total");
+        this.sent = registry.counter("etcd_network_client_grpc_sent_bytes_total");
+        for (ServerServiceDefinition service : services) {
+            for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
+                add(method);
+            }
+        }
+    }
+
+    @Override
+    public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
+        Method method = methods.get(fullMethodName);
+        if (method == null) {
+            return NOTHING;
+        }
+        method.started.inc();
+        return new Call(method);
+    }
+
+    /** Session methods are counted under their etcd names, so that dashboards see every put. */
+    private void add(ServerMethodDefinition<?, ?> method) {
+        String full = method.getMethodDescriptor().getFullMethodName();
+        methods.put(full, methods.computeIfAbsent(SessionService.etcdName(full), name -> register(name, method)));
+    }
+
+    private Method register(String full, ServerMethodDefinition<?, ?> method) {
+        int slash = full.lastIndexOf('/');
+        String[] labels = {
+            "grpc_type", type(method.getMethodDescriptor().getType()),
+            "grpc_service", full.substring(0, slash),
+            "grpc_method", full.substring(slash + 1)
+        };
+        Counter started = registry.counter(MetricName.of("grpc_server_started_total", labels));
+        BucketTimer handling = BucketTimer.forCalls();
+        if (method.getMethodDescriptor().getType() == MethodType.UNARY
+                && !full.equals(LogGrpc.getReadMethod().getFullMethodName())) {
+            registry.register(MetricName.of("grpc_server_handling_seconds", labels), handling);
+        }
+        return new Method(labels, started, handling);
+    }
+
+    private static String type(MethodType type) {
+        return switch (type) {
+            case BIDI_STREAMING -> "bidi_stream";
+            case SERVER_STREAMING -> "server_stream";
+            case CLIENT_STREAMING -> "client_stream";
+            case UNARY, UNKNOWN -> "unary";
+        };
+    }
+
+    /** etcd uses Go's status code names: CANCELLED is Canceled there, NOT_FOUND is NotFound. */
+    private static String goName(Status.Code code) {
+        if (code == Status.Code.OK) {
+            return "OK";
+        }
+        if (code == Status.Code.CANCELLED) {
+            return "Canceled";
+        }
+        StringBuilder name = new StringBuilder();
+        for (String word : code.name().split("_")) {
+            name.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
+        }
+        return name.toString();
+    }
+
+    private final class Method {
+        private final Counter started;
+        /** Not exported for streams and for the reads of logs, whose duration is up to their clients. */
+        private final BucketTimer handling;
+
+        private final Counter[] handled = new Counter[Status.Code.values().length];
+
+        private Method(String[] labels, Counter started, BucketTimer handling) {
+            this.started = started;
+            this.handling = handling;
+            for (Status.Code code : Status.Code.values()) {
+                String[] all = new String[labels.length + 2];
+                System.arraycopy(labels, 0, all, 0, labels.length);
+                all[labels.length] = "grpc_code";
+                all[labels.length + 1] = goName(code);
+                handled[code.value()] = registry.counter(MetricName.of("grpc_server_handled_total", all));
+            }
+        }
+    }
+
+    private final class Call extends ServerStreamTracer {
+        private final Method method;
+        private final long since = System.nanoTime();
+
+        private Call(Method method) {
+            this.method = method;
+        }
+
+        @Override
+        public void inboundUncompressedSize(long bytes) {
+            received.inc(bytes);
+        }
+
+        @Override
+        public void outboundUncompressedSize(long bytes) {
+            sent.inc(bytes);
+        }
+
+        @Override
+        public void streamClosed(Status status) {
+            method.handling.update(System.nanoTime() - since, TimeUnit.NANOSECONDS);
+            method.handled[status.getCode().value()].inc();
+        }
+    }
+}

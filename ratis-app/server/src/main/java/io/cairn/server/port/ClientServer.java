@@ -1,0 +1,119 @@
+package io.cairn.server.port;
+
+import io.cairn.consensus.transport.EventLoops;
+import io.cairn.server.budget.PortBudgets;
+import io.cairn.server.rpc.RequestLimits;
+import io.cairn.tls.endpoint.TlsEndpoint;
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.ChannelPipeline;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client port: gRPC, with etcd's limits and keepalive policy, and HTTP/1. It opens only when the peer has caught
+ * up: clients use the other peers until then.
+ */
+public final class ClientServer {
+    /** Messages up to this far over the limit are read and rejected with etcd's error; larger ones are cut off. */
+    private static final int TOO_LONG_MAX_BYTES = 2 << 20;
+
+    /** Tokens may be long. grpc-java defaults to 8 KiB; grpc-go allows far more. */
+    private static final int METADATA_MAX_BYTES = 64 << 10;
+
+    /** etcd's --grpc-keepalive-min-time: clients of Kubernetes and jetcd ping far more often than gRPC's 5 min. */
+    private static final long PING_MIN_SECONDS = 5;
+
+    /** etcd's --grpc-keepalive-interval and --grpc-keepalive-timeout, for connections whose client vanished. */
+    private static final long PING_IDLE_HOURS = 2;
+
+    private static final long PING_TIMEOUT_SECONDS = 20;
+
+    /**
+     * Where the port listens.
+     *
+     * @param addresses any number; Unix sockets among them never have TLS
+     * @param tls null to disable TLS
+     * @param plaintext addresses that stay plaintext even with TLS enabled
+     */
+    public record Binding(
+            List<SocketAddress> addresses, @Nullable TlsEndpoint tls, Set<InetSocketAddress> plaintext) {}
+
+    private final GrpcServices services;
+    private final ClientConnections connections;
+    private final ClientListeners listeners;
+
+    /**
+     * The port stays closed until {@link #open}.
+     *
+     * @param http serves connections that speak HTTP/1; must not block
+     */
+    public ClientServer(
+            EventLoops loops,
+            Binding binding,
+            RequestLimits limits,
+            PortBudgets budgets,
+            GrpcServices services,
+            Consumer<ChannelPipeline> http) {
+        this.services = services;
+        connections = new ClientConnections(budgets, limits.messageBytes() + TOO_LONG_MAX_BYTES);
+        listeners = new ClientListeners(
+                loops,
+                binding.addresses(),
+                ClientProtocols.with(http, binding.tls(), binding.plaintext(), connections),
+                ClientProtocols.with(http, null, Set.of(), connections),
+                builder -> services.build(configure(builder, limits, budgets)));
+    }
+
+    private static NettyServerBuilder configure(NettyServerBuilder builder, RequestLimits limits, PortBudgets budgets) {
+        // One connection may have half of all calls. Its client queues any more, which beats rejecting them.
+        long share = budgets.connections().limit() / 2 / InboundFrames.CALL_BYTES;
+        return builder.maxConcurrentCallsPerConnection((int) Math.min(limits.streams(), share))
+                .flowControlWindow(RequestAdmission.WINDOW_BYTES)
+                .maxInboundMessageSize(limits.messageBytes() + TOO_LONG_MAX_BYTES)
+                .maxInboundMetadataSize(METADATA_MAX_BYTES)
+                .permitKeepAliveTime(PING_MIN_SECONDS, TimeUnit.SECONDS)
+                .permitKeepAliveWithoutCalls(false)
+                .keepAliveTime(PING_IDLE_HOURS, TimeUnit.HOURS)
+                .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /**
+     * Starts listening. Call only once.
+     *
+     * @throws IOException when an address cannot be bound
+     */
+    public void open() throws IOException {
+        services.open();
+        for (Server server : listeners.servers()) {
+            server.start();
+        }
+    }
+
+    public ClientConnections connections() {
+        return connections;
+    }
+
+    /** The bound addresses, with the actual port where 0 was requested. */
+    public List<SocketAddress> addresses() {
+        return listeners.servers().stream()
+                .<SocketAddress>flatMap(server -> server.getListenSockets().stream())
+                .toList();
+    }
+
+    /** Closes the port and stops the services, after waiting up to the timeout for calls in progress. Idempotent. */
+    public void close(Duration timeout) {
+        try {
+            services.stop(listeners.servers(), timeout);
+        } finally {
+            listeners.close();
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.cairn.server.port;
+
+import io.cairn.common.WarningThrottle;
+import java.util.List;
+import java.util.logging.Filter;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.stream.Stream;
+
+/**
+ * gRPC's server logs a stack trace for every malformed message and failed connection. This filter shortens each to one
+ * line and limits their rate. It sits on gRPC's own loggers, so it works with any logging backend, and also applies to
+ * other gRPC servers in a program that embeds a peer.
+ */
+final class GrpcLoggingFilter implements Filter {
+    /** Held here, because java.util.logging forgets a logger, and its filter, once nothing refers to it. */
+    private static final List<Logger> LOGGERS = Stream.of(
+                    "io.grpc.netty.NettyServerHandler",
+                    "io.grpc.netty.NettyServerStream",
+                    "io.grpc.netty.NettyServerTransport.connections")
+            .map(Logger::getLogger)
+            .toList();
+
+    private final WarningThrottle throttle = new WarningThrottle();
+
+    private GrpcLoggingFilter() {}
+
+    /** Idempotent. Keeps any filter that the embedding program has set. */
+    static synchronized void install() {
+        LOGGERS.stream()
+                .filter(logger -> logger.getFilter() == null)
+                .forEach(logger -> logger.setFilter(new GrpcLoggingFilter()));
+    }
+
+    @Override
+    public boolean isLoggable(LogRecord record) {
+        // Debug logging keeps the details.
+        if (record.getLevel().intValue() < Level.INFO.intValue()) {
+            return true;
+        }
+        Throwable cause = record.getThrown();
+        String message = new SimpleFormatter().formatMessage(record) + (cause == null ? "" : ": " + cause);
+        record.setThrown(null);
+        record.setParameters(null);
+        return throttle.log(record::setMessage, message);
+    }
+}

@@ -1,0 +1,158 @@
+package io.cairn.server.port;
+
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.common.concurrent.SharedScheduler;
+import io.cairn.server.budget.PortBudgets;
+import io.cairn.server.etcd.auth.Tokens;
+import io.cairn.server.etcd.kv.DeepTxns;
+import io.cairn.server.rpc.Origin;
+import io.cairn.server.rpc.ServiceContext;
+import io.cairn.server.rpc.Streaming;
+import io.cairn.server.trace.Traces;
+import io.cairn.server.traffic.TrafficMonitor;
+import io.grpc.BindableService;
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.ServerBuilder;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gRPC services behind the interceptors that every call passes, whether it comes from the client port or from this process.
+ * Until {@link #open}, only the status is served.
+ *
+ * <p>Handlers run right on the event loop that read the request. None of them blocks: they parse, check, and hand over to the
+ * proposer, the read barrier or {@code Workers}. An executor in between would cost each request two more thread switches:
+ * measured on two cores, client in the same process, a put took 16 to 17 us of CPU this way and 20 to 28 us with a pool.
+ */
+public final class GrpcServices implements AutoCloseable {
+    /** How long to wait for cancelled calls to end. */
+    private static final long CANCEL_SECONDS = 1;
+
+    /**
+     * What records the calls.
+     *
+     * @param traces null if tracing is off
+     */
+    public record Telemetry(
+            MetricRegistry metrics,
+            TrafficMonitor traffic,
+            @Nullable Traces traces) {}
+
+    private final List<BindableService> services;
+    private final List<ServerServiceDefinition> definitions = new ArrayList<>();
+    private final RoleInterceptor admission;
+    private final CallCounts counts;
+    private final Server inProcess;
+    private final Future<?> leaderChecks;
+
+    /** @param electionTimeout this peer's; streams that require a leader end after several timeouts without one */
+    public GrpcServices(
+            ServiceContext context,
+            List<BindableService> services,
+            Tokens tokens,
+            PortBudgets budgets,
+            Telemetry telemetry,
+            Duration electionTimeout)
+            throws IOException {
+        this.services = services;
+        OpenStreams streams = new OpenStreams();
+        LeaderLoss leaderLoss = new LeaderLoss(context.peer(), streams);
+        admission = new RoleInterceptor(context.peer(), leaderLoss, streams);
+        Authorization authorization = new Authorization(context.reads(), tokens);
+        Traces traces = telemetry.traces();
+        for (BindableService service : services) {
+            ServerServiceDefinition admitted = ServerInterceptors.interceptForward(
+                    Origin.knownIn(DeepTxns.readableIn(service.bindService())),
+                    admission,
+                    authorization,
+                    new TrafficInterceptor(telemetry.traffic()));
+            MethodRules.requireAll(admitted);
+            ServerServiceDefinition limited = RequestLimiter.around(
+                    admitted, context.limits(), budgets, context.replies().failures());
+            definitions.add(
+                    traces == null
+                            ? limited
+                            : ServerInterceptors.intercept(limited, new TraceInterceptor(traces.tracer())));
+        }
+        counts = new CallCounts(telemetry.metrics(), definitions);
+        inProcess = build(InProcessServerBuilder.forName(InProcessServerBuilder.generateName()))
+                .start();
+        // Last, so that a failure above leaves nothing scheduled.
+        leaderChecks = SharedScheduler.every(electionTimeout, leaderLoss::check);
+    }
+
+    /** A server for these services. */
+    Server build(ServerBuilder<?> builder) {
+        return builder.addServices(definitions)
+                .addStreamTracerFactory(counts)
+                .directExecutor()
+                .build();
+    }
+
+    /** Starts admitting all calls. */
+    void open() {
+        admission.open();
+    }
+
+    /**
+     * An in-process channel to all services.
+     *
+     * @param callbacks runs the caller's listeners; must not reject tasks
+     */
+    public ManagedChannel channel(Executor callbacks) {
+        return InProcessChannelBuilder.forAddress(inProcess.getListenSockets().get(0))
+                .executor(callbacks)
+                .build();
+    }
+
+    /**
+     * Stops accepting connections, ends streams so that their clients fail over, lets other calls finish within the timeout, then
+     * cancels the rest. Idempotent.
+     *
+     * @param listeners servers made by {@link #build}
+     */
+    void stop(List<Server> listeners, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        listeners.forEach(Server::shutdown);
+        leaderChecks.cancel(false);
+        services.stream()
+                .filter(Streaming.class::isInstance)
+                .map(Streaming.class::cast)
+                .forEach(Streaming::endStreams);
+        // Only after the port is closed, or clients would reconnect to it.
+        admission.endStreams();
+        try {
+            for (Server server : listeners) {
+                await(server, deadline);
+            }
+            await(inProcess.shutdown(), deadline);
+        } catch (InterruptedException e) {
+            listeners.forEach(Server::shutdownNow);
+            inProcess.shutdownNow();
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void await(Server server, long deadline) throws InterruptedException {
+        if (!server.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            server.shutdownNow();
+            server.awaitTermination(CANCEL_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    @Override
+    public void close() {
+        stop(List.of(), Duration.ZERO);
+    }
+}

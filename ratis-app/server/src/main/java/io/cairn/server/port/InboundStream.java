@@ -1,0 +1,297 @@
+package io.cairn.server.port;
+
+import io.cairn.server.budget.ConnectionMemory;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.buffer.UnpooledHeapByteBuf;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the messages of one HTTP/2 stream, and passes each to gRPC complete, once it has read the one before. A message is collected only once its length
+ * has been admitted. It is copied to the heap, since a slice of a network buffer would keep all of that buffer.
+ * Event loop only.
+ */
+final class InboundStream {
+    /** Each gRPC message begins with a flag and its length. */
+    static final int PREFIX_BYTES = 5;
+
+    /** gRPC's side of the stream. */
+    interface Sink {
+        void accept(ByteBuf data, boolean endOfStream);
+    }
+
+    private final Http2Stream stream;
+    private final ConnectionMemory memory;
+    private final RequestAdmission admission;
+    private final int messageBytesMax;
+    private final Sink sink;
+
+    private boolean oneMessage = true;
+    private Runnable reject = () -> {};
+
+    private @Nullable ByteBuf prefix;
+    private int messageBytes;
+    private @Nullable Message message;
+    private int widened;
+
+    /** What has arrived while the stream was blocked; null if there is nothing. */
+    private @Nullable ByteBuf backlog;
+
+    private long backlogCharged;
+    private ConnectionMemory.@Nullable Transfer unreadBacklog;
+    private boolean awaitsTurn;
+    private boolean awaitsReader;
+    private long admittedBytes;
+    private ConnectionMemory.@Nullable Transfer transfer;
+    private boolean begun;
+    private boolean ended;
+    private boolean closed;
+
+    InboundStream(
+            Http2Stream stream, ConnectionMemory memory, RequestAdmission admission, int messageBytesMax, Sink sink) {
+        this.stream = stream;
+        this.memory = memory;
+        this.admission = admission;
+        this.messageBytesMax = messageBytesMax;
+        this.sink = sink;
+    }
+
+    int id() {
+        return stream.id();
+    }
+
+    /**
+     * @param oneMessage whether the call has a single request, which stays charged until the stream closes. Others are
+     *     charged until gRPC has read them
+     * @param reject ends the call if there is no space for it to wait
+     */
+    void bind(boolean oneMessage, Runnable reject) {
+        this.oneMessage = oneMessage;
+        this.reject = reject;
+    }
+
+    /** The size of the message that is being collected or waits, with its prefix. */
+    int messageBytes() {
+        return messageBytes;
+    }
+
+    void receive(ByteBuf data, boolean endOfStream) {
+        ended = endOfStream;
+        if (backlog != null) {
+            keep(data);
+        } else if (oneMessage && !begun && !closed && isOneSmallMessage(data)) {
+            // The usual case: gRPC parses it right away.
+            begun = true;
+            sink.accept(data, endOfStream);
+        } else {
+            collect(data);
+        }
+    }
+
+    private static boolean isOneSmallMessage(ByteBuf data) {
+        int bytes = data.readableBytes();
+        return bytes >= PREFIX_BYTES
+                && bytes <= RequestAdmission.SMALL_BYTES
+                && data.getInt(data.readerIndex() + 1) == bytes - PREFIX_BYTES;
+    }
+
+    /** The message that waited has its bytes now. */
+    void admitted() {
+        awaitsTurn = false;
+        begin(backlog == null ? Unpooled.EMPTY_BUFFER : backlog);
+        resume();
+    }
+
+    private void resume() {
+        if (backlog != null) {
+            collect(backlog);
+        }
+    }
+
+    private void collect(ByteBuf data) {
+        while (!closed && !isBlocked() && (message != null || readPrefix(data) && admit(data))) {
+            Message filling = Objects.requireNonNull(message);
+            int bytes = Math.min(data.readableBytes(), filling.writableBytes());
+            filling.writeBytes(data, bytes);
+            if (transfer != null) {
+                transfer.moved(bytes);
+            }
+            if (filling.isWritable()) {
+                break;
+            }
+            deliver(filling);
+        }
+        if (closed) {
+            return;
+        }
+        if (awaitsTurn || data.isReadable()) {
+            block(data);
+            return;
+        }
+        dropBacklog();
+        if (ended) {
+            // gRPC reports an unfinished message.
+            sink.accept(prefix == null ? Unpooled.EMPTY_BUFFER : prefix, true);
+        }
+    }
+
+    private boolean isBlocked() {
+        return awaitsTurn || awaitsReader;
+    }
+
+    /** Waiting for a turn is not the client's fault; a call that reads no more requests usually is. */
+    @SuppressWarnings("ReferenceEquality") // The same buffer, not the same bytes.
+    private void block(ByteBuf rest) {
+        if (unreadBacklog != null) {
+            unreadBacklog.end();
+        }
+        unreadBacklog = awaitsTurn ? null : memory.begin(memory.buffers().budget());
+        if (rest != backlog) {
+            keep(rest);
+        }
+    }
+
+    private boolean readPrefix(ByteBuf data) {
+        if (!data.isReadable()) {
+            return false;
+        }
+        begun = true;
+        if (prefix == null) {
+            prefix = Unpooled.buffer(PREFIX_BYTES, PREFIX_BYTES);
+        }
+        prefix.writeBytes(data, Math.min(data.readableBytes(), prefix.writableBytes()));
+        if (prefix.isWritable()) {
+            return false;
+        }
+        if (prefix.getUnsignedInt(1) > messageBytesMax) {
+            ByteBuf tooLong = prefix;
+            close();
+            sink.accept(tooLong, false);
+            return false;
+        }
+        messageBytes = PREFIX_BYTES + prefix.getInt(1);
+        return true;
+    }
+
+    private boolean admit(ByteBuf data) {
+        if (isSmall() || admission.tryAdmit(this)) {
+            begin(data);
+            return true;
+        }
+        awaitsTurn = true;
+        return false;
+    }
+
+    private boolean isSmall() {
+        return messageBytes <= RequestAdmission.SMALL_BYTES;
+    }
+
+    private void keep(ByteBuf data) {
+        backlog = backlog == null ? Unpooled.buffer(data.readableBytes()) : backlog.discardSomeReadBytes();
+        backlog.writeBytes(data);
+        long more = backlog.capacity() - backlogCharged;
+        if (more == 0 || memory.buffers().tryAcquire(more)) {
+            backlogCharged += more;
+        } else {
+            close();
+            reject.run();
+        }
+    }
+
+    /** @param arrived what has arrived after the prefix */
+    private void begin(ByteBuf arrived) {
+        if (!isSmall()) {
+            admittedBytes += messageBytes;
+            if (transfer == null) {
+                transfer = memory.begin(memory.requests().budget());
+            }
+        }
+        message = new Message(messageBytes, isSmall());
+        message.writeBytes(prefix, 0, PREFIX_BYTES);
+        if (arrived.readableBytes() < message.writableBytes()) {
+            // Netty sends an update only for at least as much again as the window has.
+            widened = messageBytes + RequestAdmission.WINDOW_BYTES;
+            admission.widen(stream, widened);
+        }
+    }
+
+    private void deliver(Message complete) {
+        message = null;
+        prefix = null;
+        if (widened > 0) {
+            admission.widen(stream, -widened);
+            widened = 0;
+        }
+        if (transfer != null) {
+            transfer.received();
+        }
+        awaitsReader = true;
+        sink.accept(complete, false);
+        complete.readLater = !complete.release();
+    }
+
+    private void release(long bytes) {
+        admittedBytes -= bytes;
+        admission.release(bytes);
+        if (transfer != null && admittedBytes == 0) {
+            transfer.end();
+            transfer = null;
+        }
+    }
+
+    private void dropBacklog() {
+        if (backlog != null) {
+            backlog = null;
+            memory.buffers().release(backlogCharged);
+            backlogCharged = 0;
+        }
+        if (unreadBacklog != null) {
+            unreadBacklog.end();
+            unreadBacklog = null;
+        }
+    }
+
+    /** Returns all that the stream holds, and discards whatever else arrives. Idempotent. */
+    void close() {
+        closed = true;
+        if (awaitsTurn) {
+            admission.forget(this);
+        }
+        dropBacklog();
+        if (message != null) {
+            message.release();
+            message = null;
+        }
+        if (admittedBytes > 0) {
+            release(admittedBytes);
+        }
+    }
+
+    /** Notices when gRPC has parsed or discarded it. */
+    private final class Message extends UnpooledHeapByteBuf {
+        private final boolean small;
+
+        /** Whether gRPC still had it when {@link #deliver} returned. */
+        private boolean readLater;
+
+        Message(int bytes, boolean small) {
+            super(UnpooledByteBufAllocator.DEFAULT, bytes, bytes);
+            this.small = small;
+        }
+
+        @Override
+        protected void deallocate() {
+            if (!small && !oneMessage && !closed) {
+                InboundStream.this.release(maxCapacity());
+            }
+            if (readLater && backlog != null) {
+                admission.later(InboundStream.this::resume);
+            }
+            awaitsReader = false;
+            super.deallocate();
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.cairn.server.port;
+
+import io.cairn.server.rpc.PeerInfo;
+
+/** Ends streams that require a leader once this peer has had none for a while, so that their clients try another peer. */
+final class LeaderLoss {
+    /** Consecutive checks that must find no leader. */
+    private static final int CHECKS = 3;
+
+    private final PeerInfo peer;
+    private final OpenStreams streams;
+    private volatile boolean lost;
+    private int checksWithoutLeader;
+
+    LeaderLoss(PeerInfo peer, OpenStreams streams) {
+        this.peer = peer;
+        this.streams = streams;
+    }
+
+    /** Whether to reject streams that require a leader: not during a mere election, nor once a leader is back. Thread-safe. */
+    boolean isLost() {
+        return lost && peer.leaderId() == 0;
+    }
+
+    /** Call once per election timeout, as etcd does, on one thread. */
+    void check() {
+        checksWithoutLeader = peer.leaderId() == 0 ? checksWithoutLeader + 1 : 0;
+        lost = checksWithoutLeader >= CHECKS;
+        if (lost) {
+            streams.loseLeader();
+        }
+    }
+}

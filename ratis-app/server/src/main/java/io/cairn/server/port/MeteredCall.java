@@ -1,0 +1,162 @@
+package io.cairn.server.port;
+
+import io.cairn.api.etcd.LeaseGrpc;
+import io.cairn.server.budget.Spool;
+import io.cairn.server.budget.Spools;
+import io.cairn.server.rpc.EtcdError;
+import io.cairn.server.rpc.SpooledStream;
+import io.grpc.Drainable;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call whose responses are charged until the client has them. A response that is large, or for which there is no
+ * memory, is sent from a {@link Spool}. Thread-safe, since the transport may reject a call while its handler responds.
+ */
+final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStream> {
+    private final Spools spools;
+    private final @Nullable OutboundFrames outbound;
+    private final int streamId;
+    private final CompletableFuture<Void> handled = new CompletableFuture<>();
+    private final AtomicInteger spooled = new AtomicInteger();
+    private final Runnable resume = this::resume;
+    private volatile @Nullable Listener<InputStream> handler;
+    private final List<SpooledStream> sentInProcess = new ArrayList<>(0);
+    private boolean closed;
+
+    /** @param connection null for a call from this process */
+    MeteredCall(ServerCall<InputStream, InputStream> call, Spools spools, @Nullable GrpcConnection connection) {
+        super(call);
+        this.spools = spools;
+        if (connection == null) {
+            outbound = null;
+            streamId = 0;
+        } else {
+            InboundStream stream = connection.inbound().opening();
+            stream.bind(call.getMethodDescriptor().getType().clientSendsOneMessage(), this::reject);
+            outbound = connection.outbound();
+            streamId = stream.id();
+        }
+    }
+
+    /** gRPC signals readiness only for the bytes that it holds itself. */
+    void notifyWhenReady(Listener<InputStream> listener) {
+        if (!getMethodDescriptor().getType().serverSendsOneMessage()) {
+            handler = listener;
+        }
+    }
+
+    /** Completes when the handler has ended the call, and so no longer holds the request. */
+    CompletableFuture<Void> handled() {
+        return handled;
+    }
+
+    @Override
+    public boolean isReady() {
+        return super.isReady() && spooled.get() == 0 && (outbound == null || outbound.accepts(isKeepAlive(), resume));
+    }
+
+    private boolean isKeepAlive() {
+        return LeaseGrpc.SERVICE_NAME.equals(getMethodDescriptor().getServiceName());
+    }
+
+    private void resume() {
+        Listener<InputStream> listener = handler;
+        if (listener != null && !isCancelled() && isReady()) {
+            listener.onReady();
+        }
+    }
+
+    @Override
+    public synchronized void sendHeaders(Metadata headers) {
+        if (!closed) {
+            super.sendHeaders(headers);
+        }
+    }
+
+    @Override
+    public synchronized void sendMessage(InputStream message) {
+        try {
+            if (closed || isCancelled()) {
+                message.close();
+            } else if (outbound == null) {
+                sendInProcess(message);
+            } else {
+                send(outbound, message);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void send(OutboundFrames frames, InputStream message) throws IOException {
+        if (frames.tryCharge(message.available())) {
+            super.sendMessage(message);
+            return;
+        }
+        Spool.Reader reader = spool(message).detach();
+        spooled.incrementAndGet();
+        super.sendMessage(new ByteArrayInputStream(frames.placeholder(streamId, reader, () -> {
+            spooled.decrementAndGet();
+            resume();
+        })));
+    }
+
+    private void sendInProcess(InputStream message) throws IOException {
+        if (!(message instanceof SpooledStream) && message.available() <= RequestAdmission.SMALL_BYTES) {
+            super.sendMessage(message);
+            return;
+        }
+        SpooledStream stream = spool(message);
+        sentInProcess.removeIf(SpooledStream::isClosed);
+        sentInProcess.add(stream);
+        super.sendMessage(stream);
+    }
+
+    /** The in-process transport drops a message that meets a cancellation without closing it. */
+    synchronized void cancelled() {
+        sentInProcess.forEach(SpooledStream::close);
+    }
+
+    private SpooledStream spool(InputStream message) throws IOException {
+        if (message instanceof SpooledStream already) {
+            return already;
+        }
+        try (message;
+                Spool spool = spools.create()) {
+            if (message instanceof Drainable drainable) {
+                drainable.drainTo(spool);
+            } else {
+                message.transferTo(spool);
+            }
+            return SpooledStream.of(spool);
+        }
+    }
+
+    private void reject() {
+        close(EtcdError.TOO_MANY_REQUESTS.status(), new Metadata());
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+        handled.complete(null);
+        synchronized (this) {
+            if (!closed) {
+                closed = true;
+                // gRPC would report a missing response as a bug.
+                super.close(status.isOk() && isCancelled() ? Status.CANCELLED : status, trailers);
+            }
+        }
+    }
+}

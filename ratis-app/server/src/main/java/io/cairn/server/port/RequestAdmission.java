@@ -1,0 +1,185 @@
+package io.cairn.server.port;
+
+import io.cairn.server.budget.Account;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the requests of one connection wait, in order, for their turn at the request budget. While any wait, HTTP/2 flow
+ * control keeps their bytes at the client: the window of new streams is cut, and opened for each request that is
+ * admitted. Event loop only.
+ */
+final class RequestAdmission {
+    /** What a client may send of a request before it is admitted. A larger one takes an extra round trip. */
+    static final int WINDOW_BYTES = 256 << 10;
+
+    /** The window while requests wait. Messages that fit in it never wait: the charge of their call covers them. */
+    static final int SMALL_BYTES = 1 << 10;
+
+    /** What a connection may have in flight, and so may still send after its windows were cut. */
+    private static final int CONNECTION_WINDOW_BYTES = 1 << 20;
+
+    /** The window is restored after the budget has been free for a moment, not between any two requests. */
+    private static final long RESTORE_POLL_SECONDS = 1;
+
+    private final Http2ConnectionHandler http2;
+    private final Account requests;
+
+    /** Bounded by the connection's streams. */
+    private final Set<InboundStream> waiting = new LinkedHashSet<>();
+
+    private @Nullable ChannelHandlerContext ctx;
+    private boolean claiming;
+    private boolean throttled;
+    private boolean resumeScheduled;
+
+    RequestAdmission(Http2ConnectionHandler http2, Account requests) {
+        this.http2 = http2;
+        this.requests = requests;
+    }
+
+    /** Call it when the client has sent its settings. */
+    void start(ChannelHandlerContext connection) {
+        if (ctx == null) {
+            ctx = connection;
+            widen(http2.connection().connectionStream(), CONNECTION_WINDOW_BYTES - WINDOW_BYTES);
+            if (requests.budget().isContended()) {
+                throttle();
+            }
+        }
+    }
+
+    /** Acquires the bytes of the stream's next message. If it returns false, {@link InboundStream#admitted} follows. */
+    boolean tryAdmit(InboundStream stream) {
+        if (waiting.isEmpty() && tryAcquire(stream.messageBytes())) {
+            return true;
+        }
+        waiting.add(stream);
+        throttle();
+        resumeSoon();
+        return false;
+    }
+
+    void forget(InboundStream stream) {
+        if (waiting.remove(stream)) {
+            resumeSoon();
+        }
+    }
+
+    void release(long bytes) {
+        requests.release(bytes);
+        resumeSoon();
+    }
+
+    private boolean tryAcquire(long bytes) {
+        return isWithinShare(bytes) && requests.tryAcquire(bytes);
+    }
+
+    /** One connection gets half of the budget, so that it cannot keep the others waiting even for a while. */
+    private boolean isWithinShare(long bytes) {
+        long held = requests.held();
+        return held == 0 || held + bytes <= requests.budget().limit() / 2;
+    }
+
+    /** Runs the task outside of gRPC's callbacks, and sends the window updates that it causes. */
+    void later(Runnable task) {
+        context().executor().execute(() -> {
+            task.run();
+            context().channel().flush();
+        });
+    }
+
+    /** Later, since the caller may be deep inside gRPC or Netty's flow controller. */
+    private void resumeSoon() {
+        if (!resumeScheduled && !waiting.isEmpty()) {
+            resumeScheduled = true;
+            later(this::resume);
+        }
+    }
+
+    private void resume() {
+        resumeScheduled = false;
+        while (!claiming && !waiting.isEmpty()) {
+            InboundStream first = waiting.iterator().next();
+            long bytes = first.messageBytes();
+            if (tryAcquire(bytes)) {
+                waiting.remove(first);
+                first.admitted();
+            } else if (isWithinShare(bytes)) {
+                claiming = true;
+                requests.acquire(bytes, () -> later(() -> granted(first, bytes)));
+            } else {
+                break;
+            }
+        }
+    }
+
+    private void granted(InboundStream stream, long bytes) {
+        claiming = false;
+        if (waiting.remove(stream)) {
+            stream.admitted();
+        } else {
+            requests.release(bytes);
+        }
+        resume();
+    }
+
+    /** Changes how much the client may send on the stream without waiting for gRPC to read it. */
+    void widen(Http2Stream stream, int bytes) {
+        try {
+            http2.decoder().flowController().incrementWindowSize(stream, bytes);
+        } catch (Http2Exception e) {
+            http2.onError(context(), false, e);
+        }
+    }
+
+    /** A cut can leave an idle stream without any window, and Netty only sends updates when data is read. */
+    void windowChanged() throws Http2Exception {
+        http2.connection().forEachActiveStream(stream -> {
+            widen(stream, 0);
+            return true;
+        });
+    }
+
+    private void throttle() {
+        if (!throttled) {
+            throttled = true;
+            announceWindow(SMALL_BYTES);
+            restoreLater();
+        }
+    }
+
+    private void restoreLater() {
+        context().executor().schedule(this::restore, RESTORE_POLL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void restore() {
+        if (!context().channel().isActive()) {
+            return;
+        }
+        if (waiting.isEmpty() && !requests.budget().isContended()) {
+            throttled = false;
+            announceWindow(WINDOW_BYTES);
+            context().channel().flush();
+        } else {
+            restoreLater();
+        }
+    }
+
+    private void announceWindow(int bytes) {
+        Http2Settings settings = new Http2Settings().initialWindowSize(bytes);
+        http2.encoder().writeSettings(context(), settings, context().newPromise());
+    }
+
+    private ChannelHandlerContext context() {
+        return Objects.requireNonNull(ctx, "HTTP/2 begins with settings");
+    }
+}

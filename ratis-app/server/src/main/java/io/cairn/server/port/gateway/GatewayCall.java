@@ -1,0 +1,244 @@
+package io.cairn.server.port.gateway;
+
+import com.google.protobuf.Message;
+import io.cairn.server.budget.Spool;
+import io.cairn.server.budget.SpoolException;
+import io.cairn.server.port.http.Exchange;
+import io.cairn.server.rpc.Origin;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.BufferedWriter;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One HTTP request and the gRPC call behind it. A stream requests its next message when the client has consumed the
+ * previous one. gRPC calls the listener's methods one at a time.
+ */
+final class GatewayCall extends ClientCall.Listener<Response> {
+    static final String JSON = "application/json";
+
+    private static final int UNARY_MESSAGES = 2;
+
+    /** Printing more than this takes long enough to delay other calls. */
+    private static final long LARGE_BYTES = 1 << 20;
+
+    private static final int TEXT_CHARS = 1 << 10;
+    private static final Logger LOG = LoggerFactory.getLogger(GatewayCall.class);
+
+    private interface Printer {
+        void print(Appendable out) throws IOException;
+    }
+
+    private final Exchange exchange;
+    private final Route route;
+    private final Executor large;
+    private final Consumer<GatewayCall> ended;
+
+    /** Cancels the call from any thread, even before it has started, which {@link ClientCall#cancel} cannot. */
+    private final Context.CancellableContext context = Context.ROOT.withCancellation();
+
+    private @Nullable ClientCall<Message, Response> call;
+    private @Nullable Response unaryResponse;
+
+    /** The steps that write the response, in order. */
+    private CompletableFuture<?> output = CompletableFuture.completedFuture(null);
+
+    private boolean begun;
+
+    /**
+     * @param large prints large responses
+     * @param ended called exactly once, when the call has finished
+     */
+    GatewayCall(Exchange exchange, Route route, Executor large, Consumer<GatewayCall> ended) {
+        this.large = large;
+        this.exchange = exchange;
+        this.route = route;
+        this.ended = ended;
+    }
+
+    boolean isStream() {
+        return route.streamsResponses();
+    }
+
+    boolean waits() {
+        return route.waits();
+    }
+
+    void start(Channel channel) {
+        List<Message> requests;
+        try {
+            requests = ProtoJson.requests(route, body());
+        } catch (StatusRuntimeException rejected) {
+            end(rejected.getStatus());
+            return;
+        }
+        context.run(() -> call(channel, requests));
+    }
+
+    private void call(Channel channel, List<Message> requests) {
+        ClientCall<Message, Response> started = channel.newCall(route.spoolingMethod(), options());
+        call = started;
+        started.start(this, headers());
+        requests.forEach(started::sendMessage);
+        if (route.endsWithBody()) {
+            started.halfClose();
+        }
+        started.request(route.streamsResponses() ? 1 : UNARY_MESSAGES);
+    }
+
+    private Metadata headers() {
+        Metadata headers = RequestHeaders.metadata(exchange.request().headers());
+        InetSocketAddress client = exchange.client();
+        headers.discardAll(Origin.OF_GATEWAY);
+        headers.put(Origin.OF_GATEWAY, client.getAddress().getHostAddress() + ":" + client.getPort());
+        return headers;
+    }
+
+    /** Ends the call from outside. */
+    void cancel(String why) {
+        context.cancel(Status.CANCELLED.withDescription(why).asRuntimeException());
+    }
+
+    private String body() {
+        if (exchange.request().tooLarge()) {
+            throw Status.RESOURCE_EXHAUSTED
+                    .withDescription("cairn: received a body larger than max")
+                    .asRuntimeException();
+        }
+        return new String(exchange.request().body(), StandardCharsets.UTF_8);
+    }
+
+    private CallOptions options() {
+        if (route.streamsResponses()) {
+            return CallOptions.DEFAULT;
+        }
+        long nanos = RequestHeaders.timeout(exchange.request().headers()).toNanos();
+        return CallOptions.DEFAULT.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void onMessage(Response message) {
+        if (route.streamsResponses()) {
+            then(message, () -> writeLine(message));
+        } else {
+            unaryResponse = message;
+        }
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        end(status);
+    }
+
+    private void then(@Nullable Response message, Runnable step) {
+        output = message != null && message.bytes() > LARGE_BYTES
+                ? output.whenCompleteAsync((done, failure) -> step.run(), large)
+                : output.whenComplete((done, failure) -> step.run());
+    }
+
+    private void writeLine(Response message) {
+        try (message) {
+            write(Status.OK, out -> {
+                out.append("{\"result\":");
+                message.print(out);
+                out.append("}\n");
+            });
+        } catch (IOException | RuntimeException e) {
+            context.cancel(failure(e).asRuntimeException());
+            return;
+        }
+        ClientCall<Message, Response> running = call;
+        if (running != null) {
+            exchange.whenConsumed(() -> running.request(1));
+        }
+    }
+
+    private void end(Status status) {
+        Response last = unaryResponse;
+        then(last, () -> {
+            try (last) {
+                writeEnd(status, last);
+            } finally {
+                exchange.end();
+                ended.accept(this);
+            }
+        });
+    }
+
+    private void writeEnd(Status status, @Nullable Response last) {
+        try {
+            if (status.isOk()) {
+                write(status, last == null ? out -> {} : last::print);
+            } else {
+                writeError(status);
+            }
+        } catch (IOException | RuntimeException e) {
+            writeError(failure(e));
+        }
+    }
+
+    private void writeError(Status status) {
+        String error = ProtoJson.error(status);
+        try {
+            write(status, out -> out.append(route.streamsResponses() ? "{\"error\":" + error + "}\n" : error));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+    }
+
+    private static Status failure(Exception cause) {
+        LOG.debug("printing a response failed", cause);
+        return cause instanceof SpoolException
+                ? Status.RESOURCE_EXHAUSTED.withDescription(cause.getMessage())
+                : Status.fromThrowable(cause);
+    }
+
+    /** Nothing is sent unless all of it could be printed. */
+    private void write(Status status, Printer printer) throws IOException {
+        try (Spool spool = exchange.spool()) {
+            Writer out = new BufferedWriter(
+                    new OutputStreamWriter(untilCancelled(spool), StandardCharsets.UTF_8), TEXT_CHARS);
+            printer.print(out);
+            out.flush();
+            Spool.Reader text = spool.open();
+            if (!begun) {
+                begun = true;
+                exchange.stream(ProtoJson.httpStatus(status.getCode()), JSON);
+            }
+            exchange.write(text);
+        }
+    }
+
+    /** Gives up a long response whose client has left. */
+    private OutputStream untilCancelled(Spool spool) {
+        return new FilterOutputStream(spool) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+                if (spool.size() > LARGE_BYTES && context.isCancelled()) {
+                    throw Status.CANCELLED.asRuntimeException();
+                }
+                spool.write(bytes, offset, length);
+            }
+        };
+    }
+}

@@ -1,0 +1,114 @@
+package io.cairn.server.port.gateway;
+
+import com.google.gson.JsonObject;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Messages as etcd's gateway writes them: names as in the .proto files, 64 bit numbers as text, bytes in base64,
+ * nothing for a field that is zero. Stateless, safe for any thread.
+ */
+final class ProtoJson {
+    private static final JsonFormat.Printer PRINTER =
+            JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+    private static final JsonFormat.Parser STRICT = JsonFormat.parser();
+    private static final JsonFormat.Parser LENIENT = JsonFormat.parser().ignoringUnknownFields();
+
+    /** Prefix of the parser's error message for an unknown field. */
+    private static final String UNKNOWN_FIELD = "Cannot find field";
+
+    private static final int ERROR_LENGTH_MAX = 200;
+
+    /** Each message costs a few hundred bytes, however short; a script's watch sends only a few. */
+    private static final int MESSAGES_MAX = 1024;
+
+    private ProtoJson() {}
+
+    static void print(Message message, Appendable out) throws IOException {
+        PRINTER.appendTo(message, out);
+    }
+
+    /**
+     * Parses a body: one message, or all consecutive messages for a client-streaming method.
+     *
+     * @throws io.grpc.StatusRuntimeException INVALID_ARGUMENT when it is malformed
+     */
+    static List<Message> requests(Route route, String body) {
+        JsonValues values = new JsonValues(body);
+        List<Message> requests = new ArrayList<>();
+        try {
+            for (String json = values.next(); json != null; json = values.next()) {
+                requests.add(parse(json, route.request()));
+                if (!route.streamsRequests()) {
+                    return requests;
+                }
+                if (requests.size() > MESSAGES_MAX) {
+                    throw malformed("more than " + MESSAGES_MAX + " messages");
+                }
+            }
+        } catch (InvalidProtocolBufferException malformed) {
+            throw malformed(String.valueOf(malformed.getMessage()));
+        }
+        // etcd treats an empty body as an empty message.
+        return requests.isEmpty() && !route.streamsRequests() ? List.of(route.request()) : requests;
+    }
+
+    static RuntimeException malformed(String why) {
+        String text = why.length() <= ERROR_LENGTH_MAX ? why : why.substring(0, ERROR_LENGTH_MAX);
+        return Status.INVALID_ARGUMENT
+                .withDescription("cairn: malformed JSON: " + text)
+                .asRuntimeException();
+    }
+
+    /**
+     * Like etcd, skips unknown fields; the lenient parser alone would also skip unknown names of enum constants. Cairn's
+     * own requests have no such tradition, and a misspelled condition must not be dropped.
+     */
+    private static Message parse(String json, Message prototype) throws InvalidProtocolBufferException {
+        Message.Builder strict = prototype.newBuilderForType();
+        try {
+            STRICT.merge(json, strict);
+            return strict.build();
+        } catch (InvalidProtocolBufferException e) {
+            boolean own = prototype.getDescriptorForType().getFullName().startsWith("cairn.");
+            if (own || e.getMessage() == null || !e.getMessage().startsWith(UNKNOWN_FIELD)) {
+                throw e;
+            }
+            Message.Builder lenient = prototype.newBuilderForType();
+            LENIENT.merge(json, lenient);
+            return lenient.build();
+        }
+    }
+
+    /** etcd's error body. */
+    static String error(Status status) {
+        JsonObject error = new JsonObject();
+        error.addProperty("code", status.getCode().value());
+        String text = status.getDescription();
+        error.addProperty("message", text == null ? status.getCode().name() : text);
+        return error.toString();
+    }
+
+    /** Maps a gRPC code to an HTTP status, as gateways do since etcd 3.6. */
+    static int httpStatus(Status.Code code) {
+        return switch (code) {
+            case OK -> 200;
+            case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> 400;
+            case UNAUTHENTICATED -> 401;
+            case PERMISSION_DENIED -> 403;
+            case NOT_FOUND -> 404;
+            case ALREADY_EXISTS, ABORTED -> 409;
+            case RESOURCE_EXHAUSTED -> 429;
+            case CANCELLED -> 499;
+            case UNKNOWN, INTERNAL, DATA_LOSS -> 500;
+            case UNIMPLEMENTED -> 501;
+            case UNAVAILABLE -> 503;
+            case DEADLINE_EXCEEDED -> 504;
+        };
+    }
+}

@@ -1,0 +1,75 @@
+package io.cairn.server.port.http;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32C;
+
+/**
+ * One file of the web UI, served from memory. Browsers cache it but revalidate each time, so an upgrade leaves no stale
+ * page. The page may run and load only resources from this peer, and nothing inline.
+ */
+final class BrowserFile implements HttpHandler {
+    private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
+            + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+    private static final String SCRIPT = "text/javascript; charset=utf-8";
+
+    private static final List<String> SCRIPTS = List.of(
+            "page.js", "cluster.js", "judgement.js", "trends.js", "keys.js", "logs.js", "api.js", "elements.js");
+
+    /** The content types of the other files, by name; the empty name is the index page. */
+    private static final Map<String, String> TYPES =
+            Map.of("", "text/html; charset=utf-8", "page.css", "text/css; charset=utf-8", "icon.svg", "image/svg+xml");
+
+    private final String type;
+    private final byte[] contents;
+    private final String tag;
+
+    private BrowserFile(String type, byte[] contents) {
+        this.type = type;
+        this.contents = contents;
+        CRC32C sum = new CRC32C();
+        sum.update(contents);
+        this.tag = "\"" + Long.toHexString(sum.getValue()) + "\"";
+    }
+
+    /** All files by their paths. */
+    static Map<String, HttpHandler> all() {
+        Map<String, HttpHandler> files = new HashMap<>();
+        TYPES.forEach((name, type) -> files.put("/" + name, read(name.isEmpty() ? "index.html" : name, type)));
+        SCRIPTS.forEach(name -> files.put("/" + name, read(name, SCRIPT)));
+        return files;
+    }
+
+    private static BrowserFile read(String name, String type) {
+        try (InputStream file = BrowserFile.class.getResourceAsStream("browser/" + name)) {
+            if (file == null) {
+                throw new IllegalStateException("the server's jar has no " + name);
+            }
+            return new BrowserFile(type, file.readAllBytes());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void handle(Exchange exchange) {
+        if (Page.rejectsMethod(exchange)) {
+            return;
+        }
+        exchange.headers()
+                .set(HttpHeaderNames.ETAG, tag)
+                .set(HttpHeaderNames.CACHE_CONTROL, "no-cache")
+                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, POLICY)
+                .set("X-Content-Type-Options", "nosniff")
+                .set("Referrer-Policy", "no-referrer");
+        boolean cached = tag.equals(exchange.request().headers().get(HttpHeaderNames.IF_NONE_MATCH));
+        // Netty leaves the body out of a 304, and only the body.
+        exchange.send(cached ? 304 : 200, type, contents);
+    }
+}

@@ -1,0 +1,104 @@
+package io.cairn.server.port.http;
+
+import io.cairn.common.HostPort;
+import io.cairn.server.rpc.ClientAddresses;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.util.NetUtil;
+import java.util.Collection;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps foreign web pages away from the client port, which a browser can reach even on loopback. A page may send a POST
+ * to any origin without a preflight request, so withholding the CORS headers is not enough: the request is rejected. A page may
+ * also make its own host name resolve to this peer (DNS rebinding), so a page counts as this peer's own only under a
+ * name that the peer knows. Thread-safe.
+ */
+public final class BrowserGuard {
+    private static final String ANY = "*";
+    private static final int FORBIDDEN = 403;
+    private static final int MISDIRECTED = 421;
+
+    private final Set<String> origins;
+    private final Set<String> whitelist;
+    private final Set<String> ownHosts;
+
+    /** No client has a reason to call such a peer by a foreign name, whether it is a browser or not. */
+    private final boolean loopbackOnly;
+
+    public BrowserGuard(HttpOptions http, ClientAddresses clients) {
+        origins = lowerCase(http.origins());
+        whitelist = lowerCase(http.hosts());
+        ownHosts = lowerCase(clients.hosts());
+        loopbackOnly = clients.sockets().isEmpty() && clients.listen().stream().allMatch(HostPort::loopback);
+    }
+
+    private static Set<String> lowerCase(Collection<String> names) {
+        return names.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Passes the request on with the CORS headers set, unless it is rejected or is a preflight request. */
+    void handle(Exchange exchange, HttpHandler next) {
+        String authority = header(exchange, HttpHeaderNames.HOST);
+        String origin = header(exchange, HttpHeaderNames.ORIGIN);
+        boolean listed = origins.contains(ANY) || origins.contains(origin);
+        boolean unlistedPage = !origin.isEmpty() && !listed;
+        // With TLS, the browser has checked the name against the certificate.
+        if (!exchange.secure() && !acceptsHost(host(authority), unlistedPage, exchange.request())) {
+            reject(exchange, MISDIRECTED, "unknown Host header: add this host name to --host-whitelist, or use TLS");
+        } else if (unlistedPage && !origin.equals("http://" + authority) && !origin.equals("https://" + authority)) {
+            reject(exchange, FORBIDDEN, "cross-origin request refused: add the origin of this page to --cors");
+        } else {
+            setCorsHeaders(exchange, listed ? origin : "");
+            if (exchange.request().method().equals("OPTIONS")) {
+                exchange.send(200, Page.TEXT, new byte[0]);
+            } else {
+                next.handle(exchange);
+            }
+        }
+    }
+
+    /** Without a whitelist, probes and programs behind a proxy may use any name, as with etcd. */
+    private boolean acceptsHost(String host, boolean unlistedPage, Exchange.Request request) {
+        if (!whitelist.isEmpty()) {
+            return whitelist.contains(ANY) || whitelist.contains(host);
+        }
+        boolean needsOwnName = unlistedPage || loopbackOnly && request.isApiCall();
+        return !needsOwnName || cannotBeRebound(host);
+    }
+
+    private boolean cannotBeRebound(String host) {
+        return host.isEmpty()
+                || ownHosts.contains(host)
+                || NetUtil.isValidIpV4Address(host)
+                || NetUtil.isValidIpV6Address(host);
+    }
+
+    /** Strips the port, and the brackets of an IPv6 address. */
+    private static String host(String authority) {
+        int colon = authority.lastIndexOf(':');
+        String host = colon > authority.lastIndexOf(']') ? authority.substring(0, colon) : authority;
+        return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
+    }
+
+    /** @param origin empty if the response is not meant for another origin */
+    private void setCorsHeaders(Exchange exchange, String origin) {
+        String allowed = origins.contains(ANY) ? ANY : origin;
+        if (!allowed.isEmpty()) {
+            exchange.headers()
+                    .set("Access-Control-Allow-Origin", allowed)
+                    .set("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE")
+                    .set("Access-Control-Allow-Headers", "accept, content-type, authorization")
+                    .set("Vary", "Origin");
+        }
+    }
+
+    private static String header(Exchange exchange, CharSequence name) {
+        return exchange.request().headers().get(name, "").toLowerCase(Locale.ROOT);
+    }
+
+    private static void reject(Exchange exchange, int status, String reason) {
+        new Page.Response(status, Page.TEXT, reason + "\n").send(exchange);
+    }
+}

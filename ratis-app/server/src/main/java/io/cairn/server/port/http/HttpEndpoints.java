@@ -1,0 +1,159 @@
+package io.cairn.server.port.http;
+
+import com.codahale.metrics.MetricRegistry;
+import com.google.gson.JsonObject;
+import io.cairn.api.admin.Role;
+import io.cairn.common.Version;
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.server.budget.PortBudgets;
+import io.cairn.server.metrics.PrometheusText;
+import io.cairn.server.rpc.EtcdVersion;
+import io.cairn.server.rpc.PeerInfo;
+import io.cairn.server.rpc.Reads;
+import io.netty.channel.ChannelPipeline;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A peer's HTTP endpoints: /livez, /readyz, /health, /status, /version, /metrics, and the web UI at / with its data at
+ * /cluster. Listens on the metrics port from the start, and serves connections that the client port hands over. Only
+ * those get the API below /v3/: the metrics port is often open to more callers.
+ */
+public final class HttpEndpoints {
+    /** Enough for a few blocked probes and a scraper; these endpoints are not meant for heavy load. */
+    private static final int THREADS = 4;
+
+    /** Queue capacity; further requests are rejected immediately. */
+    private static final int WAITING = 64;
+
+    private static final int OK = 200;
+    private static final int UNAVAILABLE = 503;
+
+    private final Map<String, Page.Source> pages = new HashMap<>();
+
+    /** Non-blocking handlers, by path. */
+    private final Map<String, HttpHandler> nonBlocking = new HashMap<>(BrowserFile.all());
+
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(WAITING),
+            DaemonThreads.named("cairn-http"));
+    private final HttpServer server;
+
+    /**
+     * Serves nothing until it {@linkplain #listen listens}.
+     *
+     * @param budgets the budgets of the metrics port
+     * @param status this peer's status, as JSON
+     * @param cluster the status of all peers, as JSON; called once a second while it is being requested, and never blocks
+     */
+    public HttpEndpoints(
+            PortBudgets budgets,
+            PeerInfo peer,
+            Reads reads,
+            MetricRegistry metrics,
+            Supplier<String> status,
+            Supplier<CompletableFuture<String>> cluster) {
+        Health health = new Health(peer, reads);
+        HealthChecks live = new HealthChecks(Map.of("serializable_read", health::serializableRead));
+        pages.put("/livez", live);
+        pages.put("/livez/serializable_read", live);
+        Map<String, Supplier<String>> ready = ready(peer, health);
+        pages.put("/readyz", new HealthChecks(ready));
+        ready.forEach((name, check) -> pages.put("/readyz/" + name, new HealthChecks(Map.of(name, check))));
+        pages.put("/health", health);
+        pages.put("/version", request -> new Page.Response(OK, Page.JSON, versions()));
+        pages.put("/status", request -> new Page.Response(OK, Page.JSON, status.get()));
+        pages.put(
+                "/metrics",
+                request -> new Page.Response(OK, PrometheusText.CONTENT_TYPE, PrometheusText.of(List.of(metrics))));
+        nonBlocking.put("/cluster", new SharedPage(cluster));
+        server = new HttpServer(this::handle, budgets, 0);
+    }
+
+    /**
+     * May be called for several addresses.
+     *
+     * @throws IOException when it cannot be bound
+     */
+    public void listen(InetSocketAddress address) throws IOException {
+        server.listen(address);
+    }
+
+    /**
+     * Returns what serves a connection of the client port. Call that on the connection's event loop, before the first request is read.
+     *
+     * @param api serves /v3/ and /v3beta/; null if the JSON API is disabled
+     */
+    public Consumer<ChannelPipeline> forClientPort(@Nullable HttpHandler api, BrowserGuard guard, int bodyBytesMax) {
+        HttpHandler handler = exchange ->
+                guard.handle(exchange, api != null && exchange.request().isApiCall() ? api : this::handle);
+        return connection -> server.serve(connection, handler, bodyBytesMax);
+    }
+
+    /** The bound address, with the actual port if 0 was requested. */
+    public InetSocketAddress address() {
+        return server.address();
+    }
+
+    /** Stops listening, waits for in-flight responses until the deadline, then aborts the rest. */
+    public void close(Duration deadline) {
+        server.close(deadline);
+        threads.shutdownNow();
+    }
+
+    private void handle(Exchange exchange) {
+        String path = exchange.request().path();
+        if (nonBlocking.containsKey(path)) {
+            nonBlocking.get(path).handle(exchange);
+        } else if (pages.containsKey(path)) {
+            respond(new Page(pages.get(path)), exchange);
+        } else {
+            new Page.Response(404, Page.TEXT, "404 page not found\n").send(exchange);
+        }
+    }
+
+    private void respond(Page page, Exchange exchange) {
+        try {
+            threads.execute(() -> page.respond(exchange));
+        } catch (RejectedExecutionException busy) {
+            new Page.Response(UNAVAILABLE, Page.TEXT, "too many requests\n").send(exchange);
+        }
+    }
+
+    /** Most informative first, starting with Cairn's own readiness reason. */
+    private static Map<String, Supplier<String>> ready(PeerInfo peer, Health health) {
+        Map<String, Supplier<String>> checks = new LinkedHashMap<>();
+        checks.put("peer", () -> peer.status().getReason());
+        checks.put("data_corruption", health::corruption);
+        checks.put("serializable_read", health::serializableRead);
+        checks.put("linearizable_read", health::linearizableRead);
+        checks.put("non_learner", () -> peer.status().getRole() == Role.LISTENER ? "the peer is a learner" : "");
+        return checks;
+    }
+
+    private static String versions() {
+        JsonObject body = new JsonObject();
+        body.addProperty("etcdserver", EtcdVersion.SERVER);
+        body.addProperty("etcdcluster", EtcdVersion.CLUSTER);
+        body.addProperty("storage", EtcdVersion.STORAGE);
+        body.addProperty("cairn", Version.current());
+        return body + "\n";
+    }
+}

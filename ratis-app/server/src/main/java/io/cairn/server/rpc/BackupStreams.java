@@ -1,0 +1,109 @@
+package io.cairn.server.rpc;
+
+import io.cairn.common.concurrent.DaemonThreads;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends each backup on a thread of its own. A stalled client blocks only its own stream, until a timeout. */
+public final class BackupStreams {
+    /** A client that reads nothing for this long is dropped, because its snapshot holds disk space. */
+    public static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupStreams.class);
+
+    /** @param dataLossSuffix follows the reason why a backup could not be read */
+    public record Errors(Status stopping, Status tooMany, Status stalled, String dataLossSuffix) {}
+
+    /** Writes a backup to its call and completes the call. */
+    public interface Body<B> {
+        void send(B backup, Readiness client) throws Exception;
+    }
+
+    /** The flow control of one call. */
+    public interface Readiness {
+        /** Blocks until the client accepts another message; false if the call has ended. */
+        boolean await() throws InterruptedException;
+    }
+
+    private final Errors errors;
+    private final Replies replies;
+    private final ThreadPoolExecutor threads;
+
+    public BackupStreams(String threadName, int streamsMax, Errors errors, Replies replies) {
+        this.errors = errors;
+        this.replies = replies;
+        this.threads = new ThreadPoolExecutor(
+                0, streamsMax, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.named(threadName));
+    }
+
+    /** Sends the backup once it is open, and closes it in any case. Call from the gRPC handler. */
+    public <B> void send(
+            ServerCallStreamObserver<?> call, CompletableFuture<B> opened, Consumer<B> close, Body<B> body) {
+        Semaphore ready = new Semaphore(0);
+        call.setOnReadyHandler(ready::release);
+        call.setOnCancelHandler(ready::release);
+        opened.whenComplete((backup, error) -> {
+            if (error != null) {
+                replies.fail(call, error);
+                return;
+            }
+            try {
+                threads.execute(() -> run(call, backup, close, body, ready));
+            } catch (RejectedExecutionException e) {
+                close.accept(backup);
+                replies.fail(call, (threads.isShutdown() ? errors.stopping() : errors.tooMany()).asRuntimeException());
+            }
+        });
+    }
+
+    private <B> void run(ServerCallStreamObserver<?> call, B backup, Consumer<B> close, Body<B> body, Semaphore ready) {
+        try {
+            try {
+                body.send(backup, () -> awaitReady(call, ready));
+            } finally {
+                close.accept(backup);
+            }
+        } catch (ClosedByInterruptException | InterruptedIOException | InterruptedException e) {
+            Thread.currentThread().interrupt();
+            replies.fail(call, errors.stopping().asRuntimeException());
+        } catch (IOException e) {
+            LOG.error("backup aborted: {}", e.getMessage());
+            String text = "cairn: " + e.getMessage() + errors.dataLossSuffix();
+            replies.fail(call, Status.DATA_LOSS.withDescription(text).asRuntimeException());
+        } catch (Exception e) {
+            replies.fail(call, e);
+        }
+    }
+
+    private boolean awaitReady(ServerCallStreamObserver<?> call, Semaphore ready) throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        while (!call.isCancelled() && !call.isReady()) {
+            if (!ready.tryAcquire(STALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("backup aborted: its client read nothing for {}", STALL_TIMEOUT);
+                replies.fail(call, errors.stalled().asRuntimeException());
+                return false;
+            }
+        }
+        return !call.isCancelled();
+    }
+
+    /** Ends the streams in progress and rejects new ones. */
+    public void stop() {
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,82 @@
+package io.cairn.server.rpc;
+
+import io.cairn.consensus.ClientId;
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Requester;
+import io.cairn.store.View;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Command.UserCommand;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.model.Principal;
+import io.grpc.Context;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The identity behind a call. Handlers capture it before switching threads, propose through it, and check its
+ * permissions before reading keys.
+ *
+ * @param principal null if anonymous or if authentication is off
+ * @param unknownToken whether the call carries an invalid or expired token
+ * @param requester whose turn the call uses where clients have to wait, and whether the call was cancelled
+ */
+public record Caller(@Nullable Principal principal, boolean unknownToken, Requester requester) {
+    public static final Caller ANONYMOUS = new Caller(null, false, Requester.LOCAL);
+
+    private static final Context.Key<Caller> OF_CALL = Context.keyWithDefault("caller", ANONYMOUS);
+
+    /** The caller of the call being handled on this thread. */
+    public static Caller ofCall() {
+        return OF_CALL.get();
+    }
+
+    public ClientId client() {
+        return requester.client();
+    }
+
+    /** The same caller for work that must continue after its call was cancelled, such as releasing a lock. */
+    public Caller detached() {
+        return new Caller(principal, unknownToken, Requester.of(client()));
+    }
+
+    public boolean isUser(String name) {
+        return principal != null && principal.user().equals(name);
+    }
+
+    public boolean hasRole(View view, String role) {
+        List<String> roles = principal == null ? null : view.auth().rolesOf(principal.user());
+        return roles != null && roles.contains(role);
+    }
+
+    /** A context that exposes this caller to handlers. */
+    public Context context() {
+        return Context.current().withValue(OF_CALL, this);
+    }
+
+    /** Permissions are checked when the command is applied. It is dropped if the call ends before it is sent. */
+    public CompletableFuture<Outcome> propose(Proposals proposals, Command command) {
+        if (unknownToken) {
+            return CompletableFuture.failedFuture(EtcdError.INVALID_TOKEN.exception());
+        }
+        return proposals.propose(principal == null ? command : new UserCommand(principal, command), requester);
+    }
+
+    /** Throws the client-facing error if the caller lacks the permission in the view it is about to read. */
+    public void check(View view, RequiredPermission permission) {
+        EtcdError error = denial(view, permission);
+        if (error != null) {
+            throw error.exception();
+        }
+    }
+
+    /** Returns null if the caller has the permission. */
+    public @Nullable EtcdError denial(View view, RequiredPermission permission) {
+        if (unknownToken) {
+            return EtcdError.INVALID_TOKEN;
+        }
+        Outcome.Reason reason = view.denial(principal, permission);
+        return reason == null ? null : EtcdError.of(reason);
+    }
+}

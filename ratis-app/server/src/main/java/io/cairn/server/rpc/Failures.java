@@ -1,0 +1,101 @@
+package io.cairn.server.rpc;
+
+import io.cairn.common.WarningThrottle;
+import io.cairn.consensus.MemberControl.MemberChangeException;
+import io.cairn.consensus.TooStaleException;
+import io.cairn.consensus.UnavailableException;
+import io.cairn.server.budget.SpoolException;
+import io.cairn.statemachine.Rejection;
+import io.cairn.store.model.FaultException;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Maps exceptions to client-facing statuses and decides which are fatal. Thread-safe. */
+public final class Failures {
+    private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
+
+    private final Consumer<Throwable> failStop;
+    private final WarningThrottle unexpected = new WarningThrottle();
+
+    /**
+     * @param failStop receives failures that leave the peer's state in doubt: a {@link FaultException}. Any other
+     *     failure, even of the JVM, ends its call only: serving a call changes no state
+     */
+    public Failures(Consumer<Throwable> failStop) {
+        this.failStop = failStop;
+    }
+
+    /** Returns the status to respond with; logs the failure or stops the peer if necessary. */
+    public StatusRuntimeException toStatus(Throwable thrown) {
+        Throwable cause = unwrapped(thrown);
+        if (cause instanceof StatusRuntimeException decided) {
+            return decided;
+        }
+        if (cause instanceof UnavailableException unavailable) {
+            return EtcdError.of(unavailable.reason()).exception();
+        }
+        if (cause instanceof TooStaleException stale) {
+            return Status.UNAVAILABLE.withDescription(stale.getMessage()).asRuntimeException();
+        }
+        if (cause instanceof NoStateMachineException missing) {
+            return Status.FAILED_PRECONDITION
+                    .withDescription("cairn: " + missing.getMessage())
+                    .asRuntimeException();
+        }
+        if (cause instanceof MemberChangeException rejection) {
+            return EtcdError.of(rejection.reason()).exception();
+        }
+        if (cause instanceof RejectedExecutionException) {
+            return EtcdError.TOO_MANY_REQUESTS.exception();
+        }
+        if (cause instanceof SpoolException full) {
+            return Status.RESOURCE_EXHAUSTED.withDescription(full.getMessage()).asRuntimeException();
+        }
+        if (cause instanceof TimeoutException) {
+            return EtcdError.TIMED_OUT.exception();
+        }
+        if (cause instanceof FaultException fault) {
+            failStop.accept(fault);
+            if (fault.isDamage()) {
+                return Status.UNKNOWN
+                        .withDescription("cairn: this peer's store is damaged; run cairn doctor")
+                        .asRuntimeException();
+            }
+        } else {
+            // This is a bug, so the stack trace is needed; but a client may trigger it with every request.
+            unexpected.log(line -> LOG.error(line, cause), "a client call failed unexpectedly; the peer keeps running");
+        }
+        return Status.UNKNOWN
+                .withDescription(
+                        "cairn: unexpected " + cause.getClass().getSimpleName() + "; see the log of the server")
+                .asRuntimeException();
+    }
+
+    /** The status for what a state machine threw; see {@code machine.proto}. */
+    static StatusRuntimeException ofMachine(Throwable thrown) {
+        if (thrown instanceof Rejection rejection) {
+            return Status.FAILED_PRECONDITION
+                    .withDescription("cairn: rejected: " + rejection.reason())
+                    .asRuntimeException();
+        }
+        String what = thrown instanceof QueryLimitException ? String.valueOf(thrown.getMessage()) : thrown.toString();
+        return Status.UNKNOWN
+                .withDescription("cairn: the state machine failed: "
+                        + what.substring(0, Math.min(what.length(), Rejection.REASON_LENGTH_MAX)))
+                .asRuntimeException();
+    }
+
+    static Throwable unwrapped(Throwable thrown) {
+        Throwable cause = thrown;
+        while (cause instanceof CompletionException && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause;
+    }
+}

@@ -1,0 +1,25 @@
+package io.cairn.server.rpc;
+
+import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.Role;
+
+/** Cheap facts about this peer for response headers and status. Safe for any thread; never blocks. */
+public interface PeerInfo {
+    long memberId();
+
+    long clusterId();
+
+    long term();
+
+    /** The leader's id, or 0 if unknown. */
+    long leaderId();
+
+    Role role();
+
+    default boolean isLearner() {
+        return role() == Role.LISTENER;
+    }
+
+    /** The status without the store's fields. Accesses the disk, so do not call it for every request. */
+    PeerStatusResponse status();
+}

@@ -1,0 +1,63 @@
+package io.cairn.server.rpc;
+
+import io.cairn.consensus.Consensus;
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Requester;
+import io.cairn.store.Store;
+import io.cairn.store.View;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.model.TokenKey;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A peer's store, and the consensus that keeps it equal to those of the other peers. Services write by proposing a command, and
+ * read from a view that they take after a barrier. Thread-safe; never blocks.
+ *
+ * @param store only consensus applies entries to it
+ */
+public record ReplicatedStore(Consensus consensus, Store store) implements Proposals, Reads {
+    @Override
+    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
+        return consensus.propose(command, requester);
+    }
+
+    @Override
+    public CompletableFuture<View> linearizable() {
+        return viewAfter(consensus.linearizable());
+    }
+
+    @Override
+    public CompletableFuture<View> fresh(Duration atMost) {
+        return viewAfter(consensus.fresh(atMost));
+    }
+
+    /** Not with {@code thenApply}: a view must be closed if the reader has given up meanwhile. */
+    private CompletableFuture<View> viewAfter(CompletableFuture<Long> barrier) {
+        CompletableFuture<View> read = new CompletableFuture<>();
+        barrier.thenRun(() -> {
+                    View view = store.view();
+                    if (!read.complete(view)) {
+                        view.close();
+                    }
+                })
+                .exceptionally(failure -> {
+                    read.completeExceptionally(failure instanceof CompletionException ? failure.getCause() : failure);
+                    return null;
+                });
+        return read;
+    }
+
+    @Override
+    public @Nullable TokenKey tokenKey() {
+        return store.tokenKey();
+    }
+
+    @Override
+    public View local() {
+        return store.view();
+    }
+}

@@ -1,0 +1,37 @@
+package io.cairn.server.rpc;
+
+import com.google.protobuf.MessageLite;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Request size limits.
+ *
+ * @param bytes etcd's max-request-bytes: the largest log entry that one request may produce
+ * @param txnOps etcd's max-txn-ops: maximum operations per transaction
+ * @param streams etcd's max-concurrent-streams: maximum calls at once on one connection
+ */
+public record RequestLimits(int bytes, int txnOps, int streams) {
+    /**
+     * The overhead etcd adds to a request in its log: two field tags, two lengths and a request id. It counts towards
+     * the limit, so that etcd and Cairn reject exactly the same sizes.
+     */
+    private static final int FRAME_BYTES = 19;
+
+    /** Allowance for message overhead on top of the request, as in etcd. */
+    private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
+
+    /** For requests that go through the log, after their own validation. Returns null if the request fits. */
+    public @Nullable EtcdError checkSize(MessageLite request) {
+        return request.getSerializedSize() > bytes - FRAME_BYTES ? EtcdError.REQUEST_TOO_LARGE : null;
+    }
+
+    /** The longest body of a JSON request: the longest message in base64, and some text around it. */
+    public int jsonBytes() {
+        return messageBytes() / 2 * 3;
+    }
+
+    /** The longest message that a client may send. */
+    public int messageBytes() {
+        return bytes + MESSAGE_OVERHEAD_BYTES;
+    }
+}

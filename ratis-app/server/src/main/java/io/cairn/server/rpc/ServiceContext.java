@@ -1,0 +1,93 @@
+package io.cairn.server.rpc;
+
+import com.google.protobuf.MessageLite;
+import io.cairn.api.etcd.ResponseHeader;
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.TooStaleException;
+import io.cairn.store.View;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** What the gRPC services share. Thread-safe. */
+public record ServiceContext(PeerInfo peer, Proposals proposals, Reads reads, RequestLimits limits, Replies replies) {
+    public ServiceContext withProposals(Proposals other) {
+        return new ServiceContext(peer, other, reads, limits, replies);
+    }
+
+    /** @param revision the store's revision, never the requested one; 0 in responses about the cluster */
+    public ResponseHeader header(long revision) {
+        return ResponseHeader.newBuilder()
+                .setClusterId(peer.clusterId())
+                .setMemberId(peer.memberId())
+                .setRevision(revision)
+                .setRaftTerm(peer.term())
+                .build();
+    }
+
+    /**
+     * For requests that go through the log. Returns whether it failed the call.
+     *
+     * @param invalid the result of the request's own validation, which comes before the size limit
+     */
+    public boolean rejectIfInvalid(StreamObserver<?> call, @Nullable EtcdError invalid, MessageLite request) {
+        EtcdError error = invalid != null ? invalid : limits.checkSize(request);
+        if (error != null) {
+            call.onError(error.exception());
+        }
+        return error != null;
+    }
+
+    /** A view at the consistency level that the current call asks for. */
+    public CompletableFuture<View> view(boolean serializable) {
+        Duration atMost = MaxStaleness.ofCall();
+        if (!serializable) {
+            return reads.linearizable();
+        }
+        return atMost != null ? reads.fresh(atMost) : CompletableFuture.completedFuture(reads.local());
+    }
+
+    /**
+     * Like {@link #view(boolean)}, for a read that names a revision. If the view lacks that revision, it was not
+     * committed when the call began: a client may have learned it from a peer that is ahead of this one. Fails with
+     * UNAVAILABLE if this peer cannot make sure.
+     *
+     * @param revision the highest that the read names; 0 or less for none
+     */
+    public CompletableFuture<View> view(boolean serializable, long revision) {
+        CompletableFuture<View> view = view(serializable);
+        return serializable && revision > 0 ? view.thenCompose(local -> catchUp(local, revision)) : view;
+    }
+
+    private CompletableFuture<View> catchUp(View local, long revision) {
+        if (local.revision() >= revision) {
+            return CompletableFuture.completedFuture(local);
+        }
+        local.close();
+        // As strong as a linearizable read, but gives up sooner, so that the client can try another peer.
+        return reads.fresh(Duration.ZERO)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Failures.unwrapped(failure) instanceof TooStaleException ? unconfirmed(revision) : failure));
+    }
+
+    private static StatusRuntimeException unconfirmed(long revision) {
+        return Status.UNAVAILABLE
+                .withDescription("cairn: this peer has not applied revision " + revision
+                        + " and cannot tell whether it exists; ask another peer")
+                .asRuntimeException();
+    }
+
+    /** Responds on a read thread, from a view that includes every write acknowledged so far. */
+    public <R> void linearizable(StreamObserver<R> call, Function<View, R> response) {
+        replies.respond(reads.linearizable(), replies.reader(), call, response);
+    }
+
+    /** Responds on a read thread, from this peer's local state. */
+    public <R> void local(StreamObserver<R> call, Function<View, R> response) {
+        replies.respond(reads::local, replies.reader(), call, response);
+    }
+}

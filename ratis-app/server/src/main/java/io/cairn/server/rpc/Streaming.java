@@ -1,0 +1,7 @@
+package io.cairn.server.rpc;
+
+/** A service that must end its own streams when the server stops. */
+public interface Streaming {
+    /** Ends open streams with a descriptive error and rejects new ones. Thread-safe; returns immediately. */
+    void endStreams();
+}

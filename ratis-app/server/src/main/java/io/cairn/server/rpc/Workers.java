@@ -1,0 +1,152 @@
+package io.cairn.server.rpc;
+
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.consensus.ClientId;
+import io.cairn.consensus.transport.EventLoops;
+import io.cairn.server.budget.FairPool;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client port's worker threads. Requests are parsed, validated and proposed on the event loop that read them, since
+ * none of that blocks. Work that may touch the disk or comes from the apply thread runs here. Write replies and each
+ * {@link Lane} of reads have their own threads, so that they cannot delay each other.
+ */
+public final class Workers implements AutoCloseable {
+    /** Reads by how much they read. Within a lane, clients take turns. */
+    public enum Lane {
+        /** A few milliseconds each. They sleep in disk reads some of the time, hence more threads than cores. */
+        SMALL("cairn-read", 512 << 10, Math.min(2 * CORES, READERS_MAX)),
+        /** At most half the cores, which leaves the others to small reads and to writes. */
+        LARGE("cairn-large-read", 32 << 20, Math.min(Math.max(1, CORES / 2), READERS_MAX / 4)),
+        /** Up to the whole store, one at a time. */
+        SCAN("cairn-scan", Long.MAX_VALUE, 1);
+
+        private final String threadName;
+        private final long bytesMax;
+        private final int threads;
+
+        Lane(String threadName, long bytesMax, int threads) {
+            this.threadName = threadName;
+            this.bytesMax = bytesMax;
+            this.threads = threads;
+        }
+
+        long bytesMax() {
+            return bytesMax;
+        }
+
+        /** Null for the last lane. */
+        @Nullable
+        Lane next() {
+            return this == SCAN ? null : values()[ordinal() + 1];
+        }
+    }
+
+    private static final int CORES = Runtime.getRuntime().availableProcessors();
+
+    /** Each thread holds a row or two outside of any budget. */
+    private static final int READERS_MAX = 16;
+
+    /** Reads that may wait in a lane: about as many calls as the connection budget of a default peer allows. */
+    private static final int WAITING_READS = 16_384;
+
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
+
+    private final Map<Lane, FairPool> lanes = new EnumMap<>(Lane.class);
+
+    /** The reply queue is scheduled on this executor at most once at a time. */
+    private final ExecutorService replier = new ThreadPoolExecutor(
+            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(2), DaemonThreads.named("cairn-reply"));
+
+    private final ReplyQueue replies = new ReplyQueue(replier);
+
+    public Workers() {
+        for (Lane lane : Lane.values()) {
+            lanes.put(lane, new FairPool(lane.threadName, lane.threads, WAITING_READS));
+        }
+    }
+
+    /** Runs tasks in the client's turns. Throws {@link RejectedExecutionException} if the lane's queue is full. */
+    Executor lane(Lane lane, ClientId client) {
+        FairPool pool = Objects.requireNonNull(lanes.get(lane));
+        return task -> pool.execute(client, task);
+    }
+
+    /** For replies to applied commands; cheap for the caller. The task must not throw. */
+    void reply(Runnable task) {
+        replies.add(task);
+    }
+
+    /** A single thread for the current call's replies: its event loop if it has one, otherwise the reply thread. */
+    Executor replier() {
+        Executor loop = EventLoops.current();
+        return loop != null ? loop : this::reply;
+    }
+
+    /** Stops the threads and drops queued tasks. Call after the server has stopped. */
+    @Override
+    public void close() {
+        lanes.values().forEach(FairPool::stop);
+        replier.shutdownNow();
+        try {
+            for (FairPool pool : lanes.values()) {
+                pool.awaitStop(STOP_TIMEOUT);
+            }
+            replier.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Takes replies from the apply thread at the cost of one queue node each. The apply thread finishes a whole batch
+     * at once; waking a thread per command would cost it more than the command did. So one wake-up drains the queue,
+     * and since the replies are sent together, the event loops write many of them with one system call. The queue holds
+     * no more than the commands in flight, which the proposer bounds.
+     */
+    static final class ReplyQueue implements Runnable {
+        private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
+        private final AtomicBoolean scheduled = new AtomicBoolean();
+        private final Executor executor;
+
+        ReplyQueue(Executor executor) {
+            this.executor = executor;
+        }
+
+        void add(Runnable reply) {
+            queue.add(reply);
+            schedule();
+        }
+
+        @Override
+        public void run() {
+            for (Runnable reply = queue.poll(); reply != null; reply = queue.poll()) {
+                reply.run();
+            }
+            scheduled.set(false);
+            // A reply added between the last poll and the line above did not schedule a run.
+            if (!queue.isEmpty()) {
+                schedule();
+            }
+        }
+
+        private void schedule() {
+            if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
+                executor.execute(this);
+            }
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.cairn.server.space;
+
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Requester;
+import io.cairn.consensus.UnavailableException;
+import io.cairn.store.Store;
+import io.cairn.store.command.Command.Compact;
+import io.cairn.store.model.FaultException;
+import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Rewrites the store's files, one request at a time, on a dedicated thread. */
+final class Defragmenter implements Defragmentation, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Defragmenter.class);
+
+    /** Each request rewrites everything, so queueing more would be pointless. */
+    private static final int WAITING_MAX = 4;
+
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+
+    /** A no-op: every store rejects it, whatever its state. */
+    static final Compact NO_CHANGE = new Compact(Long.MIN_VALUE);
+
+    private static final Duration NEWER_VIEW_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Store store;
+    private final Proposals proposals;
+    private final FailStop failStop;
+    private final ThreadPoolExecutor thread;
+
+    Defragmenter(Store store, Proposals proposals, FailStop failStop) {
+        this.store = store;
+        this.proposals = proposals;
+        this.failStop = failStop;
+        this.thread = new ThreadPoolExecutor(
+                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), DaemonThreads.named("defragmenter"));
+    }
+
+    @Override
+    public CompletableFuture<Void> defragment() {
+        return submit(this::rewriteAll);
+    }
+
+    /** Like {@link #defragment}, but only for the logs and the state machine. */
+    CompletableFuture<Void> defragmentUserData() {
+        return submit(() -> rewrite(store::defragmentUserData));
+    }
+
+    private CompletableFuture<Void> submit(Runnable task) {
+        try {
+            return CompletableFuture.runAsync(task, thread);
+        } catch (RejectedExecutionException e) {
+            UnavailableException.Reason reason = thread.isShutdown()
+                    ? UnavailableException.Reason.STOPPED
+                    : UnavailableException.Reason.TOO_MANY_REQUESTS;
+            return CompletableFuture.failedFuture(new UnavailableException(reason));
+        }
+    }
+
+    private void rewriteAll() {
+        long start = System.nanoTime();
+        long before = store.bytesOnDisk();
+        publishNewView();
+        rewrite(store::defragment);
+        LOG.info(
+                "defragmented: {} bytes, {} before, in {} ms",
+                store.bytesOnDisk(),
+                before,
+                (System.nanoTime() - start) / 1_000_000);
+    }
+
+    private void rewrite(Runnable tables) {
+        try {
+            tables.run();
+        } catch (FaultException fault) {
+            failStop.stop("defragmentation", fault);
+            throw new CompletionException(fault);
+        }
+    }
+
+    /**
+     * The newest view pins rows deleted since it was published, and an idle cluster would never publish another.
+     * Without a quorum this fails, but defragmenting is still worthwhile.
+     */
+    private void publishNewView() {
+        try {
+            proposals.propose(NO_CHANGE, Requester.CLUSTER).get(NEWER_VIEW_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.info("the space of the latest deletions may not be reclaimed: {}", e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits for a running defragmentation: RocksDB would not survive being closed during one. */
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        try {
+            if (!thread.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("defragmentation is still in progress after {}", STOP_TIMEOUT);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

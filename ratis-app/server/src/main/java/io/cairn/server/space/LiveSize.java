@@ -1,0 +1,21 @@
+package io.cairn.server.space;
+
+import io.cairn.store.Store;
+
+/** Sizes read directly from the store. */
+record LiveSize(Store store) implements StoreSize {
+    @Override
+    public long bytes() {
+        return store.bytes();
+    }
+
+    @Override
+    public long bytesInUse() {
+        return store.bytesInUse();
+    }
+
+    @Override
+    public long bytesOnDisk() {
+        return store.bytesOnDisk();
+    }
+}

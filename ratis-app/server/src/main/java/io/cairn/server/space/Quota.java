@@ -1,0 +1,278 @@
+package io.cairn.server.space;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Wakeup;
+import io.cairn.consensus.DiskHeadroom;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Requester;
+import io.cairn.consensus.UnavailableException;
+import io.cairn.store.command.ClusterCommand.SetAlarm;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Growth;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Alarm;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the store within its quota and the available disk space. Commands that would grow it are rejected before they
+ * reach the log; the replicated alarm makes all other peers reject them too. While this peer's alarm is active, it
+ * defragments periodically to reclaim what clients delete and compact, and then clears the alarm.
+ */
+final class Quota implements Proposals, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Quota.class);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Minimum interval between defragmentations. */
+    private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(5);
+
+    /** Limits defragmentation to a twentieth of the time, unless a compaction calls for it. */
+    static final int RECLAIM_PAUSE = 20;
+
+    /** Space for the new files, and as much again for concurrent writes. */
+    static final int FILES_TWICE = 2;
+
+    private final long ownId;
+    private final QuotaRule rule;
+    private final Inputs inputs;
+    private final Proposals proposals;
+    private final Clock clock;
+    private final FailStop failStop;
+    private final Wakeup wakeup = new Wakeup();
+    private final Thread thread;
+
+    /** Bytes admitted that the last measurement of the store may lack. */
+    private final AtomicLong admitted = new AtomicLong();
+
+    /** Bytes admitted whose commands have no outcome yet. */
+    private final AtomicLong inFlight = new AtomicLong();
+
+    private volatile long used;
+    private volatile boolean overflowed;
+    private volatile boolean closed;
+    private boolean logged;
+    private long reclaimStart;
+
+    /** When the last defragmentation ended, with or without success. */
+    private CompletableFuture<Long> reclaimEnd;
+
+    private long reclaimedRevision = -1;
+
+    /**
+     * The dependencies of the quota check. All are thread-safe.
+     *
+     * @param size the store's size
+     * @param compacted the compacted revision
+     * @param alarms the active alarms; cheap to call
+     * @param down whether this peer, as leader, knows that a member has long been unresponsive
+     */
+    record Inputs(
+            StoreSize size,
+            LongSupplier compacted,
+            Supplier<List<Alarm>> alarms,
+            DiskHeadroom disk,
+            LongPredicate down,
+            Defragmentation defragmentation) {}
+
+    Quota(long ownId, long quotaBytes, Inputs inputs, Proposals proposals, Clock clock, FailStop failStop) {
+        this.ownId = ownId;
+        this.rule = new QuotaRule(quotaBytes);
+        this.inputs = inputs;
+        this.proposals = proposals;
+        this.clock = clock;
+        this.reclaimStart = clock.nanoTime() - RECLAIM_INTERVAL.toNanos();
+        this.reclaimEnd = CompletableFuture.completedFuture(reclaimStart);
+        this.failStop = failStop;
+        this.thread = DaemonThreads.of("quota", this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    @Override
+    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
+        long growth = Growth.of(command);
+        if (growth > 0) {
+            // Check the disk too, because raising the alarm takes a moment.
+            if (inputs.disk().rejectsWrites()
+                    || inputs.alarms().get().stream().anyMatch(a -> a.type() == Alarm.Type.NOSPACE)) {
+                return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_SPACE));
+            }
+            if (!fits(growth)) {
+                overflowed = true;
+                wakeup.wake();
+                return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_SPACE));
+            }
+            admitted.addAndGet(growth);
+            inFlight.addAndGet(growth);
+        }
+        CompletableFuture<Outcome> outcome = proposals.propose(command, requester);
+        if (growth > 0) {
+            outcome.whenComplete((applied, failure) -> inFlight.addAndGet(-growth));
+        }
+        return outcome;
+    }
+
+    /**
+     * What was admitted may have been rejected, or may have replaced other data, as in a log with a retention. So the
+     * store is measured again before a command is refused.
+     */
+    private boolean fits(long growth) {
+        if (rule.isFull(used, admitted.get() + growth)) {
+            measure();
+        }
+        return !rule.isFull(used, admitted.get() + growth);
+    }
+
+    private void measure() {
+        admitted.set(inFlight.get());
+        used = inputs.size().bytes();
+    }
+
+    private void run() {
+        try {
+            while (!closed) {
+                poll();
+                wakeup.sleep(POLL_INTERVAL.toNanos());
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException unexpected) {
+            if (!closed) {
+                failStop.stop("checking the quota", unexpected);
+            }
+        }
+    }
+
+    /** Raises or clears alarms. Blocks; quota thread only. */
+    void poll() throws InterruptedException {
+        measure();
+        Alarm own = inputs.alarms().get().stream()
+                .filter(a -> a.is(ownId, Alarm.Type.NOSPACE))
+                .findFirst()
+                .orElse(null);
+        boolean full = overflowed || rule.isFull(used, 0);
+        overflowed = false;
+        if (own == null && (full || inputs.disk().rejectsWrites())) {
+            raise(full);
+        } else if (own != null && own.automatic()) {
+            reclaimSpace();
+        }
+        clearAlarmsOfDownMembers();
+    }
+
+    private void raise(boolean full) throws InterruptedException {
+        if (full && !logged) {
+            LOG.error("the store has {} bytes, its quota is {}: rejecting writes that add data", used, rule.bytes());
+        }
+        logged = true;
+        set(ownId, true);
+    }
+
+    /**
+     * A peer that went down with a full disk may never return, and must not block writes. If it does return, it raises
+     * its alarm again.
+     */
+    private void clearAlarmsOfDownMembers() throws InterruptedException {
+        for (Alarm alarm : inputs.alarms().get()) {
+            boolean foreign = alarm.type() == Alarm.Type.NOSPACE && alarm.automatic() && alarm.member() != ownId;
+            if (foreign && inputs.down().test(alarm.member())) {
+                LOG.warn("clearing the NOSPACE alarm of member {}, which is down", Long.toHexString(alarm.member()));
+                set(alarm.member(), false);
+            }
+        }
+    }
+
+    private void reclaimSpace() throws InterruptedException {
+        if (rule.isClear(used) && !inputs.disk().rejectsWrites()) {
+            LOG.warn(
+                    "the store has {} bytes of its quota of {}, and the disk has free space: clearing the NOSPACE alarm",
+                    used,
+                    rule.bytes());
+            logged = false;
+            set(ownId, false);
+        } else if (mayReclaim() && isPauseOver()) {
+            reclaimedRevision = inputs.compacted().getAsLong();
+            reclaimStart = clock.nanoTime();
+            // Not awaited: it can take minutes, and a trim frees space without it.
+            reclaimEnd = inputs.defragmentation().defragment().handle((done, failure) -> clock.nanoTime());
+        }
+    }
+
+    /** A compaction ends the long pause: there is something to gain now, and clients are waiting for it. */
+    private boolean isPauseOver() {
+        if (!reclaimEnd.isDone()) {
+            return false;
+        }
+        long end = reclaimEnd.join();
+        long paused = clock.nanoTime() - end;
+        return paused >= RECLAIM_INTERVAL.toNanos()
+                && (hasNewCompaction() || paused >= RECLAIM_PAUSE * (end - reclaimStart));
+    }
+
+    private boolean hasNewCompaction() {
+        return inputs.compacted().getAsLong() != reclaimedRevision;
+    }
+
+    /**
+     * Defragmentation writes all new files before deleting the old ones, which snapshots retain for a while. The disk
+     * must have space for that, and there must be something to gain.
+     */
+    private boolean mayReclaim() {
+        return inputs.disk().hasFree(FILES_TWICE * inputs.size().bytesOnDisk())
+                && (inputs.disk().rejectsWrites() ? hasNewCompaction() : !rule.isClear(used));
+    }
+
+    /** A failure is harmless: the next check retries. */
+    private void set(long member, boolean active) throws InterruptedException {
+        Command command = new SetAlarm(new Alarm(member, Alarm.Type.NOSPACE, true), active);
+        try {
+            proposals.propose(command, Requester.CLUSTER).get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("failed; the next check retries", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+        try {
+            thread.join(REQUEST_TIMEOUT.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * The thresholds for raising and clearing the alarm.
+     *
+     * @param bytes the size at which growth is rejected
+     */
+    record QuotaRule(long bytes) {
+        /** Usage must fall 10% below the quota, or the alarm would flap with every put. */
+        private static final double CLEAR_BELOW = 0.9;
+
+        boolean isFull(long used, long more) {
+            return used + more >= bytes;
+        }
+
+        boolean isClear(long used) {
+            return used < CLEAR_BELOW * bytes;
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.cairn.server.space;
+
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.consensus.DiskHeadroom;
+import io.cairn.consensus.Requester;
+import io.cairn.server.rpc.ReplicatedStore;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives the disk back the space of trimmed records and of what the state machine has overwritten or deleted. */
+final class Reclaimer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Reclaimer.class);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    /** Only ends a wait for something that hangs. */
+    private static final Duration STEP_TIMEOUT = Duration.ofHours(1);
+
+    private final ReplicatedStore replicated;
+    private final Defragmenter defragmenter;
+    private final ReclaimRule rule = new ReclaimRule();
+    private final Scheduler scheduler = new ThreadScheduler("reclaimer");
+    private long nextNanos = System.nanoTime();
+
+    Reclaimer(ReplicatedStore replicated, Defragmenter defragmenter) {
+        this.replicated = replicated;
+        this.defragmenter = defragmenter;
+    }
+
+    void start() {
+        scheduler.every(POLL_INTERVAL, this::poll);
+    }
+
+    private void poll() {
+        long live = replicated.store().usage().bytes();
+        long tables = replicated.store().userDataBytesOnDisk();
+        DiskHeadroom disk = replicated.consensus().replica().disk();
+        if (rule.isDue(live, tables, disk.isLow())
+                && System.nanoTime() - nextNanos >= 0
+                && disk.hasFree(Quota.FILES_TWICE * Math.min(live, tables))) {
+            long start = System.nanoTime();
+            rule.rewriting(live);
+            reclaim(disk);
+            nextNanos = System.nanoTime() + Quota.RECLAIM_PAUSE * (System.nanoTime() - start);
+        }
+    }
+
+    private void reclaim(DiskHeadroom disk) {
+        try {
+            await(defragmenter.defragmentUserData());
+            // Snapshots share the old tables. The schedule replaces them only as the log grows, and writes may be
+            // refused.
+            for (int left = replicated.consensus().snapshots().list().size(); left > 0 && disk.isLow(); left--) {
+                await(replicated.propose(Defragmenter.NO_CHANGE, Requester.CLUSTER));
+                await(replicated.consensus().snapshots().create());
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.info("the space of trimmed records may not be reclaimed: {}", e.toString());
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void await(CompletableFuture<?> step)
+            throws ExecutionException, TimeoutException, InterruptedException {
+        step.get(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void close() {
+        scheduler.close();
+    }
+}

@@ -1,0 +1,36 @@
+package io.cairn.server.traffic;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+
+/** Limits on the cost of traffic monitoring. */
+public final class TrafficLimits {
+    /** Maximum changes of a key per response: each is read from the store, with its value. */
+    public static final int HISTORY_MAX = 1000;
+
+    /** Revisions whose authors are remembered; 24 bytes each. */
+    static final int AUTHORS = 100_000;
+
+    /** Maximum concurrent recordings of one kind: each one processes every request. */
+    static final int RECORDINGS_MAX = 8;
+
+    /** Long enough for a reader that waits for another peer meanwhile. */
+    static final Duration ABANDONED_AFTER = Duration.ofSeconds(30);
+
+    /** Maximum table rows or logged requests per poll, which keeps a response below gRPC's default 4 MiB. */
+    static final int ROWS_MAX = 4096;
+
+    /** Keys can be megabytes long; this prefix is enough to tell them apart. */
+    static final int NAME_BYTES_MAX = 256;
+
+    private TrafficLimits() {}
+
+    /** Copies, because a substring would keep all of a long name in memory. */
+    static ByteString shortened(ByteString name) {
+        return ByteString.copyFrom(name.asReadOnlyByteBuffer(), Math.min(name.size(), NAME_BYTES_MAX));
+    }
+
+    static String shortened(String name) {
+        return name.substring(0, Math.min(name.length(), NAME_BYTES_MAX));
+    }
+}

@@ -1,0 +1,180 @@
+// The view of all peers. Asks once a second while somebody looks at it.
+
+import { byId, bytes, duration, element, fill, number, plural, say, span } from "./elements.js";
+import { findings, leaderOf, nameOf, verdict, without } from "./judgement.js";
+import { Trend } from "./trends.js";
+
+const ASK_EVERY_MS = 1000;
+
+/** The peer waits one second for the others, and answers within three in any case. */
+const REQUEST_TIMEOUT_MS = 5000;
+
+const trends = [new Trend("writes"), new Trend("reads")];
+let looking = false;
+let timer;
+let heard;
+
+/** Begins or ceases to ask. */
+export function look(begin) {
+  if (begin !== looking) {
+    looking = begin;
+    clearTimeout(timer);
+    if (begin) {
+      ask();
+    }
+  }
+}
+
+async function ask() {
+  try {
+    const response = await fetch("cluster", { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+    if (!response.ok) {
+      throw new Error(await response.text());
+    }
+    show(await response.json());
+    heard = Date.now();
+    byId("cluster-view").classList.remove("stale");
+  } catch {
+    showSilence();
+  }
+  // Whoever looked away and back meanwhile has asked anew.
+  clearTimeout(timer);
+  if (looking) {
+    timer = setTimeout(ask, ASK_EVERY_MS);
+  }
+}
+
+function showSilence() {
+  byId("cluster-view").classList.add("stale");
+  say(byId("verdict"), "This peer does not respond");
+  const seen = heard ? `What you see below is ${span(Date.now() - heard)} old. ` : "";
+  say(byId("outlook"), `${seen}This page retries every second; another peer's page may show more.`);
+}
+
+function show(cluster) {
+  const members = cluster.members.sort((a, b) => nameOf(a).localeCompare(nameOf(b), "en", { numeric: true }));
+  const [headline, outlook] = verdict(members);
+  say(byId("verdict"), headline);
+  say(byId("outlook"), outlook);
+  fill(byId("findings"), findings(cluster), "li", say);
+  showFigures(members, members.find((member) => member.id === cluster.asked_id));
+  fill(byId("peers"), members, "tr", (row, member) => showPeer(row, member, members));
+  showTransfers(members);
+  document.title = `${headline} – Cairn`;
+}
+
+function showFigures(members, asked) {
+  for (const trend of trends) {
+    const now = trend.add(members);
+    if (now) {
+      say(byId(trend.kind), number(now.rate));
+      const most = now.most ? `, 99 % within ${duration(now.most)}` : "";
+      say(byId(`${trend.kind}-took`), now.mean === undefined ? "none now" : `${duration(now.mean)} each${most}`);
+      byId(`${trend.kind}-trend`).firstElementChild.setAttribute("points", trend.line());
+    }
+  }
+  const status = (leaderOf(members) ?? asked).overview?.status;
+  if (status) {
+    say(byId("revision"), number(status.revision));
+    say(byId("compacted"), status.compact_revision > 0 ? `history since ${number(status.compact_revision)}` : "history since the beginning");
+    say(byId("term"), number(status.term));
+    say(byId("commit"), `${number(status.commit)} log entries committed`);
+    showUserData(status.user_data ?? {});
+    showChecks(status.checks);
+  }
+}
+
+function showChecks(checks) {
+  byId("check-figure").hidden = !checks;
+  if (checks) {
+    say(byId("check-age"), checks.age_ms < 0 ? "none yet" : `${span(checks.age_ms)} ago`);
+    say(byId("check-schedule"), checks.interval_ms > 0 ? `one every ${span(checks.interval_ms)}` : "none is scheduled");
+  }
+}
+
+function showUserData({ logs = 0, records = 0, record_bytes = 0, machine_keys = 0, timers = 0, machine_bytes = 0 }) {
+  byId("logs-figure").hidden = Number(logs) === 0;
+  say(byId("log-count"), number(logs));
+  say(byId("log-records"), `${plural(records, "record")}, ${bytes(record_bytes)}`);
+  byId("machine-figure").hidden = Number(machine_bytes) === 0;
+  say(byId("machine-bytes"), bytes(machine_bytes));
+  say(byId("machine-rows"), `${plural(machine_keys, "key")}, ${plural(timers, "timer")}`);
+}
+
+function showPeer(row, member, members) {
+  const overview = member.overview;
+  row.className = overview ? (member === leaderOf(members) ? "leader" : "") : "silent";
+  const cells = overview ? cellsOf(overview, member) : [["Role", member.silence]];
+  cells.push(["Without it", without(member, members)]);
+  if (row.firstElementChild?.tagName !== "TH") {
+    row.append(element("th", { scope: "row" }, element("span"), element("small")));
+  }
+  const [name, about] = row.firstElementChild.children;
+  say(name, nameOf(member));
+  say(about, overview ? `${overview.status.cairn_version}, up ${span(overview.uptime_ms)}` : "");
+  while (row.children.length > cells.length + 1) {
+    row.lastElementChild.remove();
+  }
+  while (row.children.length < cells.length + 1) {
+    row.append(element("td"));
+  }
+  cells.forEach((cell, i) => showCell(row.children[i + 1], cell, overview ? 1 : 8));
+}
+
+function showCell(cell, [label, text, part], columns) {
+  say(cell, text);
+  cell.dataset.label = label;
+  cell.colSpan = label === "Role" ? columns : 1;
+  if (part === undefined) {
+    delete cell.dataset.part;
+  } else {
+    cell.dataset.part = "";
+    cell.style.setProperty("--part", `${Math.round(100 * Math.min(1, part))}%`);
+  }
+}
+
+/** Label, text, and for what has a bound how much of it is used, 0 to 1. */
+function cellsOf(overview, member) {
+  const status = overview.status;
+  const role = status.role === "LISTENER" ? (member.voter ? "joining" : "learner") : status.role.toLowerCase();
+  const used = (some, all) => (Number(all) > 0 ? Number(some) / Number(all) : 0);
+  const disk = status.disk;
+  const certificates = Object.values(overview.certificate_days_left);
+  return [
+    ["Role", status.ready ? role : `${role}, not ready`],
+    ["Lag", status.lag === "0" ? "none" : `${number(status.lag)} ${status.lag === "1" ? "entry" : "entries"}`],
+    ["Revision", number(status.revision)],
+    ["Snapshot", status.snapshot_index === "0" ? "none yet" : `${span(status.snapshot_age_ms)} ago`],
+    ["Log", `${bytes(status.raft_log_bytes)} of ${bytes(status.raft_log_max_bytes)}`, used(status.raft_log_bytes, status.raft_log_max_bytes)],
+    ["Data", `${bytes(overview.db_in_use_bytes)} of ${bytes(overview.db_max_bytes)}`, used(overview.db_in_use_bytes, overview.db_max_bytes)],
+    ["Disk", `${bytes(disk.free_bytes)} free`, 1 - used(disk.free_bytes, disk.total_bytes)],
+    ["Certificates", certificates.length === 0 ? "no TLS" : `${Math.floor(Math.min(...certificates))} days left`],
+  ];
+}
+
+/** Both ends tell of a transfer; the receiver knows better. */
+function showTransfers(members) {
+  const all = new Map();
+  for (const member of members) {
+    for (const transfer of member.overview?.status.transfers ?? []) {
+      const [from, to] = transfer.sending ? [member.id, transfer.peer_id] : [transfer.peer_id, member.id];
+      if (!transfer.sending || !all.has(`${from} ${to}`)) {
+        const [sender, receiver] = transfer.sending ? [nameOf(member), transfer.peer_name] : [transfer.peer_name, nameOf(member)];
+        all.set(`${from} ${to}`, { ...transfer, sender, receiver });
+      }
+    }
+  }
+  byId("transfers-part").hidden = all.size === 0;
+  fill(byId("transfers"), [...all.values()], "li", showTransfer);
+}
+
+function showTransfer(item, transfer) {
+  if (!item.firstElementChild) {
+    item.append(element("progress"), element("span"));
+  }
+  const [bar, text] = item.children;
+  bar.max = Math.max(1, transfer.total_bytes);
+  bar.value = transfer.bytes;
+  const left = transfer.eta_ms < 0 ? "" : `, ${span(transfer.eta_ms)} left`;
+  say(text, `${transfer.sender} to ${transfer.receiver}: ${bytes(transfer.bytes)} of ${bytes(transfer.total_bytes)}, ${bytes(transfer.bytes_per_second)}/s${left}`);
+}

@@ -1,0 +1,87 @@
+package io.cairn.server.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.api.admin.Finding;
+import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.consensus.metrics.MetricName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The tests of {@code cairn doctor} cover the rules for backups, checks, repairs and clocks. */
+class HealthRulesTest {
+    private final MetricRegistry metrics = new MetricRegistry();
+    private final HealthRules rules = new HealthRules(metrics);
+    private final PeerStatusResponse.Builder status = PeerStatusResponse.newBuilder();
+
+    private List<String> problems() {
+        return rules.judge(status.build()).getFindingsList().stream()
+                .map(Finding::getProblem)
+                .toList();
+    }
+
+    private void gauge(String name, double value) {
+        metrics.remove(name);
+        metrics.<Gauge<Double>>register(name, () -> value);
+    }
+
+    @Test
+    void shouldFindAPeerThatLagsByMoreThanAThousandEntries() {
+        status.setLag(1000);
+        assertThat(problems()).isEmpty();
+        status.setLag(1001);
+        assertThat(problems()).containsExactly("is 1001 entries behind");
+    }
+
+    @Test
+    void shouldFindARaftLogAboveFourFifthsOfItsLimit() {
+        status.setRaftLogMaxBytes(100).setRaftLogBytes(80);
+        assertThat(problems()).isEmpty();
+        status.setRaftLogBytes(81);
+        assertThat(problems()).containsExactly("has a Raft log of 81 B; the limit is 100 B");
+    }
+
+    @Test
+    void shouldFindDataAboveFourFifthsOfTheQuota() {
+        gauge("etcd_server_quota_backend_bytes", 100);
+        gauge("etcd_mvcc_db_total_size_in_use_in_bytes", 80);
+        assertThat(problems()).isEmpty();
+        gauge("etcd_mvcc_db_total_size_in_use_in_bytes", 81);
+        assertThat(problems()).containsExactly("has 81 B of data, its quota is 100 B");
+    }
+
+    @Test
+    void shouldFindACertificateThatExpiresWithinTwoWeeks() {
+        gauge(MetricName.of("cairn_certificate_days_left", "port", "client"), 14);
+        gauge(MetricName.of("cairn_certificate_days_left", "port", "peer"), 12.5);
+        assertThat(problems()).containsExactly("has a certificate that expires in 13 d, for its peer port");
+    }
+
+    @Test
+    void shouldExportEachFindingAsAMetric() {
+        rules.register(() -> rules.judge(status.setLag(1001).build()));
+
+        assertThat(metrics.getGauges(
+                        (name, metric) -> ((Gauge<?>) metric).getValue().equals(1)))
+                .containsOnlyKeys("cairn_finding{rule=\"lagging\"}");
+    }
+
+    @Test
+    void shouldHaveOneAlertForEachRule() throws IOException {
+        String alerts = Files.readString(Path.of("../../conf/monitoring/alerts.yml"));
+
+        assertThat(Pattern.compile("cairn_finding\\{rule=\"(\\w+)\"}")
+                        .matcher(alerts)
+                        .results()
+                        .map(found -> found.group(1)))
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.of(Rule.values()).map(Rule::label).toList());
+    }
+}

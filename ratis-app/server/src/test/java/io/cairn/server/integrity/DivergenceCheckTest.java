@@ -1,0 +1,428 @@
+package io.cairn.server.integrity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.peer.PeerNetwork;
+import io.cairn.consensus.peer.PeerService;
+import io.cairn.store.Store;
+import io.cairn.store.command.Batch;
+import io.cairn.store.command.ClusterCommand;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Operation;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Alarm;
+import io.cairn.store.model.CheckStatus;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.rocksdb.StoreOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real stores and calls between them, in simulated time. A peer diverges by applying another value. */
+class DivergenceCheckTest {
+    private static final Duration PROMISED = Duration.ofSeconds(2);
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    @TempDir
+    Path directory;
+
+    private final SimulatedTime time = new SimulatedTime();
+    private final Scheduler network = time.newScheduler();
+    private final List<Node> nodes = new ArrayList<>();
+    private final List<Participant> members = new ArrayList<>();
+
+    /** The commands of each entry from index 2. */
+    private final List<Function<Node, Command>> log = new ArrayList<>();
+
+    private int calls;
+    /** What the state machine returns on each peer, in the entries in which it runs. */
+    private final Map<Long, Function<Node, Integer>> machine = new HashMap<>();
+
+    private final class Node {
+        final long id;
+        final Store store;
+        final PeerService service;
+        final Provenance provenance;
+        final CompletableFuture<Throwable> stopped = new CompletableFuture<>();
+        final ResultHashes results = new ResultHashes("Bank");
+        boolean silent;
+        int lag;
+
+        Node(long id) throws IOException {
+            this.id = id;
+            store = Store.open(directory.resolve("n" + id), new StoreOptions(1 << 20, 1 << 20));
+            store.applyConfiguration(new EntryId(1, 1), new Configuration(members, List.of()));
+            service = new PeerService(id, () -> 1);
+            PeerCalls peers = new PeerCalls(DivergenceCheckTest.this::send, id, () -> 1, String::valueOf);
+            PeerNetwork network = new PeerNetwork(id, () -> new Configuration(members, List.of()), peers, service);
+            provenance = new Provenance(directory.resolve("provenance" + id), id);
+            new DivergenceCheck(
+                            store,
+                            network,
+                            new Witnesses(provenance, network),
+                            (command, requester) -> propose(node -> command),
+                            results,
+                            (what, cause) -> stopped.complete(cause),
+                            time.newScheduler())
+                    .start();
+        }
+
+        void catchUp() {
+            for (long index = store.lastEntry().index() + 1; index <= log.size() + 1 - lag; index++) {
+                Command command = log.get((int) index - 2).apply(this);
+                if (machine.containsKey(index)) {
+                    results.record(index, machine.get(index).apply(this), Bytes.utf8("account"));
+                }
+                store.apply(new EntryId(1, index), new Batch(1, 1, 1, index - 1, List.of(command)));
+            }
+        }
+
+        String divergence() {
+            return assertInstanceOf(
+                            FailStop.DivergedException.class,
+                            stopped.orTimeout(30, TimeUnit.SECONDS).join())
+                    .getMessage();
+        }
+
+        Set<Long> outvotedBy() {
+            return ((FailStop.OutvotedException)
+                            stopped.orTimeout(30, TimeUnit.SECONDS).join())
+                    .majority();
+        }
+    }
+
+    private CompletableFuture<byte[]> send(String address, byte[] request, Duration timeout, boolean quick) {
+        calls++;
+        Node target = node(Integer.parseInt(address));
+        if (!target.silent) {
+            return target.service.handle(request);
+        }
+        CompletableFuture<byte[]> never = new CompletableFuture<>();
+        network.schedule(timeout, () -> never.completeExceptionally(new TimeoutException()));
+        return never;
+    }
+
+    private CompletableFuture<Outcome> propose(Function<Node, Command> entry) {
+        log.add(entry);
+        nodes.forEach(Node::catchUp);
+        return new CompletableFuture<>();
+    }
+
+    private void cluster(int voters, int learners) throws IOException {
+        for (int id = 1; id <= voters + learners; id++) {
+            members.add(new Participant(id, String.valueOf(id), id <= voters));
+        }
+        for (Participant member : members) {
+            nodes.add(new Node(member.id()));
+        }
+        write(PROMISED);
+    }
+
+    private Node node(int id) {
+        return nodes.get(id - 1);
+    }
+
+    /** Each of these peers puts a value of its own. */
+    private void diverge(Long... ids) {
+        propose(node -> put(List.of(ids).contains(node.id) ? "wrong " + node.id : "right"));
+    }
+
+    private static Command put(String value) {
+        return Operation.Put.of(Bytes.utf8("key"), Bytes.utf8(value));
+    }
+
+    /** Ten entries a second. */
+    private void write(Duration length) {
+        for (long left = length.toMillis(); left > 0; left -= 100) {
+            propose(node -> put("same"));
+            time.advance(Duration.ofMillis(100));
+        }
+    }
+
+    private List<Alarm> alarms() {
+        return node(1).store.alarms();
+    }
+
+    private void assertRunning(int... ids) {
+        IntStream.of(ids).forEach(id -> assertFalse(node(id).stopped.isDone(), "peer " + id + " has stopped"));
+    }
+
+    @AfterEach
+    void close() {
+        nodes.forEach(node -> node.store.close());
+    }
+
+    @Test
+    void shouldStopOnlyTheOutvotedPeerWithinTwoSecondsOfAnIdleCluster() throws IOException {
+        cluster(3, 0);
+        diverge(2L);
+        time.advance(PROMISED);
+
+        assertEquals(Set.of(1L, 3L), node(2).outvotedBy());
+        time.advance(LONG);
+        assertRunning(1, 3);
+        assertEquals(List.of(), alarms());
+    }
+
+    @Test
+    void shouldNotWaitForAVoterThatIsSilent() throws IOException {
+        cluster(5, 0);
+        node(5).silent = true;
+        diverge(1L);
+        write(DivergenceCheck.INTERVAL.multipliedBy(DivergenceCheck.DELAY_ROUNDS + 1));
+
+        assertEquals(Set.of(2L, 3L, 4L), node(1).outvotedBy());
+    }
+
+    @Test
+    void shouldStopTwoOfFive() throws IOException {
+        cluster(5, 0);
+        diverge(1L, 2L);
+        write(PROMISED);
+
+        assertEquals(Set.of(3L, 4L, 5L), node(1).outvotedBy());
+        assertEquals(Set.of(3L, 4L, 5L), node(2).outvotedBy());
+        assertRunning(3, 4, 5);
+    }
+
+    @Test
+    void shouldCompareAnOlderEntryWhileTheOthersLag() throws IOException {
+        cluster(3, 0);
+        node(2).lag = 30;
+        node(3).lag = 40;
+        write(Duration.ofSeconds(5));
+        diverge(1L);
+        write(Duration.ofSeconds(4).plus(PROMISED));
+
+        assertEquals(Set.of(2L, 3L), node(1).outvotedBy());
+        assertEquals(List.of(), alarms());
+    }
+
+    @Test
+    void shouldStopALearnerButNotCountIt() throws IOException {
+        cluster(1, 2);
+        propose(node -> put(node.id == 1 ? "right" : "equally wrong"));
+        write(PROMISED);
+
+        assertEquals(Set.of(1L), node(2).outvotedBy());
+        assertRunning(1);
+    }
+
+    @Test
+    void shouldRaiseTheAlarmAndStopNobodyWithoutAMajority() throws IOException {
+        cluster(3, 0);
+        diverge(1L, 2L);
+        time.advance(LONG);
+
+        assertEquals(List.of(CheckStatus.DISPUTE), alarms());
+        assertRunning(1, 2, 3);
+    }
+
+    @Test
+    void shouldLetAVoterThatIsBrieflyAwayBreakTheTie() throws IOException {
+        cluster(3, 0);
+        away(true);
+        diverge(2L);
+        time.advance(PROMISED);
+        away(false);
+        time.advance(PROMISED);
+
+        assertEquals(Set.of(1L, 3L), node(2).outvotedBy());
+        assertEquals(List.of(), alarms());
+    }
+
+    @Test
+    void shouldRaiseTheAlarmInsteadOfLettingACopyAndItsSourceOutvoteAPeer() throws IOException {
+        cluster(3, 0);
+        node(3).provenance.copying(1, Set.of(2L));
+        diverge(1L);
+        time.advance(LONG);
+        assertEquals(List.of(CheckStatus.DISPUTE), alarms());
+
+        propose(node -> new ClusterCommand.SetAlarm(new Alarm(0, Alarm.Type.CORRUPT, false), false));
+        time.advance(LONG);
+        assertEquals(List.of(CheckStatus.DISPUTE), alarms(), "disarming does not make a copy a witness");
+        assertRunning(1, 2, 3);
+    }
+
+    @Test
+    void shouldCountACopyWhoseSourceIsOutvoted() throws IOException {
+        cluster(3, 0);
+        node(3).provenance.copying(1, Set.of(1L));
+        diverge(1L);
+        time.advance(PROMISED);
+        assertEquals(Set.of(2L, 3L), node(1).outvotedBy());
+    }
+
+    @Test
+    void shouldWaitForFurtherWitnessesIfTheFirstMajorityHasACopy() throws IOException {
+        cluster(5, 0);
+        node(3).provenance.copying(1, Set.of(2L));
+        diverge(1L);
+        time.advance(PROMISED);
+        assertEquals(Set.of(2L, 3L, 4L, 5L), node(1).outvotedBy());
+        assertEquals(List.of(), alarms());
+    }
+
+    /** For some rounds after the check, the entries that are compared are still those before it. */
+    @Test
+    void shouldLeaveTheAlarmClearedAfterACompleteCheck() throws IOException {
+        cluster(3, 0);
+        diverge(1L, 2L);
+        time.advance(LONG);
+
+        propose(node -> new ClusterCommand.BeginCheck());
+        long check = node(1).store.checks().index();
+        for (Node member : nodes) {
+            propose(node -> new ClusterCommand.ReportCheck(check, new CheckStatus.Report(member.id, false, 7, "")));
+        }
+        assertEquals(List.of(), alarms());
+        time.advance(PROMISED);
+        assertEquals(List.of(), alarms());
+    }
+
+    /** The third voter comes back with the same wrong data. */
+    @Test
+    void shouldStopNobodyAfterADisputeUntilTheAlarmIsDisarmed() throws IOException {
+        cluster(3, 0);
+        away(true);
+        propose(node -> put(node.id == 1 ? "right" : "wrong"));
+        time.advance(LONG);
+        away(false);
+        time.advance(LONG);
+
+        assertEquals(List.of(CheckStatus.DISPUTE), alarms());
+        calls = 0;
+        time.advance(PROMISED);
+        assertTrue(calls > 0, "the outvoted peer is still comparing");
+        assertRunning(1, 2, 3);
+
+        propose(node -> new ClusterCommand.SetAlarm(new Alarm(0, Alarm.Type.CORRUPT, false), false));
+        time.advance(PROMISED);
+
+        assertEquals(Set.of(2L, 3L), node(1).outvotedBy());
+        assertEquals(List.of(), alarms());
+    }
+
+    private void away(boolean away) {
+        node(3).silent = away;
+        node(3).lag = away ? Integer.MAX_VALUE : 0;
+        node(3).catchUp();
+    }
+
+    /** The next entry runs the state machine, which has a result of its own on each of these peers. */
+    private long runMachine(Long... differing) {
+        long index = log.size() + 2L;
+        machine.put(index, node -> List.of(differing).contains(node.id) ? (int) node.id : 0);
+        return index;
+    }
+
+    @Test
+    void shouldNameTheMachineAndTheFirstEntryWhoseResultDiffers() throws IOException {
+        cluster(3, 0);
+        long first = runMachine(2L);
+        diverge(2L);
+        runMachine(2L);
+        write(PROMISED);
+
+        assertThat(node(2).divergence())
+                .startsWith("the state machine Bank is not deterministic: Raft log entry " + first
+                        + ", which changed the key 'account' first");
+        write(LONG);
+        assertRunning(1, 3);
+    }
+
+    @Test
+    void shouldNoticeAResultThatDiffersThoughTheDataIsEqual() throws IOException {
+        cluster(3, 0);
+        runMachine(1L);
+        write(PROMISED);
+
+        assertThat(node(1).divergence()).contains("is not deterministic");
+    }
+
+    @Test
+    void shouldRepairDataThatDiffersThoughTheResultsAreEqual() throws IOException {
+        cluster(3, 0);
+        runMachine();
+        diverge(2L);
+        time.advance(PROMISED);
+
+        assertEquals(Set.of(1L, 3L), node(2).outvotedBy());
+    }
+
+    @Test
+    void shouldStopAllWithoutAnAlarmIfAllResultsDiffer() throws IOException {
+        cluster(3, 0);
+        runMachine(1L, 2L);
+        diverge(1L, 2L);
+        time.advance(PROMISED);
+
+        nodes.forEach(Node::divergence);
+        assertEquals(List.of(), alarms());
+    }
+
+    @Test
+    void shouldLetAVoterThatRestartsConfirmAResult() throws IOException {
+        cluster(3, 0);
+        away(true);
+        runMachine(2L);
+        diverge(2L);
+        write(Duration.ofSeconds(10));
+        assertRunning(1, 2);
+
+        away(false);
+        write(LONG);
+
+        node(2).divergence();
+        assertRunning(1, 3);
+        assertEquals(List.of(), alarms());
+    }
+
+    @Test
+    void shouldStopIfNoVoterSettlesADisputedResult() throws IOException {
+        cluster(3, 0);
+        away(true);
+        runMachine(2L);
+        diverge(2L);
+        time.advance(LONG);
+
+        node(1).divergence();
+        node(2).divergence();
+    }
+
+    @Test
+    void shouldSendNothingWhileTheClusterIsIdle() throws IOException {
+        cluster(3, 0);
+        time.advance(PROMISED);
+        calls = 0;
+        time.advance(LONG);
+
+        assertEquals(0, calls);
+    }
+}

@@ -1,0 +1,139 @@
+package io.cairn.server.port.gateway;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.cairn.api.etcd.KeyValue;
+import io.cairn.api.etcd.LeaseKeepAliveRequest;
+import io.cairn.api.etcd.RangeRequest;
+import io.cairn.api.etcd.RangeResponse;
+import io.cairn.api.etcd.ResponseHeader;
+import io.cairn.api.log.LogGrpc;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+class ProtoJsonTest {
+    private final Routes routes = new Routes();
+
+    @Test
+    void shouldPrintLikeEtcd() throws IOException {
+        RangeResponse response = RangeResponse.newBuilder()
+                .setHeader(ResponseHeader.newBuilder().setClusterId(-1).setRevision(2))
+                .addKvs(KeyValue.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("foo?>"))
+                        .setCreateRevision(2)
+                        .setVersion(1))
+                .setCount(1)
+                .build();
+        StringBuilder out = new StringBuilder();
+        ProtoJson.print(response, out);
+        assertEquals(
+                "{\"header\":{\"cluster_id\":\"18446744073709551615\",\"revision\":\"2\"},"
+                        + "\"kvs\":[{\"key\":\"Zm9vPz4=\",\"create_revision\":\"2\",\"version\":\"1\"}],\"count\":\"1\"}",
+                out.toString());
+    }
+
+    @Test
+    void shouldAcceptAllSpellings() {
+        RangeRequest expected = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("foo?>"))
+                .setRangeEnd(ByteString.copyFromUtf8("g"))
+                .setLimit(7)
+                .setSortOrder(RangeRequest.SortOrder.DESCEND)
+                .build();
+        for (String body : List.of(
+                "{\"key\":\"Zm9vPz4=\",\"range_end\":\"Zw==\",\"limit\":\"7\",\"sort_order\":\"DESCEND\"}",
+                "{\"key\":\"Zm9vPz4\",\"rangeEnd\":\"Zw\",\"limit\":7,\"sortOrder\":2}",
+                " \n{\"key\":\"Zm9vPz4=\",\"range_end\":\"Zw==\",\"bogus\":{\"a\":[1]},\"limit\":7,\"sort_order\":2} {")) {
+            assertEquals(List.of(expected), range(body), body);
+        }
+        assertEquals(List.of(RangeRequest.getDefaultInstance()), range(""));
+        assertEquals(List.of(RangeRequest.getDefaultInstance()), range(" {} trailing"));
+    }
+
+    @Test
+    void shouldAcceptSeveralMessagesOnlyForStreamingMethods() {
+        Route keepAlive = route("/v3/lease/keepalive");
+        List<Message> requests = ProtoJson.requests(keepAlive, "{\"ID\":7}{\"ID\":\"8\"}\n");
+        assertEquals(
+                List.of(
+                        LeaseKeepAliveRequest.newBuilder().setID(7).build(),
+                        LeaseKeepAliveRequest.newBuilder().setID(8).build()),
+                requests);
+        assertEquals(List.of(), ProtoJson.requests(keepAlive, " "));
+        assertMalformed("too many", () -> ProtoJson.requests(keepAlive, "{}".repeat(2000)));
+    }
+
+    @Test
+    void shouldRejectMalformedJson() {
+        for (String body : List.of(
+                "x",
+                "[]",
+                "\"a\"",
+                "{",
+                "{\"key\":",
+                "{\"key\":\"}",
+                "{\"key\":\"\\\"}",
+                "{\"key\":\"!!\"}",
+                "{\"limit\":\"many\"}",
+                "{\"limit\":\"9223372036854775808\"}",
+                "{\"serializable\":1}",
+                "{\"sort_order\":\"UPWARDS\"}",
+                "{" + "\"a\":{".repeat(300) + "}".repeat(301))) {
+            assertMalformed(body, () -> range(body));
+        }
+    }
+
+    /** Each value, however short, becomes an object of a few hundred bytes. */
+    @Test
+    void shouldBoundTheParsedSizeOfABody() {
+        Route txn = route("/v3/kv/txn");
+        assertEquals(
+                1,
+                ProtoJson.requests(txn, "{\"compare\":[" + "{},".repeat(40_000) + "{}]}")
+                        .size());
+        assertMalformed("objects", () -> ProtoJson.requests(txn, "{\"compare\":[" + "{},".repeat(60_000) + "{}]}"));
+        assertMalformed("numbers", () -> range("{\"bogus\":[" + "1,".repeat(120_000) + "1]}"));
+        String text = "{\"key\":\"" + ",".repeat(120_000) + "\"}";
+        StatusRuntimeException rejected = assertThrows(StatusRuntimeException.class, () -> range(text));
+        assertFalse(String.valueOf(rejected.getMessage()).contains("values"), rejected.getMessage());
+    }
+
+    @Test
+    void shouldKnowAllPathsAndTheirOldName() {
+        assertEquals(59, routes.all().size());
+        assertEquals(route("/v3/kv/range"), route("/v3beta/kv/range"));
+        routes.all().forEach((path, route) -> assertNotNull(route.request(), path));
+    }
+
+    private static void assertMalformed(String body, Executable parse) {
+        StatusRuntimeException rejected = assertThrows(StatusRuntimeException.class, parse, body);
+        assertEquals(Status.Code.INVALID_ARGUMENT, rejected.getStatus().getCode());
+    }
+
+    private List<Message> range(String body) {
+        return ProtoJson.requests(route("/v3/kv/range"), body);
+    }
+
+    private Route route(String path) {
+        Route route = routes.find(path);
+        assertNotNull(route, path);
+        return route;
+    }
+
+    /** A misspelled condition would make the append unconditional. */
+    @Test
+    void shouldRejectAnUnknownFieldInARequestOfCairn() {
+        Route append = Route.to(LogGrpc.getAppendMethod());
+
+        assertThrows(StatusRuntimeException.class, () -> ProtoJson.requests(append, "{\"log\": \"l\", \"expect\": 7}"));
+    }
+}

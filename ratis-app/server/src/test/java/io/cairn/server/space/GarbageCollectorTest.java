@@ -1,0 +1,42 @@
+package io.cairn.server.space;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.cairn.consensus.ClientId;
+import io.cairn.consensus.Requester;
+import io.cairn.store.Store;
+import io.cairn.store.View;
+import io.cairn.store.rocksdb.StoreOptions;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class GarbageCollectorTest {
+    @Test
+    void shouldNotKeepAWaiterThatCancelled(@TempDir Path directory) throws Exception {
+        try (Store store = Store.open(directory, StoreOptions.DEFAULTS);
+                GarbageCollector collector = new GarbageCollector(store, () -> Long.MAX_VALUE, (what, cause) -> {})) {
+            CompletableFuture<Void> cancelled = collector.done(1, new Requester(ClientId.LOCAL, () -> true));
+            CompletableFuture<Void> wanted = collector.done(1, Requester.LOCAL);
+            collector.start();
+            wanted.get(60, TimeUnit.SECONDS);
+            assertThrows(ExecutionException.class, () -> cancelled.get(60, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void shouldCountKeysAhead(@TempDir Path directory) throws Exception {
+        try (Store store = Store.open(directory, StoreOptions.DEFAULTS);
+                GarbageCollector collector = new GarbageCollector(store, () -> Long.MAX_VALUE, (what, cause) -> {})) {
+            collector.start();
+            collector.done(1, Requester.LOCAL).get(60, TimeUnit.SECONDS);
+            try (View view = store.view()) {
+                assertFalse(view.countAhead());
+            }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.cairn.system;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.testkit.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The documentation names only classes, packages, files and headings that exist. */
+class DocsTest {
+    /** A class name, such as {@code Applier}, or a package of ours, at the start of inline code. */
+    private static final Pattern NAME =
+            Pattern.compile("(?<![^\\s(\\[*])`([A-Z][A-Z]?[a-z]\\w*(?=[`.#(<])|io\\.cairn(?:\\.[a-z]\\w*)+(?=[`.]))");
+
+    /** What the sources declare or import: types, packages, and protobuf's services, calls and messages. */
+    private static final Pattern DECLARED = Pattern.compile(
+            "(?m)(?:\\b(?:class|interface|enum|record) (?=[A-Z])|^\\s*(?:service|rpc|message) |^package |^import [\\w.]*\\.)([\\w.]+)");
+
+    /** Names from etcd's Go code, java.lang, Ratis, Spring and Dropwizard Metrics, and those that shading makes. */
+    private static final Pattern FOREIGN = Pattern.compile(
+            "io\\.cairn\\.shaded.*|Test[A-Z]\\w*|WithRequireLeader|PeerAutoTLS|InitialCorruptCheck|CompactHashCheck"
+                    + "|Error|RuntimeException|System|VirtualMachineError|NullPointerException|IllegalStateException|OnRevokedEvent|MetricFilter|FollowerInfoImpl");
+
+    private static final Pattern LINK = Pattern.compile("\\]\\((?![a-z]+:)([^)\\s]+)\\)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
+    private static final Pattern FENCED = Pattern.compile("(?ms)^```.*?^```");
+
+    @Test
+    void shouldNameOnlyClassesAndPackagesThatExist() throws IOException {
+        Set<String> declared = new HashSet<>();
+        for (Path source : TidyTest.sources("src", ".java", ".proto")) {
+            declared.addAll(matches(DECLARED, Files.readString(source)));
+        }
+        List<String> unknown = new ArrayList<>();
+        for (Path page : pages()) {
+            matches(NAME, prose(page)).stream()
+                    .filter(name ->
+                            !declared.contains(name) && !FOREIGN.matcher(name).matches())
+                    .distinct()
+                    .forEach(name -> unknown.add(page.getFileName() + ": " + name));
+        }
+        assertEquals(List.of(), unknown);
+    }
+
+    @Test
+    void shouldLinkOnlyToFilesAndHeadingsThatExist() throws IOException {
+        List<String> broken = new ArrayList<>();
+        for (Path page : pages()) {
+            for (String link : matches(LINK, prose(page))) {
+                String[] parts = link.split("#", 2);
+                Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
+                if (!Files.exists(target)
+                        || parts.length == 2 && !anchors(target).contains(parts[1])) {
+                    broken.add(page.getFileName() + ": " + link);
+                }
+            }
+        }
+        assertEquals(List.of(), broken);
+    }
+
+    /** As GitHub derives them from the headings. */
+    private static List<String> anchors(Path page) throws IOException {
+        return matches(HEADING, prose(page)).stream()
+                .map(heading -> heading.toLowerCase(Locale.ROOT)
+                        .replaceAll("[^\\w -]", "")
+                        .replace(' ', '-'))
+                .toList();
+    }
+
+    private static List<String> matches(Pattern pattern, String text) {
+        return pattern.matcher(text).results().map(match -> match.group(1)).toList();
+    }
+
+    private static String prose(Path page) throws IOException {
+        return FENCED.matcher(Files.readString(page)).replaceAll("");
+    }
+
+    /** All but the changelog, which names what was removed. */
+    private static List<Path> pages() throws IOException {
+        try (Stream<Path> top = Files.list(Checkout.ROOT);
+                Stream<Path> docs = Files.list(Checkout.ROOT.resolve("docs"))) {
+            List<Path> pages = Stream.concat(top, docs)
+                    .filter(file -> file.toString().endsWith(".md") && !file.endsWith("CHANGELOG.md"))
+                    .toList();
+            assertTrue(pages.size() > 10, pages::toString);
+            return pages;
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.cairn.system.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.api.admin.CreateSnapshotRequest;
+import io.cairn.testkit.Await;
+import io.cairn.testkit.Cluster;
+import io.cairn.testkit.Clusters;
+import io.cairn.testkit.PeerProcess;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A snapshot is sent so slowly that continuous writes fill the log before it arrives. It is then useless, because the
+ * entries after it have been purged. A second snapshot is sent with writers throttled, and that transfer succeeds.
+ */
+@Tag("slow")
+class SlowTransferIT {
+    private static final long MIB = 1 << 20;
+    private static final long BOUND = 64 * MIB;
+    private static final long SENT_PER_SECOND = MIB / 2;
+    private static final String[] FLAGS = {
+        "--raft-log-max-bytes=" + BOUND, "--snapshot-raft-log-bytes=4MiB", "--transfer-max-rate=" + SENT_PER_SECOND
+    };
+    private static final int VALUE_BYTES = 20 << 10;
+    private static final int BALLAST_BYTES = 64 << 10;
+
+    /** Number of growth steps; each ends with a snapshot. */
+    private static final int GROWN_IN = 16;
+
+    /** The log grows from one 8 MiB segment until only three segments' worth of space is left. */
+    private static final long WRITTEN_UNTIL_PURGE = BOUND - 4 * (8 * MIB);
+
+    /** Transfer time as a multiple of the log's retention time, at the most recently measured write rate. */
+    private static final int TIMES_TOO_SLOW = 3;
+
+    /** Applies however fast the machine is: the work before and after the transfer also takes a few seconds. */
+    private static final long SNAPSHOT_BYTES_MIN = 2 * MIB;
+
+    /** More than one may be needed if the writers happen to slow down sharply. */
+    private static final int ATTEMPTS = 4;
+
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(10);
+    private static final String OUTRUN = "the Raft log was purged during the previous transfer";
+    private static final String SLOWED = "throttling writes: they outran";
+    private static final String AT_FULL_SPEED = "writes are no longer throttled";
+
+    @RegisterExtension
+    final Clusters clusters = new Clusters();
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    private int ballast;
+
+    /** Grows the snapshot to this size with incompressible values, under keys that no writer uses. */
+    private void growSnapshotTo(long bytes, PeerProcess peer) {
+        Await.until(() -> "a snapshot has " + bytes + " bytes", CATCH_UP_TIMEOUT, () -> {
+            for (long written = 0; written < bytes / GROWN_IN; written += BALLAST_BYTES) {
+                peer.client().put("ballast/" + ballast, Overwriters.incompressible(ballast++, BALLAST_BYTES));
+            }
+            return snapshotBytes(peer) >= bytes;
+        });
+    }
+
+    private static long snapshotBytes(PeerProcess peer) {
+        return peer.client()
+                .admin()
+                .createSnapshot(CreateSnapshotRequest.getDefaultInstance())
+                .getSnapshot()
+                .getBytes();
+    }
+
+    /** Runs concurrently with writes; a read may fail on a stalled machine. */
+    private static void awaitSameState(Cluster cluster) {
+        Await.until("the same state", () -> {
+            cluster.assertSameState();
+            return true;
+        });
+    }
+
+    private static boolean anyLogged(List<PeerProcess> peers, String text) {
+        return peers.stream().anyMatch(p -> p.logged().contains(text));
+    }
+
+    private static void awaitCaughtUp(PeerProcess behind) {
+        Await.until(
+                () -> "it catches up\n" + behind.tail(),
+                CATCH_UP_TIMEOUT,
+                () -> behind.status().getReady());
+    }
+
+    /** Repeatedly wipes the peer and sends it a larger snapshot, until the writers outrun the transfer. */
+    private void outrun(PeerProcess behind, List<PeerProcess> live, Overwriters writers) {
+        for (int attempt = 1; attempt <= ATTEMPTS && !anyLogged(live, SLOWED); attempt++) {
+            behind.kill();
+            behind.wipe();
+            writers.awaitMoreOfEach(100);
+            long pace = writers.bytesPerSecond(200);
+            // New data accumulates as fast as it is sent, so without throttling every transfer would be outrun.
+            writers.freshBytesPerSecond(SENT_PER_SECOND, pace);
+            double keptForSeconds = WRITTEN_UNTIL_PURGE / (double) pace;
+            long bytes = (long) (attempt * TIMES_TOO_SLOW * keptForSeconds * SENT_PER_SECOND);
+            growSnapshotTo(Math.max(SNAPSHOT_BYTES_MIN, bytes), live.get(0));
+            behind.start();
+            awaitCaughtUp(behind);
+        }
+        assertTrue(anyLogged(live, SLOWED), "writes were never throttled");
+        Await.until("the log was purged during the transfer", () -> anyLogged(live, OUTRUN));
+    }
+
+    @Test
+    void shouldCompleteASlowTransferByThrottlingWrites() {
+        Cluster cluster = clusters.of(3, directory, FLAGS).start();
+        PeerProcess behind = cluster.others(cluster.awaitLeader()).get(0);
+        List<PeerProcess> live = cluster.others(behind);
+        DirectorySizeSampler log = DirectorySizeSampler.start(
+                live.stream().map(p -> p.data().resolve("raft")).toList());
+        Overwriters writers = Overwriters.start(2, VALUE_BYTES, live);
+        try (log;
+                writers) {
+            outrun(behind, live, writers);
+            awaitSameState(cluster);
+            Await.until(
+                    "throttling has ended",
+                    () -> live.stream()
+                            .map(PeerProcess::logged)
+                            .allMatch(l -> l.lastIndexOf(AT_FULL_SPEED) >= l.lastIndexOf(SLOWED)));
+            writers.awaitMoreOfEach(10);
+        }
+        writers.assertKept(behind.client());
+        assertTrue(log.highest() <= BOUND, () -> "the log took " + log.highest() + " of " + BOUND + " bytes");
+    }
+}

@@ -1,0 +1,290 @@
+package io.cairn.tools.backup;
+
+import io.cairn.api.admin.CommittedEntries;
+import io.cairn.api.admin.CommittedEntry;
+import io.cairn.client.CairnException;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.storage.Archive;
+import io.cairn.tools.storage.BackupInventory;
+import io.cairn.tools.storage.BackupStore;
+import io.cairn.tools.storage.RestorableRange.Point;
+import io.cairn.tools.storage.StoredBackup;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies committed entries to the {@link Archive}. It continues where the archive ends, so it keeps no state of its
+ * own. If entries were purged before it read them, it goes on after the gap and asks for a backup. One thread runs it;
+ * any other may call the methods of {@link BackupLoop.Archiving}.
+ */
+final class Archiver implements BackupLoop.Archiving {
+    /** Leaves 3 s of the promised 5 s for a peer that hangs and for the upload. */
+    static final Duration FILE_INTERVAL = Duration.ofSeconds(2);
+
+    /** Reading more often than that keeps it close to the end of the log, and far from the purge. */
+    static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    /** A file is written early at this size, which bounds the memory here and in a restore. */
+    static final int FILE_BYTES = 8 << 20;
+
+    /** How often a failure that lasts is logged again. */
+    private static final Duration REMINDER_INTERVAL = Duration.ofMinutes(1);
+
+    /** The cluster's log; see {@link io.cairn.client.admin.Backups#readEntries}. May throw {@link CairnException}. */
+    interface Source {
+        CommittedEntries read(long clusterId, long firstIndex, Optional<Duration> archivedAge) throws IOException;
+    }
+
+    /** An index in the log of a cluster. */
+    private record Place(long clusterId, long index) {}
+
+    private final Source source;
+    private final BackupStore store;
+    private final Clock clock;
+    private final Consumer<String> steps;
+
+    /** The Raft log is archived without a gap after this entry. */
+    private volatile Place runStart = new Place(0, 0);
+
+    /** Of the newest good backup. */
+    private volatile Place backedUp = new Place(0, 0);
+
+    /** The last entry that was stored. */
+    private volatile Place archived = new Place(0, 0);
+
+    /** Files up to this entry were stored, and some of them have since been lost. */
+    private volatile Place lost = new Place(0, 0);
+
+    /** The next file. */
+    private CommittedEntries.Builder pending = CommittedEntries.newBuilder();
+
+    private long pendingBytes;
+    private long writtenNanos;
+
+    /** The highest revision that the cluster is known to have reached. */
+    private long revision;
+
+    /** Whether another cluster with the same ID has taken its place. */
+    private volatile boolean replaced;
+
+    /** Every write that was acknowledged before this time has been read. */
+    private OptionalLong readNanos = OptionalLong.empty();
+
+    /** Every write that was acknowledged before this time can be restored. */
+    private OptionalLong archivedNanos = OptionalLong.empty();
+
+    private OptionalLong failureLoggedNanos = OptionalLong.empty();
+
+    /** @param store the store for this archiver alone */
+    Archiver(Source source, BackupStore store, Clock clock, Consumer<String> steps) {
+        this.source = source;
+        this.store = store;
+        this.clock = clock;
+        this.steps = steps;
+        this.writtenNanos = clock.nanoTime() - FILE_INTERVAL.toNanos();
+    }
+
+    @Override
+    public void backedUp(long clusterId, long index) {
+        backedUp = new Place(clusterId, index);
+    }
+
+    @Override
+    public boolean needsBackup() {
+        return isAfterBackup(runStart) || isAfterBackup(lost);
+    }
+
+    private boolean isAfterBackup(Place place) {
+        Place backup = backedUp;
+        return place.clusterId() == backup.clusterId() && place.index() > backup.index();
+    }
+
+    @Override
+    public void audit(BackupStore backups) throws IOException {
+        Place end = archived;
+        if (end.clusterId() != backedUp.clusterId() || needsBackup()) {
+            return;
+        }
+        Optional<StoredBackup> newest =
+                BackupInventory.of(backups, end.clusterId()).newest();
+        long backup = newest.map(StoredBackup::index).orElse(0L);
+        long restorable = newest.isEmpty()
+                ? 0
+                : endOfLog(backups.archive(end.clusterId()), backup).index();
+        backedUp(end.clusterId(), backup);
+        if (restorable < end.index()) {
+            String cause = newest.isEmpty() ? "no backup is left" : "a file that they need is missing or damaged";
+            steps.accept("entries " + (restorable + 1) + " to " + end.index() + " were archived, but " + cause
+                    + ": the Raft log has a gap until the next backup, which is due now");
+            lost = end;
+        }
+    }
+
+    private static Point endOfLog(Archive archive, long backup) throws IOException {
+        return archive.after(backup, file -> false).stream()
+                .map(Point::after)
+                .reduce(new Point(backup, 0, Instant.EPOCH), Point::max);
+    }
+
+    @Override
+    public void requireSameCluster() throws IOException {
+        if (replaced) {
+            throw new IOException("the cluster has started again without its data: " + store.location()
+                    + " has its Raft log up to a later entry. Restore it, or give the schedule another target");
+        }
+    }
+
+    /** Runs until interrupted, retrying failures. */
+    void run() throws InterruptedException {
+        while (true) {
+            long began = clock.nanoTime();
+            if (!step()) {
+                Duration left = POLL_INTERVAL.minus(since(began));
+                clock.sleep(left.isNegative() ? Duration.ZERO : left);
+            }
+        }
+    }
+
+    /** Reads once, and writes a file if one is due. Returns whether there is more to read at once. */
+    boolean step() {
+        try {
+            boolean more;
+            try {
+                more = pendingBytes >= FILE_BYTES || read();
+            } finally {
+                // What was read must be stored above all when the cluster is gone.
+                if (pendingBytes >= FILE_BYTES || since(writtenNanos).compareTo(FILE_INTERVAL) >= 0) {
+                    write();
+                }
+            }
+            recovered();
+            return more;
+        } catch (IOException | CairnException e) {
+            failed(e instanceof IOException io ? ToolException.describe(io) : e.getMessage());
+            return false;
+        }
+    }
+
+    private boolean read() throws IOException {
+        long began = clock.nanoTime();
+        CommittedEntries page = source.read(pending.getClusterId(), nextIndex(), archivedAge());
+        if (page.getClusterId() != pending.getClusterId()) {
+            write();
+            resume(page.getClusterId());
+            return true;
+        }
+        refuseStranger(page);
+        if (page.getFirstIndex() > nextIndex()) {
+            skipTo(page.getFirstIndex());
+        }
+        for (CommittedEntry entry : page.getEntriesList()) {
+            pending.addEntries(entry);
+            pendingBytes += entry.getSerializedSize();
+        }
+        if (page.getStateIndex() != nextIndex() - 1) {
+            return page.getEntriesCount() > 0;
+        }
+        pending.setStateIndex(page.getStateIndex())
+                .setRevision(page.getRevision())
+                .setTimeMs(page.getTimeMs())
+                .setChecksum(page.getChecksum());
+        readNanos = OptionalLong.of(began);
+        if (pending.getEntriesCount() == 0) {
+            caughtUp();
+        }
+        return false;
+    }
+
+    private long nextIndex() {
+        return pending.getFirstIndex() + pending.getEntriesCount();
+    }
+
+    /** Continues after the newest good backup of this cluster and the files that follow it. */
+    private void resume(long clusterId) throws IOException {
+        Optional<StoredBackup> newest = BackupInventory.of(store, clusterId).newest();
+        long backup = newest.map(StoredBackup::index).orElse(0L);
+        Point end = endOfLog(store.archive(clusterId), backup);
+        pending = CommittedEntries.newBuilder()
+                .setClusterId(clusterId)
+                .setFirstIndex(end.index() + 1)
+                .setRevision(end.revision())
+                .setTimeMs(end.time().toEpochMilli());
+        revision = newest.map(Point::of).orElse(end).max(end).revision();
+        replaced = false;
+        readNanos = OptionalLong.empty();
+        archivedNanos = OptionalLong.empty();
+        runStart = new Place(clusterId, backup);
+        archived = new Place(clusterId, end.index());
+        steps.accept("archiving the Raft log of cluster " + Long.toHexString(clusterId) + " from entry " + nextIndex());
+    }
+
+    /** Peers that lost all their data start a cluster with the same ID, whose entries must never follow the old ones. */
+    private void refuseStranger(CommittedEntries page) throws IOException {
+        replaced |= page.getRevision() < revision || page.getStateIndex() < nextIndex() - 1;
+        requireSameCluster();
+        revision = page.getRevision();
+    }
+
+    private void skipTo(long index) throws IOException {
+        write();
+        if (nextIndex() > 1) {
+            steps.accept("entries " + nextIndex() + " to " + (index - 1) + " were purged before they were archived:"
+                    + " the Raft log has a gap until the next backup, which is due now");
+        }
+        pending.setFirstIndex(index);
+        readNanos = OptionalLong.empty();
+        runStart = new Place(pending.getClusterId(), index - 1);
+    }
+
+    private void write() throws IOException {
+        if (pending.getEntriesCount() > 0) {
+            long began = clock.nanoTime();
+            store.archive(pending.getClusterId()).add(pending.build());
+            archived = new Place(pending.getClusterId(), nextIndex() - 1);
+            pending.setFirstIndex(nextIndex()).clearEntries();
+            pendingBytes = 0;
+            writtenNanos = began;
+            caughtUp();
+        }
+    }
+
+    /** Files count only if they continue a backup. */
+    private void caughtUp() {
+        Place backup = backedUp;
+        if (readNanos.isPresent()
+                && backup.clusterId() == pending.getClusterId()
+                && backup.index() > 0
+                && !needsBackup()) {
+            archivedNanos = readNanos;
+        }
+    }
+
+    private Optional<Duration> archivedAge() {
+        return archivedNanos.isPresent() ? Optional.of(since(archivedNanos.getAsLong())) : Optional.empty();
+    }
+
+    private void failed(@Nullable String reason) {
+        if (failureLoggedNanos.isEmpty()
+                || since(failureLoggedNanos.getAsLong()).compareTo(REMINDER_INTERVAL) >= 0) {
+            steps.accept("cannot archive the Raft log: " + reason + "; retrying");
+            failureLoggedNanos = OptionalLong.of(clock.nanoTime());
+        }
+    }
+
+    private void recovered() {
+        if (failureLoggedNanos.isPresent()) {
+            steps.accept("archiving the Raft log again");
+            failureLoggedNanos = OptionalLong.empty();
+        }
+    }
+
+    private Duration since(long nanos) {
+        return Duration.ofNanos(clock.nanoTime() - nanos);
+    }
+}

@@ -1,0 +1,67 @@
+package io.cairn.tools.backup;
+
+import io.cairn.tools.ToolException;
+import io.cairn.tools.ToolListener;
+import io.cairn.tools.storage.BackupStore;
+import io.cairn.tools.storage.S3Address;
+import io.cairn.tools.storage.StoredBackup;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Deletes backups, and the files that no other backup needs. Each method returns false if it left a backup alone because that
+ * would have deleted something else too.
+ *
+ * @param location a directory or {@code s3://BUCKET/PREFIX}
+ */
+public record BackupDeletion(String location, ToolListener listener) {
+    /** @throws ToolException if the location names one backup */
+    public BackupDeletion {
+        if (S3Address.is(location) && S3Address.parse(location).backup().isPresent()) {
+            throw ToolException.badArguments("TARGET names one backup; put a space before that name");
+        }
+    }
+
+    /** @throws IOException before anything is deleted, if a name is not there */
+    public boolean byName(List<String> names) throws IOException {
+        try (BackupStore store = BackupStore.open(location)) {
+            List<StoredBackup> all = store.list();
+            List<StoredBackup> chosen = new ArrayList<>();
+            for (String name : new LinkedHashSet<>(names)) {
+                chosen.add(BackupStore.named(all, name)
+                        .orElseThrow(() -> new IOException("there is no backup " + name + " in " + location)));
+            }
+            return delete(store, chosen, Set.of());
+        }
+    }
+
+    /** Deletes the archive and all backups of a cluster, except renamed ones. */
+    public boolean ofCluster(long clusterId) throws IOException {
+        try (BackupStore store = BackupStore.open(location)) {
+            List<StoredBackup> chosen = store.list().stream()
+                    .filter(backup -> backup.belongsTo(clusterId))
+                    .toList();
+            if (chosen.isEmpty()) {
+                listener.info("there is no backup of cluster " + Long.toHexString(clusterId) + " in " + location);
+            }
+            boolean all = delete(store, chosen, Set.of(clusterId));
+            long files = store.archive(clusterId).deleteAll();
+            if (files > 0) {
+                listener.info("deleted " + files + " files of the archive");
+            }
+            return all;
+        }
+    }
+
+    private boolean delete(BackupStore store, List<StoredBackup> chosen, Set<Long> clusterIds) throws IOException {
+        boolean all = true;
+        for (StoredBackup backup : chosen) {
+            all &= store.delete(backup, listener::info);
+        }
+        store.deleteLeftovers(clusterIds, listener::info);
+        return all;
+    }
+}

@@ -1,0 +1,289 @@
+package io.cairn.tools.backup;
+
+import io.cairn.client.CairnException;
+import io.cairn.common.GoDuration;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.storage.Archive;
+import io.cairn.tools.storage.BackupInventory;
+import io.cairn.tools.storage.BackupName;
+import io.cairn.tools.storage.BackupStore;
+import io.cairn.tools.storage.RestorableRange;
+import io.cairn.tools.storage.Scrub;
+import io.cairn.tools.storage.StoredBackup;
+import io.cairn.tools.storage.TransientStoreException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Takes a backup whenever one is due, then reads older ones again and applies the retention rule. Deletes nothing
+ * until a newer good backup exists. Not thread-safe.
+ */
+final class BackupLoop {
+    /** The initial backoff, which doubles with each failure. */
+    static final Duration RETRY_MIN = Duration.ofSeconds(15);
+
+    static final Duration RETRY_MAX = Duration.ofMinutes(10);
+
+    /**
+     * The first backoff of a single run. With {@link #ONCE_ATTEMPTS} it waits a minute in all, and so outlasts a
+     * restart.
+     */
+    private static final Duration ONCE_RETRY_MIN = Duration.ofSeconds(2);
+
+    static final int ONCE_ATTEMPTS = 6;
+
+    /** How often to recheck while waiting: clocks jump, clusters get restored, and the archive gets gaps. */
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+
+    /** Six hours of an archive take a dozen requests to list, so this is rarer than a poll. */
+    static final Duration AUDIT_INTERVAL = Duration.ofMinutes(5);
+
+    /** Time to notice a mistake that was made before a gap in the archive. */
+    private static final Duration RANGE_KEPT_FOR = Duration.ofDays(1);
+
+    /** An archiver that cannot keep up leaves one gap after the other. */
+    static final int KEPT_RANGES_MAX = 24;
+
+    /** A backup is due soon if at most 1/SOON of the interval is left. */
+    private static final int SOON = 10;
+
+    /** The cluster that is backed up. May also fail with {@link CairnException} and {@link ToolException}. */
+    interface Cluster {
+        /** The cluster ID, which a restore changes. */
+        long id();
+
+        /** Saves a backup, verifies it, adds it, and returns its name. */
+        String backUp(BackupStore target) throws IOException;
+
+        /** See {@link io.cairn.client.admin.Backups#recordSchedule}. */
+        void recordSchedule(Optional<Instant> good, Duration every);
+    }
+
+    /** What archives the Raft log beside the backups. Thread-safe. */
+    interface Archiving {
+        Archiving NONE = new Archiving() {
+            @Override
+            public void backedUp(long clusterId, long index) {}
+
+            @Override
+            public boolean needsBackup() {
+                return false;
+            }
+        };
+
+        /** @param index the index of the newest good backup; 0 if there is none */
+        void backedUp(long clusterId, long index);
+
+        /** Whether the archive has a gap after that backup. */
+        boolean needsBackup();
+
+        /** Lists what was archived after the newest backup. If a file is missing or known to be damaged, that is a gap. */
+        default void audit(BackupStore backups) throws IOException {}
+
+        /** Fails if the log shows that an empty cluster with the same ID has replaced the one that was backed up. */
+        default void requireSameCluster() throws IOException {}
+    }
+
+    private final BackupSchedule schedule;
+    private final BackupStore target;
+    private final Cluster cluster;
+    private final Archiving archiving;
+    private final Clock clock;
+    private final Consumer<String> steps;
+    private Optional<Long> announced = Optional.empty();
+    private Set<String> notices = Set.of();
+    private Optional<Instant> recorded = Optional.empty();
+
+    /** @param steps receives one log line per step */
+    BackupLoop(
+            BackupSchedule schedule,
+            BackupStore target,
+            Cluster cluster,
+            Archiving archiving,
+            Clock clock,
+            Consumer<String> steps) {
+        this.schedule = schedule;
+        this.target = target;
+        this.cluster = cluster;
+        this.archiving = archiving;
+        this.clock = clock;
+        this.steps = steps;
+    }
+
+    /** Runs until interrupted, retrying failures. */
+    void run() throws InterruptedException {
+        Duration retry = RETRY_MIN;
+        while (true) {
+            try {
+                BackupInventory backups = round(Duration.ZERO);
+                retry = RETRY_MIN;
+                awaitNext(backups);
+            } catch (IOException | CairnException | ToolException e) {
+                backOff(e, retry);
+                retry = min(retry.multipliedBy(2), RETRY_MAX);
+            }
+        }
+    }
+
+    /**
+     * Takes a backup if one is due now or soon. Backups take time, so a cron job with the same interval would otherwise
+     * be slightly early on every other run. Retries transient failures a few times.
+     *
+     * @throws IOException with a one-line message for the operator
+     */
+    void once() throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                round(schedule.every().dividedBy(SOON));
+                return;
+            } catch (TransientStoreException | CairnException e) {
+                if (attempt == ONCE_ATTEMPTS || e instanceof CairnException call && !call.isTransient()) {
+                    throw e;
+                }
+                backOff(e, ONCE_RETRY_MIN.multipliedBy(1L << (attempt - 1)));
+            }
+        }
+    }
+
+    private void backOff(Exception failure, Duration pause) throws InterruptedException {
+        String reason = failure instanceof IOException e ? ToolException.describe(e) : failure.getMessage();
+        steps.accept("failed: " + reason + "; retrying in " + GoDuration.format(pause));
+        clock.sleep(pause);
+    }
+
+    private BackupInventory round(Duration early) throws IOException {
+        long clusterId = cluster.id();
+        archiving.requireSameCluster();
+        announce(clusterId);
+        BackupInventory backups = inventory(clusterId);
+        if (archiving.needsBackup() || schedule.untilNext(backups.good(), now()).compareTo(early) <= 0) {
+            String name = cluster.backUp(target);
+            backups = inventory(clusterId);
+            StoredBackup added = BackupStore.named(backups.own(), name)
+                    .filter(StoredBackup::isGood)
+                    .orElseThrow(() -> new TransientStoreException(
+                            name + " is not listed as a good backup of this cluster", null));
+            recordLatest(backups.good());
+            scrub(backups, added);
+            backups = inventory(clusterId);
+            prune(backups);
+        }
+        recordLatest(backups.good());
+        Duration left = schedule.untilNext(backups.good(), now());
+        steps.accept("the next backup is due in " + GoDuration.format(left.truncatedTo(ChronoUnit.SECONDS)));
+        return backups;
+    }
+
+    /** Before anything that may fail, or there would be no alert when the first backup does. */
+    private void announce(long clusterId) {
+        if (!announced.equals(Optional.of(clusterId))) {
+            cluster.recordSchedule(Optional.empty(), schedule.every());
+            announced = Optional.of(clusterId);
+        }
+    }
+
+    /** Also logs notices that are new. */
+    private BackupInventory inventory(long clusterId) throws IOException {
+        BackupInventory backups = BackupInventory.of(target, clusterId);
+        Set<String> current = backups.notices();
+        current.stream().filter(notice -> !notices.contains(notice)).forEach(steps);
+        notices = current;
+        archiving.backedUp(clusterId, backups.newest().map(StoredBackup::index).orElse(0L));
+        return backups;
+    }
+
+    /** Reads about as much of the backups that stay as the new one has, so the work of a round is bounded. */
+    private void scrub(BackupInventory backups, StoredBackup added) throws IOException {
+        List<StoredBackup> kept = new ArrayList<>(backups.own());
+        kept.removeAll(outdated(backups));
+        Scrub scrub = new Scrub(target, backups.all(), now());
+        scrub.trust(added);
+        Archive archive = target.archive(backups.clusterId());
+        scrub.rotate(
+                kept,
+                Math.max(Scrub.BYTES_MIN, added.manifest().orElseThrow().bytes()),
+                backup -> archive.verify(
+                        backup.index(), backups.indexAfter(backup).orElse(0), archiving::needsBackup, steps));
+        scrub.record();
+    }
+
+    private void prune(BackupInventory backups) throws IOException {
+        archiving.requireSameCluster();
+        for (StoredBackup backup : deletable(backups)) {
+            target.delete(backup, steps);
+        }
+        target.deleteLeftovers(Set.of(backups.clusterId()), steps);
+        long oldest = inventory(backups.clusterId()).oldestIndex();
+        long files = target.archive(backups.clusterId()).expire(oldest, now(), archiving::needsBackup);
+        if (files > 0) {
+            steps.accept("deleted " + files + " files of the archive from before the oldest backup");
+        }
+    }
+
+    /** The backup that closes a gap must not displace the only one from which the moments before the gap can be restored. */
+    private List<StoredBackup> deletable(BackupInventory backups) throws IOException {
+        List<StoredBackup> outdated = new ArrayList<>(outdated(backups));
+        List<RestorableRange> ranges =
+                RestorableRange.of(target, backups.goodSince(now().minus(RANGE_KEPT_FOR)), damaged -> {}).stream()
+                        .filter(range -> range.hasLog() && outdated.containsAll(range.backups()))
+                        .toList();
+        for (RestorableRange range : ranges.subList(Math.max(0, ranges.size() - KEPT_RANGES_MAX), ranges.size())) {
+            outdated.remove(range.backups().get(0));
+        }
+        return outdated;
+    }
+
+    /** Once for each new backup, and once for each start: the cluster may have been restored. */
+    private void recordLatest(List<BackupName> good) {
+        Optional<Instant> last = schedule.last(good, now()).map(BackupName::time);
+        if (last.isPresent() && !last.equals(recorded)) {
+            cluster.recordSchedule(last, schedule.every());
+            recorded = last;
+        }
+    }
+
+    /** Returns early if the cluster was restored, since it has no backup then, or if the archive has a gap. */
+    private void awaitNext(BackupInventory backups) throws IOException, InterruptedException {
+        List<BackupName> good = backups.good();
+        Duration left = schedule.untilNext(good, now());
+        long auditedNanos = clock.nanoTime();
+        while (!left.isZero() && !isReplaced(backups.clusterId())) {
+            clock.sleep(min(left, POLL_INTERVAL));
+            if (clock.nanoTime() - auditedNanos >= AUDIT_INTERVAL.toNanos()) {
+                archiving.audit(target);
+                auditedNanos = clock.nanoTime();
+            }
+            left = archiving.needsBackup() ? Duration.ZERO : schedule.untilNext(good, now());
+        }
+    }
+
+    private boolean isReplaced(long clusterId) {
+        try {
+            return cluster.id() != clusterId;
+        } catch (CairnException outage) {
+            // It is reported when a backup is due.
+            return false;
+        }
+    }
+
+    private Instant now() {
+        return Instant.ofEpochMilli(clock.currentTimeMillis());
+    }
+
+    private static Duration min(Duration a, Duration b) {
+        return a.compareTo(b) < 0 ? a : b;
+    }
+
+    private List<StoredBackup> outdated(BackupInventory backups) {
+        Instant now = now();
+        return backups.outdated(names -> schedule.outdated(names, now), now);
+    }
+}

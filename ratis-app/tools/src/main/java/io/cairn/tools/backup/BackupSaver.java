@@ -1,0 +1,87 @@
+package io.cairn.tools.backup;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.admin.Backups;
+import io.cairn.client.admin.Backups.BackupSaved;
+import io.cairn.store.model.FaultException;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.ToolListener;
+import io.cairn.tools.restore.BackupVerifier;
+import io.cairn.tools.restore.Staging;
+import io.cairn.tools.restore.VerifiedBackup;
+import io.cairn.tools.storage.BackupStore;
+import io.cairn.tools.storage.DirectoryBackups;
+import io.cairn.tools.storage.S3Address;
+import io.cairn.tools.storage.Scrub;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * Saves the state of a peer as a verified backup, which shares unchanged files with the earlier ones in its location.
+ *
+ * @param timeout the timeout for the peer to send a backup
+ */
+public record BackupSaver(CairnClient client, Duration timeout, Staging staging, ToolListener listener) {
+    /**
+     * @param saved what the peer sent
+     * @param verified its path is the one by which an operator names the backup
+     * @param uploadedFiles the uploaded files that a bucket did not have yet; 0 for a directory
+     */
+    public record Result(BackupSaved saved, VerifiedBackup verified, int uploadedFiles, long uploadedBytes) {
+        /** Whether the backup is in a bucket. */
+        public boolean isRemote() {
+            return S3Address.is(verified.path());
+        }
+
+        String name() {
+            return DirectoryBackups.name(saved.directory());
+        }
+    }
+
+    /**
+     * Blocks. Fails as the client's calls do if the peer does not send the backup.
+     *
+     * @param endpoint the endpoint of the peer
+     * @param location a directory, which is created if it is missing, or {@code s3://BUCKET/PREFIX}
+     * @throws IOException if the backup cannot be stored or verified; none is left then
+     */
+    public Result save(String endpoint, String location) throws IOException {
+        try (BackupStore target = staging.open(location)) {
+            // Fail early if the target is unusable.
+            target.list();
+            Result result = save(endpoint, target);
+            // It may have repaired files of backups that are recorded as corrupt.
+            Scrub.recordIntact(target, result.name());
+            return result;
+        }
+    }
+
+    Result save(String endpoint, BackupStore target) throws IOException {
+        BackupSaved saved = receive(endpoint, target);
+        VerifiedBackup verified = verify(saved.directory());
+        BackupStore.Added added = target.add(saved.directory(), listener::info);
+        return new Result(saved, verified.named(added.path()), added.uploadedFiles(), added.uploadedBytes());
+    }
+
+    private BackupSaved receive(String endpoint, BackupStore target) throws IOException {
+        String step = "saving from " + endpoint;
+        Path directory = target.stage(staging.directory());
+        try {
+            return client.backups()
+                    .save(endpoint, directory, timeout, (done, total) -> listener.progress(step, done, total));
+        } catch (IOException e) {
+            throw new IOException("cannot write the backup to " + directory + ": " + ToolException.describe(e), e);
+        }
+    }
+
+    /** Deletes the backup if verification fails; the next attempt takes a new one. */
+    private VerifiedBackup verify(Path backup) throws IOException {
+        try {
+            return BackupVerifier.verifyLocal(backup, listener);
+        } catch (IOException | FaultException e) {
+            Backups.delete(backup);
+            throw new IOException("the new backup was deleted, since it could not be verified: " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.cairn.tools.migrate;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Kind;
+import io.cairn.client.GetOptions;
+import io.cairn.client.KeyRange;
+import io.cairn.tools.Retry;
+import io.cairn.tools.ToolException;
+
+/**
+ * Both sides of a migration.
+ *
+ * @param source the old cluster; it is only read
+ * @param target the new one
+ * @param retry how to retry calls to either
+ */
+public record BothClusters(CairnClient source, CairnClient target, Retry retry) {
+    private static final GetOptions COUNT = GetOptions.DEFAULTS.countOnly();
+    private static final KeyRange PROBE_KEY = KeyRange.key("\0");
+
+    /** Reports which cluster rejects a call, which the errors of later calls do not. */
+    void requireTwoReachableClusters() throws InterruptedException {
+        long old = clusterId(source, "old", "--from, --from-user, --from-cacert, --from-cert and --from-key");
+        if (old == clusterId(target, "new", "--endpoints, --user, --cacert, --cert and --key")) {
+            throw new ToolException("--from and --endpoints name the same cluster; --endpoints is for the new one");
+        }
+    }
+
+    private long clusterId(CairnClient cluster, String which, String flags) throws InterruptedException {
+        try {
+            return retry.untilResponse(() -> cluster.kv().range(PROBE_KEY, COUNT))
+                    .header()
+                    .clusterId();
+        } catch (CairnException failure) {
+            throw new ToolException("the " + which + " cluster cannot be read: " + failure.getMessage() + "; check "
+                    + flags + ". With authentication enabled, migrate needs the root role");
+        }
+    }
+
+    /** The source's current revision, from a linearizable read. */
+    long sourceRevision() throws InterruptedException {
+        return revision(source);
+    }
+
+    /** The target's current revision, from a linearizable read. */
+    long targetRevision() throws InterruptedException {
+        return revision(target);
+    }
+
+    /** Whether the source has logs or data of a state machine. etcd does not know the call. */
+    boolean sourceHasUserData() {
+        return source.endpoints().stream().map(source.status().async()::peer).toList().stream()
+                .anyMatch(call -> call.handle((status, failure) ->
+                                failure == null && !status.userData().isEmpty())
+                        .join());
+    }
+
+    /** Whether the target can be read at the revision before this one. */
+    boolean targetHasHistory(long revision) throws InterruptedException {
+        try {
+            retry.untilResponse(() -> target.kv().range(PROBE_KEY, COUNT.revision(revision - 1)));
+            return true;
+        } catch (CairnException failure) {
+            if (failure.kind() != Kind.COMPACTED) {
+                throw failure;
+            }
+            return false;
+        }
+    }
+
+    private long revision(CairnClient cluster) throws InterruptedException {
+        return retry.untilResponse(() -> revisionNow(cluster));
+    }
+
+    /** Makes one attempt. */
+    static long revisionNow(CairnClient cluster) {
+        return cluster.kv().range(PROBE_KEY, COUNT).header().revision();
+    }
+}

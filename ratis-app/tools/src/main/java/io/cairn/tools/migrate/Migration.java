@@ -1,0 +1,160 @@
+package io.cairn.tools.migrate;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Kind;
+import io.cairn.common.Bytes;
+import io.cairn.tools.ToolException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Replicates changes from the old cluster to one restored from its snapshot, until writes to the old cluster stop.
+ * Persists no state: it resumes from the new cluster's revision.
+ *
+ * @param clusters no other client may write to the new one
+ * @param quiet how long nothing must have been written to the old cluster before this ends
+ * @param holdLeases how long leases live on in the new one before their holders have to renew them there
+ */
+public record Migration(BothClusters clusters, Duration quiet, Duration holdLeases, Listener listener) {
+    /** How often leases without keys are synced. Other leases are copied with their keys. */
+    private static final Duration ALIGN_LEASES_INTERVAL = Duration.ofSeconds(10);
+
+    /** Before 3.5, etcd does not report an auth revision. */
+    private static final long NOT_REPORTED = 0;
+
+    /** Receives progress updates. */
+    public interface Listener {
+        /**
+         * Called often: must be quick.
+         *
+         * @param behind revisions that the old cluster is known to be ahead
+         */
+        void at(long revision, long behind);
+
+        /** Both clusters hold the same data. Leases are kept alive for a while longer. */
+        void done(Outcome outcome);
+    }
+
+    /**
+     * The result of a migration.
+     *
+     * @param revision the revision at which both clusters are identical
+     * @param followed number of revisions copied
+     * @param leases number of leases in both clusters
+     * @param usersChanged whether users or roles changed in the old cluster after the snapshot; these are not copied
+     * @param keysOnly whether the old cluster also has logs or data of a state machine, whose changes are not copied
+     */
+    public record Outcome(long revision, long followed, int leases, boolean usersChanged, boolean keysOnly) {}
+
+    /**
+     * Follows the old cluster. Tolerates outages of either cluster for up to ten minutes.
+     *
+     * @throws ToolException if the new cluster is not a copy of the old one, or has diverged
+     */
+    public void run() throws InterruptedException {
+        clusters.requireTwoReachableClusters();
+        long first = clusters.targetRevision();
+        try (CopiedLeases leases = new CopiedLeases(clusters)) {
+            CopyCheck check = new CopyCheck(clusters);
+            requireEqual(first, check::quickDifference, whyNotACopy(first) + Replay.START_OVER);
+            Replay replay = new Replay(clusters, leases, first);
+            try (SourceChanges changes = new SourceChanges(clusters, first + 1)) {
+                // Also replay writes made during the check.
+                do {
+                    follow(changes, replay, leases);
+                    leases.align();
+                    requireEqual(replay.revision(), check::difference, Replay.START_OVER);
+                } while (clusters.sourceRevision() != replay.revision());
+            } catch (CairnException failure) {
+                throw failure.kind() == Kind.COMPACTED ? historyCompacted(replay.revision()) : failure;
+            }
+            leases.resumeExpiry();
+            listener.done(new Outcome(
+                    replay.revision(),
+                    replay.revision() - first,
+                    leases.size(),
+                    usersChanged(),
+                    clusters.sourceHasUserData()));
+            if (leases.size() > 0) {
+                TimeUnit.NANOSECONDS.sleep(holdLeases.toNanos());
+            }
+        }
+    }
+
+    /** An import without the flags for a migration leaves no history. */
+    private String whyNotACopy(long revision) throws InterruptedException {
+        String name = "the new cluster (" + String.join(",", clusters.target().endpoints()) + ")";
+        return clusters.targetHasHistory(revision)
+                ? "another client wrote to " + name + ", a lease expired there, or it is not a copy of the old one; "
+                : name + " was imported without the flags below, or is not a copy of the old one; ";
+    }
+
+    private void follow(SourceChanges changes, Replay replay, CopiedLeases leases) throws InterruptedException {
+        long aligned = System.nanoTime() - ALIGN_LEASES_INTERVAL.toNanos();
+        while (true) {
+            if (System.nanoTime() - aligned >= ALIGN_LEASES_INTERVAL.toNanos()) {
+                replay.settle();
+                leases.align();
+                aligned = System.nanoTime();
+            }
+            Optional<Change> change = changes.next(Duration.ZERO);
+            if (change.isEmpty()) {
+                replay.settle();
+                change = changes.next(quiet);
+            }
+            if (change.isPresent()) {
+                leases.grantFor(change.get());
+                replay.write(change.get());
+            } else if (clusters.sourceRevision() == replay.revision()) {
+                return;
+            }
+            listener.at(replay.revision(), Math.max(0, changes.known() - replay.revision()));
+        }
+    }
+
+    /** The first key that differs at a revision. */
+    private interface Difference {
+        Optional<Bytes> at(long revision) throws InterruptedException;
+    }
+
+    private void requireEqual(long revision, Difference difference, String advice) throws InterruptedException {
+        long old = clusters.sourceRevision();
+        if (old < revision) {
+            throw new ToolException(
+                    "the new cluster is at revision " + revision + ", the old one only at " + old + "; " + advice);
+        }
+        try {
+            Optional<Bytes> key = difference.at(revision);
+            if (key.isPresent()) {
+                throw new ToolException("the clusters differ at revision " + revision + ", first in the key "
+                        + key.get() + "; " + advice);
+            }
+        } catch (CairnException failure) {
+            throw failure.kind() == Kind.COMPACTED ? historyCompacted(revision) : failure;
+        }
+    }
+
+    private boolean usersChanged() throws InterruptedException {
+        long old = usersRevision(clusters.source());
+        return old != NOT_REPORTED && old != usersRevision(clusters.target());
+    }
+
+    private long usersRevision(CairnClient cluster) throws InterruptedException {
+        try {
+            return clusters.retry().untilResponse(() -> cluster.auth().status()).revision();
+        } catch (CairnException failure) {
+            if (failure.kind() == Kind.UNIMPLEMENTED) {
+                return NOT_REPORTED;
+            }
+            throw failure;
+        }
+    }
+
+    private static ToolException historyCompacted(long revision) {
+        return new ToolException("the old cluster has compacted the history after revision " + revision
+                + "; let it keep more history (for Kubernetes: --etcd-compaction-interval), and "
+                + Replay.START_OVER);
+    }
+}

@@ -1,0 +1,72 @@
+package io.cairn.tools.restore;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.server.etcd.snapshotfile.SnapshotReader;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.ToolListener;
+import io.cairn.tools.storage.Archive;
+import io.cairn.tools.storage.BackupInventory;
+import io.cairn.tools.storage.BackupStore;
+import io.cairn.tools.storage.DirectoryBackups;
+import io.cairn.tools.storage.S3Address;
+import io.cairn.tools.storage.Scrub;
+import io.cairn.tools.storage.StoredBackup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Verifies backups: reads all files, opens a scratch copy, and compares its hash with that of the source peer. Thread-safe. */
+public record BackupVerifier(Staging staging, ToolListener listener) {
+    /**
+     * Also reads the archive up to the next backup, and records the result beside the backup. Blocks.
+     *
+     * @param source one backup, a snapshot file, or a location of backups for the newest
+     * @throws ToolException if the backup is corrupt
+     * @throws IOException if it cannot be read, or the archive after it is damaged
+     */
+    public VerifiedBackup verify(String source) throws IOException {
+        VerifiedBackup verified = staging.local(source, found -> verifyLocal(found.path(), listener));
+        Path local = Path.of(verified.path()).toAbsolutePath().normalize();
+        String name = DirectoryBackups.name(local);
+        if (S3Address.is(source)) {
+            try (BackupStore store = BackupStore.open(source)) {
+                Scrub.recordIntact(store, name);
+                verifyLog(store, name);
+            }
+            return verified.named(S3Address.parse(source) + name);
+        }
+        Path root = DurableFiles.parent(local);
+        if (Files.isDirectory(root.resolve(Archive.ROOT))) {
+            verifyLog(new DirectoryBackups(root), name);
+        }
+        return verified;
+    }
+
+    public static VerifiedBackup verifyLocal(Path backup, ToolListener listener) throws IOException {
+        try (RestoreInput input =
+                RestoreInput.open(backup, backup, new SnapshotReader.Options(true, false), listener)) {
+            return input.verify();
+        }
+    }
+
+    private static void verifyLog(BackupStore store, String name) throws IOException {
+        List<StoredBackup> all = store.list();
+        Optional<StoredBackup> backup = BackupStore.named(all, name);
+        Optional<Long> clusterId = backup.flatMap(StoredBackup::clusterId);
+        if (clusterId.isEmpty()) {
+            return;
+        }
+        long next = new BackupInventory(store.location(), clusterId.get(), all)
+                .indexAfter(backup.get())
+                .orElse(Long.MAX_VALUE);
+        List<String> problems = new ArrayList<>();
+        store.archive(clusterId.get()).verify(backup.get().index(), next, () -> false, problems::add);
+        if (!problems.isEmpty()) {
+            throw new IOException(problems.get(0)
+                    + "; the backup itself is intact. `cairn backup list` shows what can still be restored");
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.cairn.tools.restore;
+
+import io.cairn.consensus.bootstrap.Identity;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What the data directory of a stopped peer holds.
+ *
+ * @param phase how far the peer has come in its cluster, such as {@code joining}, {@code started} or {@code removed}
+ * @param term the last one that the peer stored
+ * @param unsettled entries that may or may not have been acknowledged
+ * @param lacks entries of the most advanced directory that this one does not have
+ * @param logLost whether the peer may have acknowledged entries that its Raft log no longer has
+ * @param usable whether a cluster can be recovered from it
+ * @param problems what cannot be read, each in one line
+ */
+public record DirectoryReport(
+        Path path,
+        Peer peer,
+        String phase,
+        long term,
+        Extent extent,
+        long unsettled,
+        long lacks,
+        boolean logLost,
+        boolean usable,
+        List<String> problems) {
+    public record Peer(String name, long memberId, long clusterId) {}
+
+    /**
+     * How far its parts reach; an index is 0 if that part is missing.
+     *
+     * @param lastTerm and {@code lastIndex} of the last entry that can be recovered
+     * @param revision the revision of the state at the applied index
+     */
+    public record Extent(
+            long lastTerm, long lastIndex, long firstIndex, long appliedIndex, long snapshotIndex, long revision) {}
+
+    static DirectoryReport of(Survivor one, Survivors all) {
+        Identity identity = one.directory().identity();
+        return new DirectoryReport(
+                one.directory().path(),
+                new Peer(one.name(), one.id(), identity.clusterId()),
+                identity.phase().name().toLowerCase(Locale.ROOT),
+                Math.max(0, one.term()),
+                new Extent(
+                        one.end().term(),
+                        one.end().index(),
+                        one.log().first(),
+                        one.state().lastEntry().index(),
+                        one.snapshotIndex(),
+                        one.state().revision()),
+                Math.max(0, one.end().index() - all.committedIndex()),
+                one.isUsable() ? all.missingEntries(one) : 0,
+                one.hasLostLog(),
+                one.isUsable(),
+                one.problems());
+    }
+}

@@ -1,0 +1,119 @@
+package io.cairn.tools.restore;
+
+import io.cairn.common.Bytes;
+import io.cairn.server.etcd.kv.KvResponses;
+import io.cairn.server.etcd.snapshotfile.SnapshotReader;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.Store;
+import io.cairn.store.View;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.kv.RevisionTimes.Lookup;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.PageRequest;
+import io.cairn.store.offline.Seed;
+import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.tools.Moment;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.ToolListener;
+import io.cairn.tools.storage.BackupAddress;
+import io.cairn.tools.storage.BackupChoice;
+import io.cairn.tools.storage.BackupStore;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/** Reads keys out of a backup, for a revert. */
+public record KeyExport(Staging staging, ToolListener listener) {
+    /** Bounds the heap. */
+    private static final long PAGE_BYTES = 1 << 20;
+
+    private static final int PAGE_KEYS = 10_000;
+
+    /**
+     * Writes the keys with a prefix to a file, ascending, as etcd's KeyValue messages with their lengths. Needs space for a copy of the
+     * backup beside the file.
+     *
+     * @param source one backup, a snapshot file, or a location of backups
+     * @param moment empty for the newest state
+     */
+    public void write(String source, Optional<Moment> moment, String prefix, Path file) throws IOException {
+        long revision = staging.local(moment.isEmpty() ? source : containing(source, moment.get()), found -> {
+            listener.info("reading " + found.path().getFileName());
+            return write(found.path(), moment, KeyRange.prefix(Bytes.utf8(prefix)), file);
+        });
+        String state = moment.orElse(null) instanceof Moment.Time time ? time.describe() : "the old state";
+        listener.info(state + " is revision " + revision + " of the backup");
+    }
+
+    private static String containing(String source, Moment moment) throws IOException {
+        BackupAddress address = BackupAddress.parse(source).orElse(null);
+        if (address == null || address.backup().isPresent()) {
+            return source;
+        }
+        try (BackupStore store = BackupStore.open(source)) {
+            return address.of(new BackupChoice(source, store.list()).firstAfter(moment));
+        }
+    }
+
+    /** Returns the revision that was read. */
+    private long write(Path backup, Optional<Moment> moment, KeyRange range, Path file) throws IOException {
+        try (ScratchDirectory scratch = new ScratchDirectory(file);
+                RestoreInput input =
+                        RestoreInput.open(backup, file, new SnapshotReader.Options(true, false), listener)) {
+            Path copy = scratch.newPath("copy");
+            input.verifyCopy(Seed.copy(input.files(), copy), copy);
+            try (Store store = Store.open(copy, StoreOptions.DEFAULTS);
+                    View view = store.view()) {
+                long revision = moment.map(past -> revisionAt(past, view)).orElse(view.revision());
+                write(view, range, revision, file);
+                return revision;
+            }
+        }
+    }
+
+    private static long revisionAt(Moment moment, View view) {
+        return moment instanceof Moment.Time time
+                ? revisionAt(time.instant(), view, Instant.ofEpochMilli(view.timeMillis()))
+                : checked(((Moment.Revision) moment).revision(), view);
+    }
+
+    private static long checked(long revision, View view) {
+        if (revision < view.compactedRevision() || revision > view.revision()) {
+            throw new ToolException("revision " + revision + " is not in the backup, which has "
+                    + Math.max(1, view.compactedRevision()) + " to " + view.revision());
+        }
+        return revision;
+    }
+
+    /** @param end the time of the backup's last entry; what happened later is unknown */
+    private static long revisionAt(Instant time, View view, Instant end) {
+        Lookup lookup = view.times().revisionAt(time);
+        if (lookup instanceof Lookup.Unknown unknown) {
+            throw new ToolException("in the backup, " + unknown.reason());
+        }
+        if (time.truncatedTo(ChronoUnit.SECONDS).isAfter(end)) {
+            throw new ToolException("the backup ends at " + end + "; its last state is --to=" + view.revision());
+        }
+        return ((Lookup.Found) lookup).revision();
+    }
+
+    private static void write(View view, KeyRange range, long revision, Path file) throws IOException {
+        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
+            Bytes start = range.start();
+            Outcome.Range page;
+            do {
+                page = (Outcome.Range) view.page(
+                        new PageRequest(new KeyRange(start, range.end()), revision, PAGE_KEYS, PAGE_BYTES, false));
+                for (KeyValue kv : page.kvs()) {
+                    KvResponses.keyValue(kv).writeDelimitedTo(out);
+                    start = kv.key().next();
+                }
+            } while (page.more());
+        }
+    }
+}

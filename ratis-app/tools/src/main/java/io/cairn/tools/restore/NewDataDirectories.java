@@ -1,0 +1,119 @@
+package io.cairn.tools.restore;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.bootstrap.RestoreTarget;
+import io.cairn.consensus.bootstrap.RestoredData;
+import io.cairn.consensus.bootstrap.RestoredData.Contents;
+import io.cairn.store.Store;
+import io.cairn.store.View;
+import io.cairn.store.offline.Seed;
+import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.ToolListener;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Fills the data directories of a new cluster with a store's files: all of them, or none, since a member would wait
+ * forever for the missing ones. The peers found the cluster when they first start.
+ */
+final class NewDataDirectories implements AutoCloseable {
+    private final NewCluster cluster;
+    private final ToolListener listener;
+    private final Map<String, RestoreTarget> targets = new LinkedHashMap<>();
+
+    private NewDataDirectories(NewCluster cluster, ToolListener listener) {
+        this.cluster = cluster;
+        this.listener = listener;
+    }
+
+    /** Locks the directories. Closing leaves them as they were, unless {@link #fill} succeeded. */
+    static NewDataDirectories open(NewCluster cluster, ToolListener listener) throws IOException {
+        requireEmpty(cluster);
+        NewDataDirectories members = new NewDataDirectories(cluster, listener);
+        try {
+            for (Map.Entry<String, Path> member : cluster.directories().entrySet()) {
+                members.targets.put(member.getKey(), RestoreTarget.open(member.getValue()));
+            }
+            return members;
+        } catch (StartRefusedException e) {
+            members.close();
+            throw new ToolException(String.valueOf(e.getMessage()));
+        } catch (IOException | RuntimeException e) {
+            members.close();
+            throw e;
+        }
+    }
+
+    /** @throws ToolException if a directory holds data */
+    static void requireEmpty(NewCluster cluster) throws IOException {
+        for (Path directory : cluster.directories().values()) {
+            try {
+                RestoreTarget.requireEmpty(directory);
+            } catch (StartRefusedException e) {
+                throw new ToolException(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    /** A path that is not in use yet, inside a data directory, beside which temporary files may go. */
+    Path workspace() {
+        return targets.values().iterator().next().store();
+    }
+
+    /**
+     * Copies the source into each directory.
+     *
+     * @param highestRevision the highest revision of the backups beside the source; 0 if there are none
+     */
+    List<RestoredMember> fill(StoreFiles source, long highestRevision) throws IOException {
+        long each = DurableFiles.totalSize(source.files());
+        long done = 0;
+        for (Map.Entry<String, RestoreTarget> member : targets.entrySet()) {
+            listener.progress("restoring the directory of " + member.getKey(), done, each * targets.size());
+            Path store = member.getValue().store();
+            source.verifyCopy(Seed.copy(source.files(), store), store);
+            done += each;
+        }
+        RestoredData data = new RestoredData(
+                contents(source),
+                new RestoredData.Options(
+                        new TreeMap<>(cluster.addresses()), cluster.bumpRevision(), cluster.markCompacted()),
+                highestRevision);
+        for (Map.Entry<String, RestoreTarget> member : targets.entrySet()) {
+            member.getValue().finish(member.getKey(), cluster.token(), data);
+        }
+        targets.values().forEach(RestoreTarget::keep);
+        return cluster.directories().entrySet().stream()
+                .map(member -> new RestoredMember(
+                        member.getKey(),
+                        member.getValue(),
+                        data.contents().revision(),
+                        data.contents().hash()))
+                .toList();
+    }
+
+    private Contents contents(StoreFiles source) throws IOException {
+        listener.progress("hashing the data", 0, 1);
+        try (Store store = Store.open(workspace(), StoreOptions.DEFAULTS);
+                View view = store.view()) {
+            if (view.usage().logs() > 0 || view.usage().timers() > 0) {
+                listener.warn("logs and timers go on from the restored state: later positions are given out again, and"
+                        + " timers that fired later fire again. Restart the programs that read logs");
+            }
+            return new Contents(source.clusterId(), view.lastEntry().index(), view.revision(), view.stateHash());
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (RestoreTarget target : targets.values()) {
+            target.close();
+        }
+    }
+}

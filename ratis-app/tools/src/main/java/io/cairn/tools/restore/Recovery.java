@@ -1,0 +1,88 @@
+package io.cairn.tools.restore;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.bootstrap.DataDirectory;
+import io.cairn.consensus.bootstrap.DirectoryReset;
+import io.cairn.consensus.bootstrap.PersistedSettings;
+import io.cairn.server.machine.Supervisor;
+import io.cairn.store.model.FaultException;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.ToolListener;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Works on the data directories of stopped peers, after a majority is lost for good. Each method blocks, reads the directories in
+ * full, and keeps peers from starting on them meanwhile. A refusal is a {@link ToolException}. Thread-safe.
+ */
+public record Recovery(ToolListener listener) {
+    /**
+     * @param lost what the new cluster lacks, in one line
+     * @param majority whether the directories are a majority of the old voters, so that starting their peers would be enough
+     */
+    public record Plan(DirectoryReport from, String lost, boolean majority) {
+        /** The entries of the Raft log that are applied to the stored state. */
+        public long replayed() {
+            return from.extent().lastIndex() - from.extent().appliedIndex();
+        }
+    }
+
+    /** @param oldRevision the old cluster's revision after its whole Raft log */
+    public record Result(Plan plan, long oldRevision, List<RestoredMember> members) {}
+
+    /** @param token the cluster's {@code --initial-cluster-token}, if the files had it */
+    public record Reset(Path movedTo, Optional<String> token) {}
+
+    /** Reports which directory is the most advanced, and what a recovery would lose. Changes nothing. */
+    public RecoveryReport inspect(List<Path> directories) throws IOException {
+        try (Survivors survivors = Survivors.read(directories, listener)) {
+            return RecoveryReport.of(survivors);
+        }
+    }
+
+    /** Makes the checks of {@link #commit}, and creates nothing. */
+    public Plan plan(RecoveryRequest request) throws IOException {
+        NewDataDirectories.requireEmpty(request.cluster());
+        try (Survivors survivors = Survivors.read(request.directories(), listener)) {
+            return new RecoveryChoice(survivors, request).plan();
+        }
+    }
+
+    /** Creates the data directories of a new cluster, with every entry of the chosen directory's Raft log applied. */
+    public Result commit(RecoveryRequest request) throws IOException {
+        Supervisor machine = request.machine().load();
+        NewDataDirectories.requireEmpty(request.cluster());
+        try (Survivors survivors = Survivors.read(request.directories(), listener)) {
+            Plan plan = new RecoveryChoice(survivors, request).plan();
+            try (NewDataDirectories members = NewDataDirectories.open(request.cluster(), listener)) {
+                Path scratch = members.workspace().resolveSibling("replay");
+                ReplayedState state = ReplayedState.of(survivors.in(plan.from().path()), machine, scratch, listener);
+                Result result = new Result(plan, state.revision(), members.fill(state, 0));
+                DurableFiles.delete(scratch);
+                return result;
+            }
+        } catch (FaultException e) {
+            throw new ToolException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /**
+     * Moves the files of a stopped peer aside, so that it fetches the data from the others at its next start. Deletes nothing.
+     *
+     * @param clusterId the id of a cluster that the caller has found to have a majority without this peer
+     */
+    public Reset reset(Path directory, long clusterId) throws IOException {
+        try {
+            Path aside = DirectoryReset.run(directory.toAbsolutePath(), clusterId);
+            return new Reset(aside, DataDirectory.persistedSettings(aside).map(PersistedSettings::token));
+        } catch (StartRefusedException e) {
+            throw new ToolException(String.valueOf(e.getMessage()), e);
+        } catch (AccessDeniedException e) {
+            throw new ToolException("no access to " + e.getMessage() + "; run this as the peer's user", e);
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.cairn.tools.restore;
+
+import io.cairn.consensus.disk.OwnerOnly;
+import io.cairn.consensus.raft.EntryConsumer;
+import io.cairn.server.machine.Supervisor;
+import io.cairn.store.Store;
+import io.cairn.store.command.Entry;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.offline.FormatConverter;
+import io.cairn.store.offline.Inspection;
+import io.cairn.store.offline.Seed;
+import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.snapshot.Snapshot;
+import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
+import io.cairn.store.snapshot.SnapshotStore;
+import io.cairn.store.snapshot.Verification;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.ToolListener;
+import io.cairn.tools.restore.Survivor.Base;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A state with a log applied to it. Built from copies, leaving the old cluster's files untouched. */
+record ReplayedState(Snapshot snapshot, Instant time) implements StoreFiles {
+
+    /**
+     * Also applies entries not known to be committed: some may have been acknowledged, and no client was told that the
+     * others had failed.
+     *
+     * @param scratch does not exist yet; the caller deletes it
+     */
+    static ReplayedState of(Survivor from, @Nullable Supervisor machine, Path scratch, ToolListener listener)
+            throws IOException {
+        OwnerOnly.create(scratch);
+        Path directory = scratch.resolve("store");
+        Base base = from.base();
+        if (base != null) {
+            listener.progress("copying the state of " + from.name(), 0, 1);
+            Seed.copy(base.files(), directory);
+        }
+        listener.progress("applying the Raft log of " + from.name(), 0, 1);
+        try (Store store = open(directory, machine)) {
+            if (from.isContiguous()) {
+                from.readLog(new Replay(store, from.end()));
+            }
+            listener.progress("saving the state", 0, 1);
+            return write(store, scratch, from.directory().identity().clusterId());
+        }
+    }
+
+    /** @param scratch does not exist yet; the caller deletes it */
+    static ReplayedState of(
+            SavedBackup from, ArchiveReplay log, @Nullable Supervisor machine, Path scratch, ToolListener listener)
+            throws IOException {
+        Path directory = OwnerOnly.create(scratch).resolve("store");
+        listener.progress("copying the backup", 0, 1);
+        from.verifyCopy(Seed.copy(from.files(), directory), directory);
+        if (FormatConverter.isNeeded(from.files())) {
+            throw new ToolException(
+                    "an unreleased build made this backup, and this build cannot replay its archive."
+                            + " Name the backup itself to restore it without the Raft log, or restore with that build and save a new backup");
+        }
+        try (Store store = open(directory, machine)) {
+            log.replay(store, machine, listener);
+            listener.progress("saving the state", 0, 1);
+            return write(store, scratch, from.clusterId());
+        }
+    }
+
+    private static Store open(Path directory, @Nullable Supervisor machine) throws IOException {
+        Store store = Store.open(directory, StoreOptions.DEFAULTS);
+        if (machine != null) {
+            store.use(machine, machine::begins);
+        }
+        return store;
+    }
+
+    /** Snapshots the open store: a failed flush is reported here, but not when RocksDB flushes on close. */
+    private static ReplayedState write(Store store, Path scratch, long cluster) throws IOException {
+        SnapshotInfo info = new SnapshotInfo(store.lastEntry(), store.revision(), System.currentTimeMillis(), cluster);
+        Snapshot made =
+                SnapshotStore.open(scratch.resolve("snapshots"), 1).create(info, store::writeCheckpoint, () -> false);
+        ReplayedState recovered = new ReplayedState(
+                Objects.requireNonNull(made, "never aborted"), Instant.ofEpochMilli(store.timeMillis()));
+        Inspection.verify(recovered.files());
+        return recovered;
+    }
+
+    private record Replay(Store store, EntryId end) implements EntryConsumer {
+        private boolean counts(EntryId entryId) {
+            return entryId.index() <= end.index();
+        }
+
+        @Override
+        public void apply(EntryId entryId, Entry entry, int bytes) {
+            if (counts(entryId)) {
+                store.apply(entryId, entry.timeMillis(), entry.batches());
+            }
+        }
+
+        @Override
+        public void configuration(EntryId entryId, Configuration configuration) {
+            if (counts(entryId)) {
+                store.applyConfiguration(entryId, configuration);
+            }
+        }
+
+        @Override
+        public void advance(EntryId entryId) {
+            store.advance(entryId);
+        }
+    }
+
+    /** The old cluster's revision after applying its whole log. */
+    long revision() {
+        return snapshot.manifest().info().revision();
+    }
+
+    @Override
+    public Path files() {
+        return snapshot.files();
+    }
+
+    @Override
+    public long clusterId() {
+        return snapshot.manifest().info().clusterId();
+    }
+
+    @Override
+    public void verifyCopy(Path copies, Path store) throws IOException {
+        Verification.contents(copies, snapshot.manifest());
+    }
+}

@@ -1,0 +1,26 @@
+package io.cairn.tools.restore;
+
+import io.cairn.tools.Moment;
+import java.util.Optional;
+
+/**
+ * How to restore. Start with {@link #DEFAULTS}.
+ *
+ * @param at the moment to restore; empty for the latest state of a location, or for a single backup as it is
+ * @param checkHash false to accept a snapshot file without its SHA-256, or a replay whose result differs from the peer's
+ */
+public record RestoreOptions(Optional<Moment> at, ReplayMachine machine, boolean checkHash) {
+    public static final RestoreOptions DEFAULTS = new RestoreOptions(Optional.empty(), ReplayMachine.NONE, true);
+
+    public RestoreOptions at(Moment moment) {
+        return new RestoreOptions(Optional.of(moment), machine, checkHash);
+    }
+
+    public RestoreOptions machine(ReplayMachine other) {
+        return new RestoreOptions(at, other, checkHash);
+    }
+
+    public RestoreOptions checkHash(boolean check) {
+        return new RestoreOptions(at, machine, check);
+    }
+}

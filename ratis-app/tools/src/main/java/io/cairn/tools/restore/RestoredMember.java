@@ -1,0 +1,11 @@
+package io.cairn.tools.restore;
+
+import java.nio.file.Path;
+
+/**
+ * The data directory of a member of a new cluster.
+ *
+ * @param sourceRevision the last revision of the restored data; the new cluster usually begins above it
+ * @param stateHash equal for members that can found a cluster together
+ */
+public record RestoredMember(String name, Path directory, long sourceRevision, int stateHash) {}

@@ -1,0 +1,135 @@
+package io.cairn.tools.restore;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.server.etcd.snapshotfile.SnapshotReader;
+import io.cairn.server.machine.Supervisor;
+import io.cairn.tools.Moment;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.ToolListener;
+import io.cairn.tools.storage.Archive;
+import io.cairn.tools.storage.BackupAddress;
+import io.cairn.tools.storage.BackupStore;
+import io.cairn.tools.storage.RestoreSource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Creates the data directories of a new cluster from a backup and the archive after it. The peers found the cluster when they
+ * are first started on them. Thread-safe.
+ */
+public final class Restorer {
+    private final Staging staging;
+    private final ToolListener listener;
+
+    /** @param replayedTo the time of the last replayed entry; empty if the backup was restored as it is */
+    public record Result(List<RestoredMember> members, Optional<Instant> replayedTo) {}
+
+    public Restorer(Staging staging, ToolListener listener) {
+        this.staging = staging;
+        this.listener = listener;
+    }
+
+    /** With the default staging directory, and silent. */
+    public Restorer() {
+        this(Staging.inCache(), ToolListener.NONE);
+    }
+
+    /**
+     * Fills all of the cluster's directories or none, and verifies each. Blocks.
+     *
+     * @param source {@code s3://BUCKET/PREFIX} or a directory of backups, a single backup, a snapshot file of Cairn or etcd, or the
+     *     data directory of a stopped etcd
+     * @throws ToolException if a directory is not empty, the source is corrupt, or the replay needs another state machine
+     * @throws IOException if the source cannot be read or does not have the moment, or a directory cannot be written
+     */
+    public Result restore(String source, NewCluster cluster, RestoreOptions options) throws IOException {
+        Optional<BackupAddress> address = BackupAddress.parse(source);
+        if (address.isEmpty()) {
+            if (options.at().isPresent()) {
+                throw ToolException.badArguments("--at needs a location with backups, and " + source + " is none");
+            }
+            return new Run(cluster, options, 0).copy(source);
+        }
+        try (BackupStore store = BackupStore.open(address.get().location())) {
+            RestorePlanner planner = RestorePlanner.of(store, address.get());
+            Run run = new Run(cluster, options, planner.highestArchivedRevision());
+            if (options.at().isEmpty() && address.get().backup().isPresent()) {
+                planner.logLeftOut().ifPresent(listener::warn);
+                return run.copy(source);
+            }
+            RestorePlan plan = options.at().isEmpty()
+                    ? planner.latest()
+                    : planner.at(options.at().get());
+            String backup = address.get().of(plan.backup());
+            return plan.files().isEmpty()
+                    ? run.copy(backup)
+                    : run.replay(backup, store.archive(plan.clusterId()), plan);
+        }
+    }
+
+    private final class Run {
+        private final NewCluster cluster;
+        private final RestoreOptions options;
+        private final long archivedRevision;
+
+        Run(NewCluster cluster, RestoreOptions options, long archivedRevision) {
+            this.cluster = cluster;
+            this.options = options;
+            this.archivedRevision = archivedRevision;
+        }
+
+        Result copy(String backup) throws IOException {
+            return staging.local(backup, found -> {
+                listener.info("restoring " + found.path().getFileName());
+                var reading = new SnapshotReader.Options(options.checkHash(), cluster.continuesHistory());
+                try (NewDataDirectories members = NewDataDirectories.open(cluster, listener);
+                        RestoreInput input = RestoreInput.open(found.path(), members.workspace(), reading, listener)) {
+                    return new Result(members.fill(input, highestRevision(found)), Optional.empty());
+                }
+            });
+        }
+
+        Result replay(String backup, Archive archive, RestorePlan plan) throws IOException {
+            return staging.local(backup, found -> {
+                listener.info("restoring " + found.path().getFileName() + " and the archive after it");
+                try (ArchiveReader files = new ArchiveReader(archive, plan)) {
+                    return replay(
+                            found,
+                            new ArchiveReplay(
+                                    files, plan.files().size(), lastRevision(), lastMillis(), options.checkHash()));
+                }
+            });
+        }
+
+        private Result replay(RestoreSource found, ArchiveReplay log) throws IOException {
+            Supervisor machine = options.machine().load();
+            try (NewDataDirectories members = NewDataDirectories.open(cluster, listener);
+                    SavedBackup saved = SavedBackup.of(found.path())) {
+                Path scratch = members.workspace().resolveSibling("replay");
+                ReplayedState state = ReplayedState.of(saved, log, machine, scratch, listener);
+                List<RestoredMember> restored = members.fill(state, highestRevision(found));
+                DurableFiles.delete(scratch);
+                listener.info("replayed the Raft log of cluster " + Long.toHexString(state.clusterId())
+                        + " up to revision " + state.revision() + " at " + state.time());
+                return new Result(restored, Optional.of(state.time()));
+            }
+        }
+
+        private long highestRevision(RestoreSource found) {
+            return Math.max(found.highestRevision(), archivedRevision);
+        }
+
+        private long lastRevision() {
+            return options.at().orElse(null) instanceof Moment.Revision last ? last.revision() : ArchiveReplay.NO_LIMIT;
+        }
+
+        private long lastMillis() {
+            return options.at().orElse(null) instanceof Moment.Time last
+                    ? last.instant().toEpochMilli()
+                    : ArchiveReplay.NO_LIMIT;
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.cairn.tools.restore;
+
+import io.cairn.store.backup.Backup;
+import io.cairn.store.offline.Seed;
+import io.cairn.store.snapshot.Manifest;
+import io.cairn.store.snapshot.Snapshot;
+import io.cairn.store.snapshot.Verification;
+import io.cairn.tools.ToolException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+
+/** A backup from {@code cairn backup save}, verified against its file checksums and the source peer's state hash. */
+record SavedBackup(Backup backup, ScratchDirectory scratch) implements RestoreInput {
+    static SavedBackup of(Path path) throws IOException {
+        if (Files.notExists(path.resolve(Manifest.NAME)) && Files.notExists(path.resolve(Snapshot.FILES))) {
+            throw new ToolException(path + " is neither a backup nor an etcd data directory with member/snap/db");
+        }
+        return new SavedBackup(Backup.open(path), new ScratchDirectory(path));
+    }
+
+    @Override
+    public Path files() {
+        return backup.files();
+    }
+
+    @Override
+    public long clusterId() {
+        return backup.manifest().info().clusterId();
+    }
+
+    @Override
+    public void verifyCopy(Path copies, Path store) throws IOException {
+        Verification.contents(copies, backup.manifest());
+        backup.checkState(store);
+    }
+
+    /** Also marks the backup as verified, if it is writable. */
+    @Override
+    public VerifiedBackup verify() throws IOException {
+        backup.checkContents();
+        Path copy = scratch.newPath("copy");
+        Seed.link(backup.files(), copy);
+        backup.checkState(copy);
+        long now = System.currentTimeMillis();
+        if (Files.isWritable(backup.directory())) {
+            backup.markVerified(now);
+        }
+        return new VerifiedBackup(
+                backup.directory().toString(),
+                backup.state().revision(),
+                backup.state().hash(),
+                true,
+                backup.manifest().files().size(),
+                backup.manifest().bytes(),
+                Instant.ofEpochMilli(now));
+    }
+
+    @Override
+    public void close() throws IOException {
+        scratch.close();
+    }
+}

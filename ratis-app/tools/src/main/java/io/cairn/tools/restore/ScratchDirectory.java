@@ -1,0 +1,55 @@
+package io.cairn.tools.restore;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.consensus.disk.OwnerOnly;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** A temporary directory next to a file, on the same file system. Deleted on close and on JVM shutdown. */
+final class ScratchDirectory implements AutoCloseable {
+    private final Path directory;
+    private final Thread shutdownHook = new Thread(this::abandon, "abandon-scratch");
+
+    ScratchDirectory(Path beside) {
+        // Not the process id: containers that share a volume have the same.
+        this.directory = DurableFiles.parent(beside.toAbsolutePath().normalize())
+                .resolve(".cairn-scratch-" + ThreadLocalRandom.current().nextLong(Long.MAX_VALUE));
+        Runtime.getRuntime().addShutdownHook(shutdownHook);
+    }
+
+    /** Returns a path for a new subdirectory. Creates its parent lazily, since a backup may be on read-only storage. */
+    Path newPath(String name) throws IOException {
+        try {
+            Path path = OwnerOnly.create(directory).resolve(name);
+            DurableFiles.delete(path);
+            return path;
+        } catch (AccessDeniedException e) {
+            throw new IOException("temporary files cannot be written to " + directory.getParent(), e);
+        }
+    }
+
+    /** Renames the directory first, so that concurrent writers cannot add files during the deletion. */
+    private void abandon() {
+        Path abandoned = directory.resolveSibling(directory.getFileName() + "-abandoned");
+        try {
+            DurableFiles.rename(directory, abandoned);
+            DurableFiles.delete(abandoned);
+        } catch (IOException missing) {
+            // Or deletion failed, which cannot be reported during shutdown.
+            return;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
+        } catch (IllegalStateException shuttingDown) {
+            // The shutdown hook deletes it.
+            return;
+        }
+        DurableFiles.delete(directory);
+    }
+}

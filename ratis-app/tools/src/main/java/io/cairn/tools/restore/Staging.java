@@ -1,0 +1,89 @@
+package io.cairn.tools.restore;
+
+import io.cairn.store.model.FaultException;
+import io.cairn.store.snapshot.CorruptSnapshotException;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.storage.BackupStore;
+import io.cairn.tools.storage.BucketBackups;
+import io.cairn.tools.storage.DirectoryBackups;
+import io.cairn.tools.storage.RestoreSource;
+import io.cairn.tools.storage.S3Address;
+import io.cairn.tools.storage.Scrub;
+import io.cairn.tools.storage.StagingDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * The local directory for what is uploaded to or downloaded from a bucket, and for the old values of a revert.
+ *
+ * @param directory may not exist yet
+ */
+public record Staging(Path directory) {
+    /** For the help of an option. */
+    public static final String DEFAULT_DIRECTORY = "$XDG_CACHE_HOME/cairn or ~/.cache/cairn";
+
+    /** In the {@link #DEFAULT_DIRECTORY}. */
+    public static Staging inCache() {
+        String cache = System.getenv("XDG_CACHE_HOME");
+        return new Staging(
+                cache != null && !cache.isBlank()
+                        ? Path.of(cache, "cairn")
+                        : Path.of(System.getProperty("user.home", ""), ".cache", "cairn"));
+    }
+
+    /** Reads a backup that is on the local disk. */
+    interface Reader<T> {
+        T read(RestoreSource source) throws IOException;
+    }
+
+    /** Opens a location for new backups. Fails if another process stages backups for it here. */
+    public BackupStore open(String location) throws IOException {
+        BackupStore store = BackupStore.open(
+                S3Address.is(location)
+                        ? location
+                        : Path.of(location).toAbsolutePath().normalize().toString());
+        try {
+            store.stage(directory);
+            return store;
+        } catch (IOException | RuntimeException e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    /** Calls the reader with the backup's local path, downloading it first if needed. */
+    <T> T local(String source, Reader<T> reader) throws IOException {
+        if (S3Address.is(source)) {
+            return fetched(S3Address.parse(source), reader);
+        }
+        RestoreSource found = RestoreSource.local(Path.of(source));
+        Path parent = found.path().toAbsolutePath().normalize().getParent();
+        return parent == null ? reader.read(found) : recordingDamage(new DirectoryBackups(parent), found, reader);
+    }
+
+    private <T> T fetched(S3Address address, Reader<T> reader) throws IOException {
+        try (BucketBackups store = BucketBackups.open(address);
+                StagingDirectory fetched = StagingDirectory.toFetch(directory, address)) {
+            try {
+                return recordingDamage(store, RestoreSource.fetch(store, address, fetched.path()), reader);
+            } finally {
+                fetched.clear();
+            }
+        }
+    }
+
+    /** So that the next listing, restore and scheduled backup know of damage that the reader has run into. */
+    private static <T> T recordingDamage(BackupStore store, RestoreSource found, Reader<T> reader) throws IOException {
+        try {
+            return reader.read(found);
+        } catch (CorruptSnapshotException e) {
+            Scrub.recordDamage(store, DirectoryBackups.name(found.path()));
+            throw new ToolException(
+                    "the backup is corrupt: " + e.getMessage() + "; `cairn backup list " + store.location()
+                            + "` shows the others there",
+                    e);
+        } catch (FaultException e) {
+            throw new ToolException(String.valueOf(e.getMessage()), e);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.cairn.tools.restore;
+
+import io.cairn.consensus.bootstrap.SurvivingDirectory;
+import io.cairn.consensus.raft.EntryConsumer;
+import io.cairn.consensus.ratis.storage.RaftLogContents;
+import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Member;
+import io.cairn.store.model.StoredState;
+import io.cairn.store.offline.Inspection;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The contents of one surviving data directory.
+ *
+ * @param term the last persisted term; -1 if none
+ * @param base the newest readable state; null if none
+ * @param snapshotIndex index of the newest readable snapshot; 0 if none
+ * @param logged the last configuration in the log; null if none
+ * @param problems human-readable descriptions of what is unreadable
+ */
+record Survivor(
+        SurvivingDirectory directory,
+        long term,
+        RaftLogContents log,
+        @Nullable Base base,
+        long snapshotIndex,
+        @Nullable Configuration logged,
+        List<String> problems) {
+    Survivor {
+        problems = List.copyOf(problems);
+    }
+
+    String name() {
+        return directory.identity().name();
+    }
+
+    long id() {
+        return directory.identity().id();
+    }
+
+    /** The base state or, without one, that of an empty store, for a log that goes back to the beginning. */
+    StoredState state() {
+        return base == null
+                ? new StoredState(EntryId.START, 1, -1)
+                : base.inspection().state();
+    }
+
+    RaftLogContents readLog(EntryConsumer consumer) throws IOException {
+        return directory.log().read(state().lastEntry().index(), consumer);
+    }
+
+    /** Whether there is no gap between the state and the start of the log. */
+    boolean isContiguous() {
+        return log.first() > 0 && log.first() <= state().lastEntry().index() + 1;
+    }
+
+    /** The last recoverable entry; {@link EntryId#START} if there is none. */
+    EntryId end() {
+        EntryId applied = state().lastEntry();
+        return isContiguous() && log.last().index() > applied.index() ? log.last() : applied;
+    }
+
+    boolean isUsable() {
+        return end().index() > 0;
+    }
+
+    /** Whether every entry the peer ever acknowledged is recoverable. */
+    boolean isIntact() {
+        return isUsable() && problems.isEmpty();
+    }
+
+    /** Whether it may have acknowledged entries that its log no longer has. */
+    boolean hasLostLog() {
+        RaftLogDamage damage = log.damage();
+        return damage != null && !damage.torn() || problems.contains(SurvivorReader.LOG_GONE);
+    }
+
+    /** The last configuration known to the peer. */
+    Configuration configuration() {
+        if (logged != null && isContiguous()) {
+            return logged;
+        }
+        return base == null
+                ? new Configuration(directory.identity().founders(), List.of())
+                : base.inspection().configuration();
+    }
+
+    List<Member> members() {
+        return base == null ? List.of() : base.inspection().members();
+    }
+
+    /** Raft's up-to-date rule: compares the last term, then the last index. */
+    boolean isBehind(Survivor other) {
+        EntryId mine = end();
+        EntryId theirs = other.end();
+        return mine.term() != theirs.term() ? mine.term() < theirs.term() : mine.index() < theirs.index();
+    }
+
+    /**
+     * Store files that were read and found intact.
+     *
+     * @param files the database directory
+     * @param inspection their metadata
+     */
+    record Base(Path files, Inspection inspection) {
+        EntryId lastEntry() {
+            return inspection.state().lastEntry();
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.cairn.tools.restore;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.consensus.bootstrap.Identity;
+import io.cairn.consensus.bootstrap.SurvivingDirectory;
+import io.cairn.consensus.raft.EntryConsumer;
+import io.cairn.consensus.ratis.storage.RaftLogContents;
+import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;
+import io.cairn.consensus.ratis.storage.RaftLogFiles;
+import io.cairn.store.command.Entry;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.model.FaultException;
+import io.cairn.store.offline.Inspection;
+import io.cairn.store.snapshot.Manifest;
+import io.cairn.store.snapshot.Snapshot;
+import io.cairn.store.snapshot.Verification;
+import io.cairn.tools.ToolListener;
+import io.cairn.tools.restore.Survivor.Base;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a whole data directory and verifies its checksums. Read-only. */
+final class SurvivorReader {
+    static final String LOG_GONE = "its Raft log is missing: entries that it acknowledged but did not apply are lost";
+
+    private final SurvivingDirectory directory;
+    private final ToolListener listener;
+    private final List<String> problems = new ArrayList<>();
+    private @Nullable Base base;
+    private long snapshotIndex;
+    private long done;
+    private long total;
+
+    SurvivorReader(SurvivingDirectory directory, ToolListener listener) {
+        this.directory = directory;
+        this.listener = listener;
+    }
+
+    Survivor read() throws IOException {
+        List<Path> snapshots = snapshots();
+        RaftLogFiles files = directory.log();
+        boolean logged = files.exists();
+        total = logged ? files.bytes() : 0;
+        for (Path snapshot : snapshots) {
+            total += DurableFiles.totalSize(snapshot.resolve(Snapshot.FILES));
+        }
+        live();
+        for (Path snapshot : snapshots) {
+            snapshot(snapshot);
+        }
+        LastConfiguration last = new LastConfiguration();
+        RaftLogContents log = files.read(base == null ? 0 : base.lastEntry().index(), last);
+        damage(log.damage());
+        if (!logged && mayHaveAcknowledged()) {
+            problems.add(LOG_GONE);
+        }
+        Survivor survivor =
+                new Survivor(directory, logged ? files.term() : -1, log, base, snapshotIndex, last.found, problems);
+        if (log.first() > 0 && !survivor.isContiguous()) {
+            problems.add(
+                    "its Raft log begins at entry " + log.first() + ", but the newest state that can be read ends at "
+                            + survivor.state().lastEntry().index() + ": the Raft log cannot be replayed");
+        }
+        return new Survivor(directory, survivor.term(), log, base, snapshotIndex, survivor.logged(), problems);
+    }
+
+    /** Whether the peer may have acknowledged something that was recorded only in its log. */
+    private boolean mayHaveAcknowledged() {
+        Identity.Phase phase = directory.identity().phase();
+        return phase == Identity.Phase.STARTED || phase == Identity.Phase.LISTED;
+    }
+
+    private void live() {
+        try {
+            Path live = Inspection.live(directory.store());
+            long bytes = DurableFiles.totalSize(live);
+            total += bytes;
+            progress("the store");
+            Inspection.verify(live);
+            use(new Base(live, Inspection.of(live)));
+            done += bytes;
+        } catch (IOException | FaultException e) {
+            problems.add("the live store cannot be used: " + e.getMessage());
+        }
+    }
+
+    private void snapshot(Path path) {
+        try {
+            progress("the snapshot " + path.getFileName());
+            Manifest manifest = Manifest.read(path.resolve(Manifest.NAME));
+            Verification.shape(path, manifest);
+            Path files = path.resolve(Snapshot.FILES);
+            Verification.contents(files, manifest);
+            use(new Base(files, Inspection.of(files)));
+            snapshotIndex = Math.max(snapshotIndex, manifest.info().lastEntry().index());
+            done += manifest.bytes();
+        } catch (IOException | FaultException e) {
+            problems.add("the snapshot " + path.getFileName() + " cannot be used: " + e.getMessage());
+        }
+    }
+
+    private void use(Base found) {
+        Base known = base;
+        if (known == null || found.lastEntry().index() > known.lastEntry().index()) {
+            base = found;
+        }
+    }
+
+    /** Includes a snapshot that was received but not yet adopted; excludes incomplete and quarantined ones. */
+    private List<Path> snapshots() throws IOException {
+        List<Path> found = new ArrayList<>();
+        if (Files.isDirectory(directory.snapshots())) {
+            DurableFiles.list(directory.snapshots()).stream()
+                    .filter(p -> p.getFileName().toString().matches("\\d+_\\d+"))
+                    .forEach(found::add);
+        }
+        if (Files.exists(directory.incoming().resolve(Manifest.NAME))) {
+            found.add(directory.incoming());
+        }
+        return found;
+    }
+
+    private void damage(@Nullable RaftLogDamage damage) {
+        if (damage != null && !damage.torn()) {
+            problems.add("its Raft log can be read only up to entry " + (damage.index() - 1) + ": " + damage);
+        }
+    }
+
+    private void progress(String what) {
+        listener.progress("reading " + what + " of " + directory.identity().name(), done, total);
+    }
+
+    private static final class LastConfiguration implements EntryConsumer {
+        private @Nullable Configuration found;
+
+        @Override
+        public void apply(EntryId entryId, Entry entry, int bytes) {}
+
+        @Override
+        public void configuration(EntryId entryId, Configuration configuration) {
+            found = configuration;
+        }
+
+        @Override
+        public void advance(EntryId entryId) {}
+    }
+}

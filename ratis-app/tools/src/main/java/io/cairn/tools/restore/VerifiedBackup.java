@@ -1,0 +1,23 @@
+package io.cairn.tools.restore;
+
+import java.time.Instant;
+import java.util.HexFormat;
+
+/**
+ * A backup that was read in full, opened and hashed.
+ *
+ * @param path as an operator names it
+ * @param hash etcd's HashKV at the revision
+ * @param compared whether the source peer had the same hash; a snapshot file does not record it
+ */
+public record VerifiedBackup(
+        String path, long revision, int hash, boolean compared, int files, long bytes, Instant time) {
+    /** The hash as the command line prints it. */
+    public String hexHash() {
+        return HexFormat.of().toHexDigits(hash);
+    }
+
+    public VerifiedBackup named(String other) {
+        return new VerifiedBackup(other, revision, hash, compared, files, bytes, time);
+    }
+}

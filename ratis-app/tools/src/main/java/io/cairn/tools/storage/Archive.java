@@ -1,0 +1,239 @@
+package io.cairn.tools.storage;
+
+import io.cairn.api.admin.CommittedEntries;
+import io.cairn.api.archive.ArchiveFile;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The archive of one cluster; see docs/backup-format.md. Files are never changed or merged. They may overlap, if
+ * two archivers ran at once. Files with other names are never seen. Thread-safe.
+ */
+public record Archive(long clusterId, BackupStore store) {
+    /** The directory with the archives of all clusters. */
+    public static final String ROOT = "log";
+
+    /** Replaces the suffix in the name of an empty file that marks another as damaged, and sorts just before it. */
+    private static final String DAMAGED = ".damaged";
+
+    /** The name of an empty file: the log up to an index has expired at a time. Sorts after the files that it means. */
+    private static final Pattern EXPIRY = Pattern.compile("(0\\d{18})_expired_(\\d{1,18})");
+
+    /** Longer than any restore takes. */
+    static final Duration DELETED_AFTER = Duration.ofDays(1);
+
+    /** Sees files in the order of their last index. */
+    public interface Visitor {
+        /** Returns whether to go on. */
+        boolean visit(ArchiveFile file, boolean knownDamaged) throws IOException;
+    }
+
+    /** Lists the files that have this entry or later ones, without reading them or keeping their names. */
+    public void scan(long index, Visitor visitor) throws IOException {
+        Set<String> marks = new HashSet<>();
+        store.scan(directory(), ArchiveFile.namePrefix(index), name -> {
+            if (name.endsWith(DAMAGED)) {
+                marks.add(name);
+            }
+            Optional<ArchiveFile> file = ArchiveFile.parse(clusterId, name);
+            return file.isEmpty() || visitor.visit(file.get(), !marks.isEmpty() && marks.remove(mark(file.get())));
+        });
+    }
+
+    /**
+     * The files that continue the log after this index without a gap, in order. Each adds entries, but may begin with
+     * some that came before.
+     *
+     * @param isLast ends the list early, with the file that it accepts
+     */
+    public List<ArchiveFile> after(long index, Predicate<ArchiveFile> isLast) throws IOException {
+        List<ArchiveFile> files = new ArrayList<>();
+        scan(index + 1, (file, damaged) -> {
+            long end = files.isEmpty() ? index : files.get(files.size() - 1).lastIndex();
+            if (damaged || file.firstIndex() > end + 1 || file.lastIndex() <= end) {
+                return true;
+            }
+            files.add(file);
+            return !isLast.test(file);
+        });
+        return files;
+    }
+
+    /** @param entries at least one */
+    public void add(CommittedEntries entries) throws IOException {
+        byte[] content = entries.toByteArray();
+        store.write(directory() + ArchiveFile.of(entries, content).name(), content);
+    }
+
+    /**
+     * Reads a file and verifies it.
+     *
+     * @throws DamagedArchiveException if it is missing, unreadable, cut or damaged
+     */
+    public CommittedEntries read(ArchiveFile file) throws IOException {
+        Optional<byte[]> content;
+        try {
+            content = store.read(directory() + file.name(), ArchiveFile.BYTES_MAX);
+        } catch (UnreadableFileException e) {
+            throw damaged(file, e);
+        }
+        try {
+            return file.decode(content.orElseThrow(() -> new IOException(DataFile.MISSING)));
+        } catch (IOException e) {
+            throw damaged(file, e);
+        }
+    }
+
+    private DamagedArchiveException damaged(ArchiveFile file, IOException cause) {
+        return new DamagedArchiveException(
+                "the archive is corrupt: " + locate(file) + ": " + cause.getMessage(), cause);
+    }
+
+    /** From now on the file counts as a gap. It stays, as evidence. */
+    public void markDamaged(ArchiveFile file) throws IOException {
+        store.write(directory() + mark(file), new byte[0]);
+    }
+
+    /**
+     * Reads the files with entries after one index and up to another, and records which are damaged.
+     *
+     * @param stop asked before each file
+     * @param problems receives a line for each damaged file
+     * @return the number of files that were read
+     */
+    public long verify(long after, long upTo, BooleanSupplier stop, Consumer<String> problems) throws IOException {
+        AtomicLong count = new AtomicLong();
+        scan(after + 1, (file, knownDamaged) -> {
+            if (file.firstIndex() > upTo || stop.getAsBoolean()) {
+                return false;
+            }
+            count.incrementAndGet();
+            Optional<String> problem = check(file);
+            problem.ifPresent(problems);
+            if (problem.isPresent() != knownDamaged) {
+                record(file, problem.isPresent());
+            }
+            return true;
+        });
+        return count.get();
+    }
+
+    private Optional<String> check(ArchiveFile file) throws IOException {
+        try {
+            read(file);
+            return Optional.empty();
+        } catch (DamagedArchiveException e) {
+            return Optional.ofNullable(e.getMessage());
+        }
+    }
+
+    private void record(ArchiveFile file, boolean damaged) {
+        try {
+            if (damaged) {
+                markDamaged(file);
+            } else {
+                store.deleteFile(directory() + mark(file));
+            }
+        } catch (IOException readOnly) {
+            // A verification must work without permission to write.
+            return;
+        }
+    }
+
+    /**
+     * Deletes the files that end at this index or before, a day after the first call that includes them: a restore may
+     * still be reading them. An empty file records that call, so that any process can finish the work.
+     *
+     * @return the number of files that were deleted
+     */
+    public long expire(long index, Instant now, BooleanSupplier stop) throws IOException {
+        AtomicLong due = new AtomicLong(-1);
+        AtomicBoolean unrecorded = new AtomicBoolean();
+        scanUpTo(index, name -> {
+            Matcher expiry = EXPIRY.matcher(name);
+            if (expiry.matches()) {
+                unrecorded.set(false);
+                if (Long.parseLong(expiry.group(2)) <= now.minus(DELETED_AFTER).toEpochMilli()) {
+                    due.set(Long.parseLong(expiry.group(1)));
+                }
+            } else if (ArchiveFile.parse(clusterId, name).isPresent()) {
+                unrecorded.set(true);
+            }
+            return true;
+        });
+        if (unrecorded.get()) {
+            store.write(directory() + ArchiveFile.namePrefix(index) + "_expired_" + now.toEpochMilli(), new byte[0]);
+        }
+        return due.get() < 0 ? 0 : deleteUpTo(due.get(), stop);
+    }
+
+    /** Returns the number of files that were deleted. */
+    public long deleteAll() throws IOException {
+        return deleteUpTo(Long.MAX_VALUE - 1, () -> false);
+    }
+
+    private long deleteUpTo(long index, BooleanSupplier stop) throws IOException {
+        AtomicLong count = new AtomicLong();
+        scanUpTo(index, name -> {
+            if (ArchiveFile.parse(clusterId, name).isPresent()) {
+                store.deleteFile(directory() + name);
+                count.incrementAndGet();
+            } else if (EXPIRY.matcher(name).matches() || isMark(name)) {
+                store.deleteFile(directory() + name);
+            }
+            return !stop.getAsBoolean();
+        });
+        return count.get();
+    }
+
+    private void scanUpTo(long index, BackupStore.Visitor visitor) throws IOException {
+        String end = ArchiveFile.namePrefix(index + 1);
+        store.scan(directory(), "", name -> name.compareTo(end) < 0 && visitor.visit(name));
+    }
+
+    private boolean isMark(String name) {
+        return ArchiveFile.parse(clusterId, name.replace(DAMAGED, ArchiveFile.SUFFIX))
+                .isPresent();
+    }
+
+    private static String mark(ArchiveFile file) {
+        return file.name().replace(ArchiveFile.SUFFIX, DAMAGED);
+    }
+
+    /** One file of the archive cannot be used; the store as a whole works. */
+    public static final class DamagedArchiveException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private DamagedArchiveException(String message, IOException cause) {
+            super(message, cause);
+        }
+    }
+
+    /** The path of a cluster's archive below the location of the backups. */
+    public static String directory(long clusterId) {
+        return ROOT + "/" + HexFormat.of().toHexDigits(clusterId) + "/";
+    }
+
+    private String directory() {
+        return directory(clusterId);
+    }
+
+    /** A file as an operator names it. */
+    public String locate(ArchiveFile file) {
+        return store.location().replaceFirst("/$", "") + "/" + directory() + file.name();
+    }
+}

@@ -1,0 +1,134 @@
+package io.cairn.tools.storage;
+
+import io.cairn.tools.Moment;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Which backup of a location is meant if the operator names none. Refuses to guess. */
+public final class BackupChoice {
+    private final String location;
+    private final List<StoredBackup> backups;
+
+    /** @param location as the operator names it */
+    public BackupChoice(String location, List<StoredBackup> backups) {
+        this.location = location.endsWith("/") ? location : location + "/";
+        this.backups = backups.stream()
+                .sorted(Comparator.comparingLong(BackupChoice::revision))
+                .toList();
+    }
+
+    /**
+     * The one with the highest revision, provided that its cluster has replaced all others in the location.
+     *
+     * @throws IOException if there is none, it is damaged, or another cluster's may be meant
+     */
+    StoredBackup newest() throws IOException {
+        return newest(Map.of());
+    }
+
+    /** @param logEnds by cluster id; they show how long a cluster ran after its last backup */
+    public StoredBackup newest(Map<Long, RestorableRange.Point> logEnds) throws IOException {
+        if (backups.isEmpty()) {
+            throw new IOException("there is no backup in " + location);
+        }
+        StoredBackup newest = mostAdvancedLike(backups.get(backups.size() - 1));
+        if (newest.problem().isPresent()) {
+            throw new IOException("the newest backup, " + newest.name() + ", is corrupt ("
+                    + newest.problem().get() + ")"
+                    + alternatives(". Specify another backup; the newest that are not known to be corrupt:"));
+        }
+        if (!backups.stream()
+                .filter(other -> other.problem().isEmpty())
+                .allMatch(other -> supersedes(newest, other, logEnds))) {
+            throw unrelated();
+        }
+        return newest;
+    }
+
+    /**
+     * The oldest intact one whose history may reach back to the moment.
+     *
+     * @throws IOException if there is none, or if another cluster's may be meant
+     */
+    public StoredBackup firstAfter(Moment moment) throws IOException {
+        List<StoredBackup> later = backups.stream()
+                .filter(backup -> backup.problem().isEmpty() && isAtOrAfter(backup, moment))
+                .toList();
+        if (later.isEmpty()) {
+            throw new IOException("there is no intact backup in " + location + " from " + moment + " or later");
+        }
+        StoredBackup first = later.get(0);
+        if (!later.stream().allMatch(other -> supersedes(other, first, Map.of()))) {
+            throw unrelated();
+        }
+        return first;
+    }
+
+    private static boolean isAtOrAfter(StoredBackup backup, Moment moment) {
+        return moment instanceof Moment.Time time
+                ? !time(backup).isBefore(time.instant())
+                : revision(backup) >= ((Moment.Revision) moment).revision();
+    }
+
+    private IOException unrelated() {
+        return new IOException(location + " has backups of clusters that are unrelated or ran at the same time"
+                + alternatives(". Specify a backup; the newest of each cluster:"));
+    }
+
+    /** Logs and the state machine change without a new revision. Times depend on a clock, so the log's index decides. */
+    private StoredBackup mostAdvancedLike(StoredBackup last) {
+        return backups.stream()
+                .filter(other ->
+                        revision(other) == revision(last) && other.clusterId().equals(last.clusterId()))
+                .reduce((best, later) -> best.index() > later.index() ? best : later)
+                .orElse(last);
+    }
+
+    private static boolean supersedes(
+            StoredBackup newest, StoredBackup other, Map<Long, RestorableRange.Point> logEnds) {
+        Lineage lineage = Lineage.of(newest);
+        Instant archived = other.clusterId()
+                .map(logEnds::get)
+                .map(RestorableRange.Point::time)
+                .orElse(Instant.EPOCH);
+        return newest.clusterId().equals(other.clusterId())
+                || lineage.isRelatedTo(Lineage.of(other))
+                        && lineage.last()
+                                .filter(restore -> restore.time().isAfter(time(other))
+                                        && restore.time().isAfter(archived))
+                                .isPresent();
+    }
+
+    private String alternatives(String heading) {
+        Map<Long, StoredBackup> newest = new LinkedHashMap<>();
+        backups.stream()
+                .filter(backup -> backup.problem().isEmpty())
+                .forEach(backup -> newest.put(backup.clusterId().orElse(0L), backup));
+        return newest.isEmpty()
+                ? ""
+                : newest.entrySet().stream()
+                        .map(each -> "\n  " + location + each.getValue().name() + "  (cluster "
+                                + Long.toHexString(each.getKey()) + ")")
+                        .collect(Collectors.joining("", heading, ""));
+    }
+
+    private static long revision(StoredBackup backup) {
+        return BackupName.parse(backup.name())
+                .map(BackupName::revision)
+                .or(() -> backup.state().value("revision").map(Long::parseLong))
+                .orElse(0L);
+    }
+
+    /** The manifest of an idle cluster may be older than its backup. */
+    private static Instant time(StoredBackup backup) {
+        return BackupName.parse(backup.name())
+                .map(BackupName::time)
+                .or(() -> backup.manifest().map(BackupManifest::created))
+                .orElse(Instant.EPOCH);
+    }
+}

@@ -1,0 +1,115 @@
+package io.cairn.tools.storage;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * The backups in a store, as the schedule of one cluster sees them. Only those of its own cluster count.
+ *
+ * @param location as an operator names it
+ */
+public record BackupInventory(String location, long clusterId, List<StoredBackup> all) {
+    public static BackupInventory of(BackupStore store, long clusterId) throws IOException {
+        return new BackupInventory(store.location(), clusterId, store.list());
+    }
+
+    public List<StoredBackup> own() {
+        return all.stream().filter(backup -> backup.belongsTo(clusterId)).toList();
+    }
+
+    public List<BackupName> good() {
+        return own().stream()
+                .filter(StoredBackup::isGood)
+                .map(BackupInventory::name)
+                .toList();
+    }
+
+    public List<StoredBackup> goodSince(Instant time) {
+        return own().stream()
+                .filter(backup -> backup.isGood() && name(backup).time().isAfter(time))
+                .toList();
+    }
+
+    /** The good backup that is furthest in the log. */
+    public Optional<StoredBackup> newest() {
+        return own().stream().filter(StoredBackup::isGood).max(Comparator.comparingLong(StoredBackup::index));
+    }
+
+    /** The index of the first backup, good or not; 0 if there is none. */
+    public long oldestIndex() {
+        return own().stream().mapToLong(StoredBackup::index).min().orElse(0);
+    }
+
+    /** The index of the backup that follows this one in the log, if there is one. */
+    public OptionalLong indexAfter(StoredBackup backup) {
+        return own().stream()
+                .mapToLong(StoredBackup::index)
+                .filter(index -> index > backup.index())
+                .min();
+    }
+
+    private static BackupName name(StoredBackup own) {
+        return BackupName.parse(own.name()).orElseThrow();
+    }
+
+    /**
+     * The backups to delete, oldest first. One that is not good takes no good one's place. It stays as long as it would
+     * if it were good, since it may be repaired, and at least a day, since it may be in the middle of its verification.
+     *
+     * @param rule selects those that are not to be kept
+     */
+    public List<StoredBackup> outdated(UnaryOperator<List<BackupName>> rule, Instant now) {
+        List<StoredBackup> own = own();
+        Set<BackupName> amongGood = Set.copyOf(rule.apply(good()));
+        Set<BackupName> amongAll =
+                Set.copyOf(rule.apply(own.stream().map(BackupInventory::name).toList()));
+        Instant limit = now.minus(BackupStore.ABANDONED_AFTER);
+        return own.stream()
+                .filter(backup -> backup.isGood()
+                        ? amongGood.contains(name(backup))
+                        : amongAll.contains(name(backup)) && name(backup).time().isBefore(limit))
+                .toList();
+    }
+
+    /** What the operator should know: other clusters' backups, and corrupt ones. */
+    public Set<String> notices() {
+        Set<String> notices = new LinkedHashSet<>();
+        for (StoredBackup backup : all) {
+            boolean foreign = backup.clusterId().filter(id -> id != clusterId).isPresent();
+            if (foreign && BackupName.parse(backup.name()).isPresent()) {
+                notices.add(otherCluster(Long.toHexString(backup.clusterId().orElseThrow())));
+            } else if (!foreign) {
+                backup.problem().ifPresent(problem -> notices.add(corrupt(backup, problem)));
+            }
+        }
+        return notices;
+    }
+
+    private String otherCluster(String id) {
+        return location + " also holds backups of cluster " + id + ": another cluster, or this one before a restore."
+                + " This schedule neither counts nor deletes them. To delete them: "
+                + deleteCommand("--cluster-id=" + id);
+    }
+
+    private String corrupt(StoredBackup backup, String problem) {
+        String line = backup.name() + " is corrupt and does not count as a backup (" + problem + ")";
+        return backup.belongsTo(clusterId)
+                ? line
+                : line + ". This schedule never deletes it. To delete it: " + deleteCommand(backup.name());
+    }
+
+    private String deleteCommand(String argument) {
+        return "cairn backup delete " + quoted(location) + " " + quoted(argument);
+    }
+
+    private static String quoted(String word) {
+        return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+}

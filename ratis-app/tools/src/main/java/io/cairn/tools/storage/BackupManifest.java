@@ -1,0 +1,40 @@
+package io.cairn.tools.storage;
+
+import io.cairn.store.snapshot.CorruptSnapshotException;
+import io.cairn.store.snapshot.Manifest;
+import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a backup consists of, and which cluster it is of.
+ *
+ * @param index the index of an entry that it includes
+ */
+public record BackupManifest(long clusterId, long index, Instant created, List<DataFile> files) {
+
+    /** Empty unless the bytes are a complete manifest in a known format: unlisted files would be mistaken for unused. */
+    static Optional<BackupManifest> decode(byte[] bytes) {
+        try {
+            return Optional.of(of(Manifest.decode(bytes)));
+        } catch (CorruptSnapshotException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static BackupManifest of(Manifest manifest) {
+        SnapshotInfo info = manifest.info();
+        return new BackupManifest(
+                info.clusterId(),
+                info.lastEntry().index(),
+                Instant.ofEpochMilli(info.createdMillis()),
+                manifest.files().stream()
+                        .map(file -> new DataFile(file.name(), file.size(), file.crc32c()))
+                        .toList());
+    }
+
+    public long bytes() {
+        return files.stream().mapToLong(DataFile::size).sum();
+    }
+}

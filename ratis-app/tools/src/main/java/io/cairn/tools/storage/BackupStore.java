@@ -1,0 +1,107 @@
+package io.cairn.tools.storage;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Where backups and the archives of the Raft log are kept, of any number of clusters: a directory or a bucket. See
+ * docs/backup-format.md. Only the methods for single files, which have a path below the location, are thread-safe. Every failure
+ * is an {@link IOException} with a one-line message for the operator.
+ */
+public interface BackupStore extends AutoCloseable {
+    /** Longer than any backup takes, so older leftovers come from a killed process. */
+    Duration ABANDONED_AFTER = Duration.ofDays(1);
+
+    /** @param location a local path or {@code s3://bucket/prefix} */
+    static BackupStore open(String location) throws IOException {
+        return S3Address.is(location)
+                ? BucketBackups.open(S3Address.parse(location))
+                : new DirectoryBackups(Path.of(location));
+    }
+
+    static Optional<StoredBackup> named(List<StoredBackup> backups, String name) {
+        return backups.stream().filter(backup -> backup.name().equals(name)).findFirst();
+    }
+
+    /** As an operator names it. */
+    String location();
+
+    /** All backups, also damaged ones, sorted by name. Reads no data files. */
+    List<StoredBackup> list() throws IOException;
+
+    /** The archive of a cluster, which may be empty. */
+    default Archive archive(long clusterId) {
+        return new Archive(clusterId, this);
+    }
+
+    /**
+     * The local directory in which to save and verify a backup before {@link #add}. The first call creates it.
+     *
+     * @param staging where a store that is not local creates that directory, which it locks until it is closed
+     */
+    Path stage(Path staging) throws IOException;
+
+    /**
+     * Adds a verified backup from the directory of {@link #stage}, and repairs the damaged files that it shares.
+     *
+     * @param steps receives a line for each repair
+     */
+    Added add(Path backup, Consumer<String> steps) throws IOException;
+
+    /** Identifies the stored copy of a file: equal for all backups that share it. */
+    Object copyOf(StoredBackup backup, DataFile file);
+
+    /** Reads a file and returns what is wrong with it; empty if it is intact. */
+    Optional<String> check(StoredBackup backup, DataFile file) throws IOException;
+
+    void record(StoredBackup backup, ScrubRecord scrubRecord) throws IOException;
+
+    /**
+     * Deletes a backup, or returns false if that would delete something else too. A partly deleted one is never listed.
+     *
+     * @param steps receives a log line for either outcome
+     */
+    boolean delete(StoredBackup backup, Consumer<String> steps) throws IOException;
+
+    /** Deletes what is left of deleted backups, and of these clusters' backups that were abandoned unfinished. */
+    void deleteLeftovers(Set<Long> clusterIds, Consumer<String> steps) throws IOException;
+
+    /** Passes on the names in a directory that sort after this text, in order, until the visitor returns false. */
+    void scan(String directory, String after, Visitor visitor) throws IOException;
+
+    /**
+     * Reads a file; empty if it is missing.
+     *
+     * @throws UnreadableFileException if only this file is affected
+     */
+    Optional<byte[]> read(String path, int bytesMax) throws IOException;
+
+    /** Writes a file atomically. It is durable on return. */
+    void write(String path, byte[] content) throws IOException;
+
+    /** Ignores a missing file. */
+    void deleteFile(String path) throws IOException;
+
+    @Override
+    void close() throws IOException;
+
+    /** Sees the names of files. */
+    interface Visitor {
+        /** Returns whether to go on. */
+        boolean visit(String name) throws IOException;
+    }
+
+    /**
+     * What was added.
+     *
+     * @param path as an operator names the backup
+     * @param uploadedFiles the number of files that a bucket did not have yet; 0 for a directory
+     * @param uploadedBytes the size of these files
+     */
+    record Added(String path, int uploadedFiles, long uploadedBytes) {}
+}

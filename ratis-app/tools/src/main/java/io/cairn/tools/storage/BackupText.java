@@ -1,0 +1,64 @@
+package io.cairn.tools.storage;
+
+import io.cairn.store.snapshot.CheckedText;
+import io.cairn.store.snapshot.CorruptSnapshotException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A text file of a backup: lines of a key, a space and a value, then a line with their checksum. See
+ * docs/backup-format.md. Lines with unknown keys are kept, and a key may repeat.
+ *
+ * @param lines without the checksum
+ */
+public record BackupText(List<String> lines) {
+    static final String MANIFEST = "manifest";
+    static final String STATE = "state";
+    static final String VERIFIED = "verified";
+
+    /** The largest manifest that a peer writes. More is not read, so the checksum of a larger file does not match. */
+    static final int BYTES_MAX = 8 << 20;
+
+    static final BackupText EMPTY = new BackupText(List.of());
+
+    public BackupText {
+        lines = List.copyOf(lines);
+    }
+
+    /** Empty if the checksum does not match. */
+    static Optional<BackupText> decode(byte[] bytes) {
+        try {
+            return Optional.of(new BackupText(CheckedText.decode("", bytes)));
+        } catch (CorruptSnapshotException e) {
+            return Optional.empty();
+        }
+    }
+
+    byte[] encode() {
+        return CheckedText.encode(lines);
+    }
+
+    /** The values of all lines with this key, in order. */
+    public List<String> values(String key) {
+        return lines.stream()
+                .filter(line -> line.startsWith(key + " "))
+                .map(line -> line.substring(key.length() + 1))
+                .toList();
+    }
+
+    /** The value of the first line with this key. */
+    public Optional<String> value(String key) {
+        return values(key).stream().findFirst();
+    }
+
+    /** Empty unless the value is a number without a sign. */
+    Optional<Long> number(String key) {
+        return value(key).filter(digits -> digits.matches("\\d{1,18}")).map(Long::parseLong);
+    }
+
+    /** A value in milliseconds since 1970. */
+    Optional<Instant> time(String key) {
+        return number(key).map(Instant::ofEpochMilli);
+    }
+}

@@ -1,0 +1,118 @@
+package io.cairn.tools.storage;
+
+import io.cairn.common.ByteSize;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Deletes what remains of backups that have an intent but no manifest. A data file goes only if such an intent lists
+ * it, which proves that Cairn wrote it, and if no other backup or upload of any cluster does. Use an instance once.
+ */
+final class BucketSweep {
+    private final BucketObjects objects;
+    private final Consumer<String> steps;
+
+    private final Map<String, BackupManifest> remains = new TreeMap<>();
+    private final Set<String> seen = new HashSet<>();
+    private final Set<DataFile> needed = new HashSet<>();
+
+    BucketSweep(BucketObjects objects, Consumer<String> steps) {
+        this.objects = objects;
+        this.steps = steps;
+    }
+
+    /**
+     * @param deleted backups whose manifest this process has deleted
+     * @param clusterIds whose uploads count as abandoned after {@link BackupStore#ABANDONED_AFTER}
+     */
+    void run(Set<String> deleted, Set<Long> clusterIds) throws IOException {
+        findRemains(deleted, clusterIds);
+        for (Map.Entry<String, BackupManifest> backup : remains.entrySet()) {
+            if (!sweep(backup.getKey(), backup.getValue())) {
+                return;
+            }
+        }
+    }
+
+    private void findRemains(Set<String> deleted, Set<Long> clusterIds) throws IOException {
+        Map<String, Map<String, Instant>> backups = objects.listTexts();
+        // Use the store's clock: a backup was just added, so the newest object approximates its current time.
+        Instant limit = backups.values().stream()
+                .flatMap(texts -> texts.values().stream())
+                .max(Instant::compareTo)
+                .orElse(Instant.EPOCH)
+                .minus(BackupStore.ABANDONED_AFTER);
+        for (Map.Entry<String, Map<String, Instant>> backup : backups.entrySet()) {
+            String name = backup.getKey();
+            Instant begun = backup.getValue().get(BucketObjects.INTENT);
+            if (begun != null && !backup.getValue().containsKey(BackupText.MANIFEST)) {
+                manifest(name, BucketObjects.INTENT)
+                        .filter(intent -> deleted.contains(name)
+                                || clusterIds.contains(intent.clusterId()) && begun.isBefore(limit))
+                        .ifPresent(intent -> remains.put(name, intent));
+            }
+        }
+        seen.addAll(remains.keySet());
+    }
+
+    /** Returns false if it had to stop. The intent goes last, so a later sweep continues an interrupted one. */
+    private boolean sweep(String name, BackupManifest intent) throws IOException {
+        Set<String> stored = objects.listData().keySet();
+        int files = 0;
+        long bytes = 0;
+        for (DataFile file : intent.files()) {
+            if (!stored.contains(objects.key(file)) || needed.contains(file)) {
+                continue;
+            }
+            if (!learnWhatIsNeeded()) {
+                return false;
+            }
+            if (!needed.contains(file)) {
+                objects.bucket().delete(objects.key(file));
+                files++;
+                bytes += file.size();
+            }
+        }
+        objects.deleteRemainingTexts(name);
+        steps.accept("deleted the remains of " + objects.address() + name + ": " + files + " files, "
+                + ByteSize.format(bytes) + ", that no other backup needs");
+        return true;
+    }
+
+    /**
+     * Called before each deletion, since an upload that has begun meanwhile may reuse any file. Returns false if it
+     * cannot be known which files a backup needs.
+     */
+    private boolean learnWhatIsNeeded() throws IOException {
+        for (Map.Entry<String, Map<String, Instant>> backup :
+                objects.listTexts().entrySet()) {
+            String name = backup.getKey();
+            boolean complete = backup.getValue().containsKey(BackupText.MANIFEST);
+            if (seen.contains(name) || !complete && !backup.getValue().containsKey(BucketObjects.INTENT)) {
+                continue;
+            }
+            Optional<BackupManifest> manifest = manifest(name, BucketObjects.INTENT);
+            if (manifest.isEmpty() && complete) {
+                manifest = manifest(name, BackupText.MANIFEST);
+            }
+            if (manifest.isEmpty() && complete) {
+                steps.accept("no data files are deleted while the manifest of " + objects.address() + name
+                        + " is unreadable, since it may need them");
+                return false;
+            }
+            manifest.ifPresent(found -> needed.addAll(found.files()));
+            seen.add(name);
+        }
+        return true;
+    }
+
+    private Optional<BackupManifest> manifest(String name, String text) throws IOException {
+        return objects.readManifest(name, text).flatMap(BackupManifest::decode);
+    }
+}

@@ -1,0 +1,31 @@
+package io.cairn.tools.storage;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+
+/** The size and CRC32C of some content. */
+record Checksum(long size, int crc32c) {
+    static Checksum of(InputStream content) throws IOException {
+        CRC32C sum = new CRC32C();
+        long size = new CheckedInputStream(content, sum).transferTo(OutputStream.nullOutputStream());
+        return new Checksum(size, (int) sum.getValue());
+    }
+
+    static Checksum of(byte[] content) {
+        CRC32C sum = new CRC32C();
+        sum.update(content);
+        return new Checksum(content.length, (int) sum.getValue());
+    }
+
+    /** What is wrong with a file of this content; empty if it is as the manifest lists it. */
+    Optional<String> differenceFrom(DataFile file) {
+        return file.sizeProblem(Optional.of(size))
+                .or(() -> crc32c == file.crc32c()
+                        ? Optional.empty()
+                        : Optional.of(String.format("has CRC32C %08x, the manifest says %08x", crc32c, file.crc32c())));
+    }
+}

@@ -1,0 +1,177 @@
+package io.cairn.tools.storage;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Reads stored data files again, and records the result with every backup that shares them. The records also tell which
+ * backups are next, so the rotation needs no state outside the store. Use an instance for one round.
+ */
+public final class Scrub {
+    /** Costs a round little, and lets a small cluster have most of its backups read in each. */
+    public static final long BYTES_MIN = 64 << 20;
+
+    /** What a file of the archive counts as. Most are small, but each takes a request. */
+    private static final long LOG_FILE_BYTES = 64 << 10;
+
+    private final BackupStore store;
+    private final List<StoredBackup> backups;
+    private final Instant now;
+
+    /** By {@link BackupStore#copyOf}; empty for an intact file. */
+    private final Map<Object, Optional<String>> results = new HashMap<>();
+
+    private final Set<String> checked = new HashSet<>();
+
+    /** By name: backups that were opened in this round, and whether they held the right state. */
+    private final Map<String, Boolean> opened = new HashMap<>();
+
+    private long bytesRead;
+
+    /** @param backups all in the store, since clusters share files with their predecessors */
+    public Scrub(BackupStore store, List<StoredBackup> backups, Instant now) {
+        this.store = store;
+        this.backups = backups;
+        this.now = now;
+    }
+
+    /** Records, if it may, that all files of this backup were read just now. */
+    public static void recordIntact(BackupStore store, String name) {
+        examine(store, name, Scrub::trust);
+    }
+
+    /** Reads a backup that turned out to be corrupt, and records, if it may, which files are damaged. */
+    public static void recordDamage(BackupStore store, String name) {
+        examine(store, name, Scrub::diagnose);
+    }
+
+    private interface Examination {
+        void run(Scrub scrub, StoredBackup backup) throws IOException;
+    }
+
+    private static void examine(BackupStore store, String name, Examination examination) {
+        try {
+            List<StoredBackup> backups = store.list();
+            Optional<StoredBackup> backup = BackupStore.named(backups, name);
+            if (backup.isPresent()) {
+                Scrub scrub = new Scrub(store, backups, Instant.now());
+                examination.run(scrub, backup.get());
+                scrub.record();
+            }
+        } catch (IOException readOnly) {
+            // Reading a backup must work without permission to write.
+            return;
+        }
+    }
+
+    /** Takes the files of a backup that was read just now as intact. */
+    public void trust(StoredBackup backup) {
+        backup.files().forEach(file -> results.put(store.copyOf(backup, file), Optional.empty()));
+        checked.add(backup.name());
+        opened.put(backup.name(), true);
+    }
+
+    /** If no file explains why a backup is corrupt, the backup as a whole is. */
+    private void diagnose(StoredBackup backup) throws IOException {
+        check(backup);
+        if (backup.problem().isEmpty() && scrubRecord(backup).damage().isEmpty()) {
+            opened.put(backup.name(), false);
+        }
+    }
+
+    /** The archive from a backup to the next. */
+    public interface LogAfter {
+        /** Returns the number of files that it has read. */
+        long verify(StoredBackup backup) throws IOException;
+    }
+
+    /**
+     * Reads the backups that were read longest ago, each with its log, and begins no further one once {@code bytes} have
+     * been read.
+     */
+    public void rotate(List<StoredBackup> candidates, long bytes, LogAfter log) throws IOException {
+        List<StoredBackup> queue = candidates.stream()
+                .filter(backup -> backup.scrubRecord().checked().isPresent())
+                .sorted(Comparator.comparing(this::lastChecked))
+                .toList();
+        for (StoredBackup backup : queue) {
+            if (bytesRead < bytes) {
+                check(backup);
+                bytesRead += log.verify(backup) * LOG_FILE_BYTES;
+            }
+        }
+        recheckDamaged(bytesRead + bytes);
+    }
+
+    /** A time in the future comes from a wrong clock, and must not exempt a backup. */
+    private Instant lastChecked(StoredBackup backup) {
+        return backup.scrubRecord().checked().filter(time -> !time.isAfter(now)).orElse(Instant.EPOCH);
+    }
+
+    /** They may have been repaired since, or a read may have failed transiently. */
+    private void recheckDamaged(long limit) throws IOException {
+        for (StoredBackup backup : backups) {
+            for (DataFile file : backup.files()) {
+                if (bytesRead < limit && backup.scrubRecord().damage().containsKey(file.name())) {
+                    check(backup, file);
+                }
+            }
+        }
+    }
+
+    /** Reads all files of a backup that this round has not read yet. */
+    private void check(StoredBackup backup) throws IOException {
+        for (DataFile file : backup.files()) {
+            check(backup, file);
+        }
+        checked.add(backup.name());
+    }
+
+    private void check(StoredBackup backup, DataFile file) throws IOException {
+        Object copy = store.copyOf(backup, file);
+        if (!results.containsKey(copy)) {
+            results.put(copy, store.check(backup, file));
+            bytesRead += file.size();
+        }
+    }
+
+    /** Writes what has changed. Checksums alone never make a backup verified: it must have been opened once. */
+    public void record() throws IOException {
+        for (StoredBackup backup : backups) {
+            ScrubRecord scrubRecord = scrubRecord(backup);
+            if (backup.scrubRecord().checked().isPresent() && !scrubRecord.equals(backup.scrubRecord())) {
+                store.record(backup, scrubRecord);
+            }
+        }
+    }
+
+    private ScrubRecord scrubRecord(StoredBackup backup) {
+        ScrubRecord before = backup.scrubRecord();
+        Map<String, String> damage = new TreeMap<>(before.damage());
+        for (DataFile file : backup.files()) {
+            Optional<String> result = results.get(store.copyOf(backup, file));
+            if (result != null) {
+                damage.compute(file.name(), (name, known) -> result.orElse(null));
+            }
+        }
+        Boolean good = opened.get(backup.name());
+        if (good != null) {
+            damage.compute(
+                    ScrubRecord.ALL_FILES, (name, known) -> good ? null : "did not open to the state that was saved");
+        }
+        if (!checked.contains(backup.name())) {
+            return new ScrubRecord(before.verified(), before.checked(), damage);
+        }
+        return damage.isEmpty()
+                ? ScrubRecord.intactAt(now)
+                : new ScrubRecord(before.verified(), Optional.of(now), damage);
+    }
+}

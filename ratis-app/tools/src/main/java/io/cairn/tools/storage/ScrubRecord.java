@@ -1,0 +1,65 @@
+package io.cairn.tools.storage;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What reading a backup's data files has shown: the content of its {@code verified} file.
+ *
+ * @param verified when all files were last found intact; empty if never
+ * @param checked when all files were last read, intact or not; empty if the backup was never verified
+ * @param damage what is wrong with each damaged file, by name
+ */
+record ScrubRecord(Optional<Instant> verified, Optional<Instant> checked, Map<String, String> damage) {
+    static final ScrubRecord NONE = new ScrubRecord(Optional.empty(), Optional.empty(), Map.of());
+
+    /** For a {@code verified} file that is itself damaged: the backup is the next to be read. */
+    static final ScrubRecord LOST = new ScrubRecord(Optional.empty(), Optional.of(Instant.EPOCH), Map.of());
+
+    /** Stands for damage that is not that of a single file. Only opening the backup clears it. */
+    static final String ALL_FILES = DataFile.DIRECTORY;
+
+    /** Together they keep the file below the 4 KiB that the restore of any build accepts. */
+    private static final int DAMAGE_MAX = 16;
+
+    private static final int REASON_MAX = 160;
+
+    static ScrubRecord intactAt(Instant time) {
+        return new ScrubRecord(Optional.of(time), Optional.of(time), Map.of());
+    }
+
+    static ScrubRecord of(BackupText text) {
+        Map<String, String> damage = new TreeMap<>();
+        for (String line : text.values("damaged")) {
+            String[] parts = line.split(" ", 2);
+            damage.put(parts[0], parts[parts.length - 1]);
+        }
+        Optional<Instant> verified = text.time("verified");
+        return new ScrubRecord(
+                verified.filter(Instant.EPOCH::isBefore), text.time("checked").or(() -> verified), damage);
+    }
+
+    byte[] encode() {
+        List<String> lines = new ArrayList<>();
+        lines.add("verified " + verified.orElse(Instant.EPOCH).toEpochMilli());
+        if (!checked.equals(verified)) {
+            lines.add("checked " + checked.orElse(Instant.EPOCH).toEpochMilli());
+        }
+        damage.entrySet().stream()
+                .limit(DAMAGE_MAX)
+                .forEach(file -> lines.add("damaged " + file.getKey() + " " + oneLine(file.getValue())));
+        if (damage.size() > DAMAGE_MAX) {
+            lines.add("damaged " + ALL_FILES + " more than " + DAMAGE_MAX + " were damaged");
+        }
+        return new BackupText(lines).encode();
+    }
+
+    private static String oneLine(String reason) {
+        String ascii = reason.replaceAll("[^ -~]", " ");
+        return ascii.substring(0, Math.min(ascii.length(), REASON_MAX));
+    }
+}

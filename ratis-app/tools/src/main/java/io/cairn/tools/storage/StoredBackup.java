@@ -1,0 +1,109 @@
+package io.cairn.tools.storage;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A backup in a directory or a bucket, as its text files and the sizes of its data files describe it.
+ *
+ * @param name a {@link BackupName}, unless its directory was renamed
+ * @param manifest empty if it is damaged
+ * @param state the lines of its {@code state} file; none if that is damaged
+ * @param problem why it cannot be restored; empty if no damage is known
+ */
+public record StoredBackup(
+        String name,
+        Optional<BackupManifest> manifest,
+        BackupText state,
+        ScrubRecord scrubRecord,
+        Optional<String> problem) {
+
+    /** The parts of one backup. */
+    interface Parts {
+        /**
+         * Empty if it is missing.
+         *
+         * @throws UnreadableFileException if only this file is affected
+         */
+        Optional<byte[]> text(String name) throws IOException;
+
+        /** Empty if it is missing. */
+        Optional<Long> size(DataFile file);
+    }
+
+    static StoredBackup read(String name, Parts parts) throws IOException {
+        Map<String, String> problems = new LinkedHashMap<>();
+        Optional<BackupManifest> manifest = text(parts, BackupText.MANIFEST, problems)
+                .map(BackupText::encode)
+                .flatMap(BackupManifest::decode);
+        if (manifest.isEmpty()) {
+            problems.putIfAbsent(BackupText.MANIFEST, "has a format that this build does not read");
+        }
+        BackupText state = text(parts, BackupText.STATE, problems).orElse(BackupText.EMPTY);
+        Optional<BackupText> verified = text(parts, BackupText.VERIFIED, problems);
+        boolean never = problems.remove(BackupText.VERIFIED, DataFile.MISSING);
+        ScrubRecord scrubRecord = verified.map(ScrubRecord::of).orElse(never ? ScrubRecord.NONE : ScrubRecord.LOST);
+        for (DataFile file : manifest.map(BackupManifest::files).orElse(List.of())) {
+            file.sizeProblem(parts.size(file)).ifPresent(problem -> problems.putIfAbsent(file.name(), problem));
+        }
+        scrubRecord.damage().forEach(problems::putIfAbsent);
+        Optional<String> problem =
+                problems.entrySet().stream().findFirst().map(file -> file.getKey() + ": " + file.getValue());
+        return new StoredBackup(name, manifest, state, scrubRecord, problem);
+    }
+
+    private static Optional<BackupText> text(Parts parts, String name, Map<String, String> problems)
+            throws IOException {
+        try {
+            Optional<byte[]> bytes = parts.text(name);
+            Optional<BackupText> text = bytes.flatMap(BackupText::decode);
+            if (text.isEmpty()) {
+                problems.put(name, bytes.isEmpty() ? DataFile.MISSING : "its checksum does not match");
+            }
+            return text;
+        } catch (UnreadableFileException e) {
+            problems.put(name, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Keeps a problem that is known already. */
+    StoredBackup withProblem(Optional<String> other) {
+        return new StoredBackup(name, manifest, state, scrubRecord, problem.or(() -> other));
+    }
+
+    /** Empty if the manifest is damaged. */
+    public Optional<Long> clusterId() {
+        return manifest.map(BackupManifest::clusterId);
+    }
+
+    /** It has all entries up to this one, and maybe a few more; 0 if the manifest is damaged. */
+    public long index() {
+        return manifest.map(BackupManifest::index).orElse(0L);
+    }
+
+    /** None if the manifest is damaged. */
+    List<DataFile> files() {
+        return manifest.map(BackupManifest::files).orElse(List.of());
+    }
+
+    /** When all its files were last read and found intact; empty if never. */
+    public Optional<Instant> verified() {
+        return scrubRecord.verified();
+    }
+
+    /** Whether it was verified and no damage is known. */
+    public boolean isGood() {
+        return verified().isPresent() && problem.isEmpty();
+    }
+
+    /** Whether the manifest proves that it is of this cluster, and it has not been set apart by renaming. */
+    public boolean belongsTo(long cluster) {
+        return clusterId().equals(Optional.of(cluster))
+                && BackupName.parse(name).isPresent();
+    }
+}

@@ -1,0 +1,13 @@
+package io.cairn.tools.storage;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** A failure that may pass by itself, such as a timeout or an overloaded store. */
+public final class TransientStoreException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    public TransientStoreException(String message, @Nullable Throwable cause) {
+        super(message, cause);
+    }
+}

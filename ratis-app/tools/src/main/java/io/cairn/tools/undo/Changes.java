@@ -1,0 +1,58 @@
+package io.cairn.tools.undo;
+
+import io.cairn.tools.Moment;
+import io.cairn.tools.ToolException;
+import java.util.Optional;
+
+/** The changes that a {@link Revert} takes back. */
+public sealed interface Changes {
+    /** The arguments of the command line that name them, in a form that keeps its meaning over time. */
+    String arguments();
+
+    /** Whether to revert keys that have changed more than once. */
+    boolean force();
+
+    /** @param revision at least 2, the first with a change */
+    record OfRevision(long revision) implements Changes {
+        public OfRevision {
+            if (revision <= 1) {
+                throw ToolException.badArguments("the first revision with a change is 2");
+            }
+        }
+
+        @Override
+        public String arguments() {
+            return "revision " + revision;
+        }
+
+        @Override
+        public boolean force() {
+            return true;
+        }
+    }
+
+    /**
+     * All changes after a moment.
+     *
+     * @param to the state to go back to; empty for that of the backup
+     * @param until the last change to take back; empty for the present
+     * @param backup has the old state, if the cluster has compacted it: one backup, a snapshot file, or a location of backups
+     */
+    record Since(Optional<Moment> to, Optional<Moment> until, Optional<String> backup, boolean force)
+            implements Changes {
+        public Since {
+            if (to.isEmpty() && backup.isEmpty()) {
+                throw ToolException.badArguments("--to or --from is required");
+            }
+        }
+
+        @Override
+        public String arguments() {
+            return (flag("to", to) + flag("until", until) + flag("from", backup)).strip();
+        }
+
+        private static String flag(String name, Optional<?> value) {
+            return value.map(given -> " --" + name + "=" + given).orElse("");
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.cairn.tools.undo;
+
+import io.cairn.client.KeyValue;
+import io.cairn.common.Bytes;
+import java.io.IOException;
+
+/**
+ * One key in two states. Where it is missing, it has the version and revisions 0, as in the conditions of a transaction.
+ */
+public record KeyDiff(KeyValue before, KeyValue after) {
+    /** Receives differences in the order of their keys. */
+    @FunctionalInterface
+    public interface Sink {
+        void accept(KeyDiff diff) throws IOException, InterruptedException;
+    }
+
+    @FunctionalInterface
+    interface Source {
+        void sendTo(Sink sink) throws IOException, InterruptedException;
+    }
+
+    static KeyValue missing(Bytes key) {
+        return new KeyValue(key, Bytes.EMPTY, 0, 0, 0, 0);
+    }
+
+    public static boolean exists(KeyValue kv) {
+        return kv.modRevision() != 0;
+    }
+
+    /** Whether they are the same but for their revisions, which nobody can write. */
+    static boolean isSame(KeyValue one, KeyValue other) {
+        return exists(one) == exists(other) && one.value().equals(other.value()) && one.lease() == other.lease();
+    }
+
+    public Bytes key() {
+        return before.key();
+    }
+
+    boolean hasLease() {
+        return before.lease() != 0 || after.lease() != 0;
+    }
+
+    /** Whether the value after is not the result of the first change. Always false for a key that ends up deleted. */
+    boolean changedTwice() {
+        boolean recreated = exists(before) && before.createRevision() != after.createRevision();
+        return exists(after) && (recreated || after.version() > before.version() + 1);
+    }
+}

@@ -1,0 +1,183 @@
+package io.cairn.tools.restore;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.cairn.api.admin.CommittedEntries;
+import io.cairn.api.admin.CommittedEntry;
+import io.cairn.api.admin.RaftMember;
+import io.cairn.api.admin.RaftMembers;
+import io.cairn.common.Bytes;
+import io.cairn.store.Store;
+import io.cairn.store.View;
+import io.cairn.store.command.Batch;
+import io.cairn.store.command.BatchCodec;
+import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.EntryCodec;
+import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Versions;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.ToolListener;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ArchiveReplayTest {
+    private static final long MEMBER = 7;
+    private static final Command PUT = Put.of(Bytes.utf8("key"), Bytes.EMPTY);
+
+    @TempDir
+    Path directory;
+
+    private final List<CommittedEntry> log = new ArrayList<>();
+    private final List<CommittedEntries> files = new ArrayList<>();
+    private Store store;
+
+    /** Applies the entries as they are made, for the checksums that it archives with them. */
+    private Store peer;
+
+    /** Batches count only once a configuration has their origin. */
+    @BeforeEach
+    void begin(@TempDir Path other) throws IOException {
+        store = Store.open(directory, StoreOptions.DEFAULTS);
+        peer = Store.open(other, StoreOptions.DEFAULTS);
+        peer.applyConfiguration(
+                new EntryId(1, 1), new Configuration(List.of(new Participant(MEMBER, "h:1", true)), List.of()));
+        RaftMember member = RaftMember.newBuilder()
+                .setId(MEMBER)
+                .setAddress("h:1")
+                .setVoter(true)
+                .build();
+        log.add(CommittedEntry.newBuilder()
+                .setTerm(1)
+                .setConfiguration(RaftMembers.newBuilder().addCurrent(member))
+                .build());
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+        peer.close();
+    }
+
+    private void entry(long millis, Command... commands) {
+        Batch batch = new Batch(MEMBER, 1, 1, log.size(), List.of(commands));
+        entry(ByteString.copyFrom(EntryCodec.encode(millis, List.of(BatchCodec.encode(batch)))));
+        peer.apply(new EntryId(1, log.size()), millis, List.of(batch));
+    }
+
+    private void entry(ByteString commands) {
+        log.add(CommittedEntry.newBuilder().setTerm(1).setCommands(commands).build());
+    }
+
+    /** Each file begins with the first entry, so they overlap. */
+    private void archive(long revision, long millis) throws IOException {
+        try (View view = peer.view()) {
+            archive(revision, millis, view.checksum());
+        }
+    }
+
+    private void archive(long revision, long millis, int checksum) throws IOException {
+        files.add(CommittedEntries.newBuilder()
+                .setFirstIndex(1)
+                .addAllEntries(log)
+                .setStateIndex(log.size())
+                .setRevision(revision)
+                .setTimeMs(millis)
+                .setChecksum(checksum)
+                .build());
+    }
+
+    private void replay(long lastRevision, long lastMillis) throws IOException {
+        new ArchiveReplay(files.iterator()::next, files.size(), lastRevision, lastMillis, true)
+                .replay(store, null, ToolListener.NONE);
+    }
+
+    private void assertRefused(long lastMillis, String reason) {
+        ToolException failure = assertThrows(ToolException.class, () -> replay(ArchiveReplay.NO_LIMIT, lastMillis));
+        assertTrue(failure.getMessage().contains(reason), failure.getMessage());
+    }
+
+    @Test
+    void shouldStopAtTheFirstLaterEntryEvenIfTheClockWentBack() throws Exception {
+        entry(1000, PUT);
+        archive(2, 1000);
+        entry(2000, PUT);
+        entry(2001, PUT);
+        entry(1500, PUT);
+        archive(5, 2001);
+
+        replay(ArchiveReplay.NO_LIMIT, 2000);
+
+        assertEquals(
+                List.of(3L, 3L), List.of(store.revision(), store.lastEntry().index()));
+        assertRefused(1999, "specify an earlier one");
+    }
+
+    /** Members that stopped at different entries would not found a cluster. */
+    @Test
+    void shouldStopAtTheEntryOfTheRevisionWhateverFollows() throws Exception {
+        entry(1000, PUT, PUT, PUT);
+        log.add(log.get(0));
+        archive(4, 1000);
+        entry(2000, PUT);
+        archive(5, 2000);
+
+        replay(3, ArchiveReplay.NO_LIMIT);
+
+        assertEquals(
+                List.of(3L, 2L), List.of(store.revision(), store.lastEntry().index()));
+    }
+
+    @Test
+    void shouldDeleteCompactedHistory() throws Exception {
+        entry(1000, PUT, PUT, new Command.Compact(3));
+        archive(3, 1000);
+
+        replay(ArchiveReplay.NO_LIMIT, ArchiveReplay.NO_LIMIT);
+
+        assertEquals(0, store.collectGarbage(10));
+    }
+
+    @Test
+    void shouldAskForTheStateMachine() throws IOException {
+        entry(1000, new Command.Upgrade(ClusterVersion.latest(), new Versions.Machine("Bank", 2)));
+        entry(2000, PUT);
+        archive(2, 2000);
+        assertRefused(ArchiveReplay.NO_LIMIT, "version 2 of the state machine Bank: give it with --state-machine");
+    }
+
+    @Test
+    void shouldNoticeAnotherResultThanTheClusterHad() throws IOException {
+        entry(1000, PUT);
+        archive(3, 1000);
+        assertRefused(ArchiveReplay.NO_LIMIT, "after entry 2, the replay differs");
+    }
+
+    /** What a state machine writes makes no revision. */
+    @Test
+    void shouldNoticeAnotherChecksum() throws IOException {
+        entry(1000, new Command.Tick());
+        archive(1, 1000, 0);
+        assertRefused(ArchiveReplay.NO_LIMIT, "the replay differs");
+    }
+
+    @Test
+    void shouldRefuseTheEntriesOfANewerBuild() throws IOException {
+        entry(ByteString.copyFrom(new byte[] {99}));
+        archive(1, 0);
+        assertRefused(ArchiveReplay.NO_LIMIT, "cannot read entry 2");
+    }
+}

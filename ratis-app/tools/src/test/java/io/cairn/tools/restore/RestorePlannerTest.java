@@ -1,0 +1,285 @@
+package io.cairn.tools.restore;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.api.admin.CommittedEntries;
+import io.cairn.api.admin.CommittedEntry;
+import io.cairn.api.archive.ArchiveFile;
+import io.cairn.tools.Moment;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.storage.Archive;
+import io.cairn.tools.storage.BackupAddress;
+import io.cairn.tools.storage.BackupNames;
+import io.cairn.tools.storage.DirectoryBackups;
+import io.cairn.tools.storage.SampleBackups;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Unless a test says otherwise, entry N makes revision N in second N. */
+class RestorePlannerTest {
+    private static final long CLUSTER = 0xa;
+    private static final long COPY = 0xb;
+
+    @TempDir
+    Path directory;
+
+    private static Instant second(long n) {
+        return Instant.parse("2026-03-01T00:00:00Z").plusSeconds(n);
+    }
+
+    private static Moment time(long second) {
+        return new Moment.Time(second(second), Optional.empty());
+    }
+
+    private static Moment revision(long revision) {
+        return new Moment.Revision(revision);
+    }
+
+    private static String restoredIn(long second) {
+        return "restore %016x 10 1000 %d".formatted(CLUSTER, second(second).toEpochMilli());
+    }
+
+    private Path backup(long entry) throws IOException {
+        return backup(CLUSTER, entry, entry);
+    }
+
+    private Path backup(long cluster, long entry, long revision, String... lineage) throws IOException {
+        return SampleBackups.make(
+                directory, BackupNames.of(revision, second(entry)), cluster, entry, List.of("a.sst"), lineage);
+    }
+
+    private Path archive(long first, long last) throws IOException {
+        return archive(CLUSTER, first, last, last, last);
+    }
+
+    private Path archive(long cluster, long first, long last, long revision, long second) throws IOException {
+        CommittedEntries entries = CommittedEntries.newBuilder()
+                .setClusterId(cluster)
+                .setFirstIndex(first)
+                .addAllEntries(Collections.nCopies((int) (last - first + 1), CommittedEntry.getDefaultInstance()))
+                .setRevision(revision)
+                .setTimeMs(second(second).toEpochMilli())
+                .build();
+        archive(cluster).add(entries);
+        return directory.resolve(Archive.directory(cluster)
+                + ArchiveFile.of(entries, entries.toByteArray()).name());
+    }
+
+    private Archive archive(long cluster) {
+        return new DirectoryBackups(directory).archive(cluster);
+    }
+
+    private RestorePlanner planner() throws IOException {
+        return planner(directory);
+    }
+
+    private RestorePlanner planner(Path source) throws IOException {
+        return RestorePlanner.of(
+                new DirectoryBackups(directory),
+                BackupAddress.parse(source.toString()).orElseThrow());
+    }
+
+    private void assertPlan(RestorePlan plan, Path backup, Integer... lastEntries) {
+        assertEquals(backup, directory.resolve(plan.backup().name()));
+        assertEquals(
+                List.of(lastEntries),
+                plan.files().stream().map(file -> (int) file.lastIndex()).toList());
+    }
+
+    private static void assertRefused(Executable attempt, String... parts) {
+        String message = String.valueOf(assertThrows(Exception.class, attempt).getMessage());
+        for (String part : parts) {
+            assertTrue(message.contains(part), message);
+        }
+    }
+
+    @Test
+    void shouldTakeTheLastBackupBeforeTheMomentAndNoFileTooMany() throws IOException {
+        Path first = backup(10);
+        Path second = backup(25);
+        archive(5, 20);
+        archive(21, 30);
+        archive(31, 40);
+
+        assertPlan(planner().at(revision(20)), first, 20);
+        assertPlan(planner().at(time(20)), first, 20);
+        assertPlan(planner().at(time(21)), first, 20, 30);
+        assertPlan(planner().at(revision(26)), second, 30);
+        assertPlan(planner().at(time(25)), second);
+        assertPlan(planner().latest(), second, 30, 40);
+    }
+
+    @Test
+    void shouldReplayToTheRevisionOfABackupIfItCan() throws IOException {
+        Path first = backup(10);
+        Path second = backup(20);
+        assertPlan(planner().at(revision(20)), second);
+
+        archive(11, 20);
+        assertPlan(planner().at(revision(20)), first, 20);
+        assertPlan(planner().at(revision(10)), first);
+    }
+
+    @Test
+    void shouldTakeAllFilesThatEndAtTheTime() throws IOException {
+        Path backup = backup(10);
+        archive(11, 20);
+        archive(CLUSTER, 21, 21, 20, 20);
+        archive(22, 30);
+
+        assertPlan(planner().at(time(20)), backup, 20, 21);
+    }
+
+    @Test
+    void shouldReplayPastACorruptBackup() throws IOException {
+        Path intact = backup(10);
+        Files.delete(backup(25).resolve("files/a.sst"));
+        archive(11, 30);
+
+        assertPlan(planner().at(revision(28)), intact, 30);
+    }
+
+    @Test
+    void shouldSayWhyAMomentCannotBeRestoredAndWhatCan() throws IOException {
+        backup(10);
+        archive(11, 20);
+        backup(40);
+        archive(41, 50);
+
+        String ranges = "\n  cluster a: revision 10 at " + second(10) + " to revision 20 at " + second(20)
+                + "\n  cluster a: revision 40 at";
+        assertRefused(() -> planner().at(revision(9)), "revision 9 cannot be restored", "before the first", ranges);
+        assertRefused(() -> planner().at(time(21)), "in a gap", ranges);
+        assertRefused(() -> planner().at(revision(39)), "in a gap", ranges);
+        assertRefused(() -> planner().at(time(51)), "after the last write", ranges);
+    }
+
+    @Test
+    void shouldRestoreOnlyTheMomentsOfBackupsWithoutALog() throws IOException {
+        assertRefused(() -> planner().at(time(10)), "there is no intact backup in " + directory);
+        Path first = backup(10);
+        Path second = backup(20);
+
+        assertPlan(planner().at(time(10)), first);
+        assertPlan(planner().latest(), second);
+        assertRefused(() -> planner().at(revision(15)), "only the backups' own moments", "revision 20 at");
+    }
+
+    @Test
+    void shouldNotDropTheLogBehindAGapByItself() throws IOException {
+        Path backup = backup(10);
+        archive(11, 20);
+        archive(31, 40);
+
+        assertRefused(() -> planner().latest(), "goes on to revision 40", "entry 21", "--at=" + second(20));
+        assertRefused(() -> planner().at(time(35)), "missing or damaged");
+        assertPlan(planner().at(time(20)), backup, 20);
+    }
+
+    @Test
+    void shouldKnowTheRevisionsBehindAGapAndOfOtherClusters() throws IOException {
+        Path named = backup(10);
+        archive(31, 40);
+        assertEquals(40, planner(named).highestArchivedRevision());
+
+        backup(COPY, 50, 1000, restoredIn(45));
+        archive(COPY, 51, 60, 1010, 60);
+        assertEquals(1010, planner(named).highestArchivedRevision());
+    }
+
+    @Test
+    void shouldSayWhatANamedBackupLeavesOutAndBeginWithIt() throws IOException {
+        Path named = backup(10);
+        assertEquals(Optional.empty(), planner(named).logLeftOut());
+        Path later = backup(25);
+        archive(11, 30);
+
+        assertTrue(planner(named).logLeftOut().orElseThrow().contains("--at=" + second(30)));
+        assertPlan(planner(named).at(time(30)), named, 30);
+        assertRefused(() -> planner(later).at(time(20)), "before that backup");
+    }
+
+    @Test
+    void shouldRestoreAgainToAMomentOfEitherClusterAfterARestore() throws IOException {
+        Path old = backup(10);
+        archive(11, 40);
+        Path restored = backup(COPY, 50, 1000, restoredIn(45));
+        archive(COPY, 51, 60, 1010, 60);
+
+        assertPlan(planner().at(time(30)), old, 40);
+        assertPlan(planner().at(time(55)), restored, 60);
+        assertPlan(planner().latest(), restored, 60);
+    }
+
+    @Test
+    void shouldRefuseAMomentOnTwoLineagesUnlessOneIsNamed() throws IOException {
+        Path original = backup(10);
+        archive(11, 70);
+        Path copy = backup(COPY, 50, 1000, restoredIn(45));
+        archive(COPY, 51, 60, 1010, 60);
+
+        assertRefused(() -> planner().at(time(55)), original + "  (cluster a)", copy + "  (cluster b)");
+        assertRefused(() -> planner().latest(), "ran at the same time");
+        assertPlan(planner(copy).at(time(55)), copy, 60);
+        assertPlan(planner().at(revision(55)), original, 70);
+    }
+
+    @Test
+    void shouldNotTakeACopyBecauseTheOriginalHasAGap() throws IOException {
+        backup(10);
+        backup(70);
+        backup(COPY, 50, 1000, restoredIn(45));
+        archive(COPY, 51, 60, 1010, 60);
+
+        assertRefused(() -> planner().at(time(55)), "ran at the same time");
+    }
+
+    @Test
+    void shouldNotTakeAnUnrelatedCluster() throws IOException {
+        backup(10);
+        backup(COPY, 50, 1000);
+        archive(COPY, 51, 60, 1010, 60);
+
+        assertRefused(() -> planner().at(time(55)), "unrelated");
+    }
+
+    @Test
+    void shouldFeedManyFilesInOrder() throws Exception {
+        backup(10);
+        for (int entry = 11; entry <= 40; entry++) {
+            archive(entry, entry);
+        }
+        try (ArchiveReader feed = new ArchiveReader(archive(CLUSTER), planner().latest())) {
+            for (int entry = 11; entry <= 40; entry++) {
+                assertEquals(entry, feed.next().getFirstIndex());
+            }
+        }
+    }
+
+    @Test
+    void shouldSayHowFarTheLogIsIntactAndRememberACutFile() throws IOException {
+        Path backup = backup(10);
+        archive(11, 20);
+        Path cut = Files.write(archive(21, 30), new byte[3]);
+        ToolException failure;
+        try (ArchiveReader feed = new ArchiveReader(archive(CLUSTER), planner().latest())) {
+            feed.next();
+            failure = assertThrows(ToolException.class, feed::next);
+        }
+
+        assertTrue(failure.getMessage().contains(cut + ": "), failure.getMessage());
+        assertTrue(failure.getMessage().endsWith("--at=" + second(20) + " restores up to revision 20"));
+        assertRefused(() -> planner().latest(), "entry 21 is missing or damaged");
+        assertPlan(planner().at(time(20)), backup, 20);
+    }
+}

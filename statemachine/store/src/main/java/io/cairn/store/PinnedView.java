@@ -1,0 +1,277 @@
+package io.cairn.store;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.Keys;
+import io.cairn.store.auth.Access;
+import io.cairn.store.auth.AuthTable;
+import io.cairn.store.auth.AuthView;
+import io.cairn.store.command.Operation.Range;
+import io.cairn.store.command.Operation.Txn;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.command.Versions;
+import io.cairn.store.engine.CountAhead;
+import io.cairn.store.engine.Database;
+import io.cairn.store.engine.EventScan;
+import io.cairn.store.engine.LineageRow;
+import io.cairn.store.engine.ReadSnapshot;
+import io.cairn.store.engine.Rows;
+import io.cairn.store.engine.StateHash;
+import io.cairn.store.engine.StoreMetadata;
+import io.cairn.store.kv.HashResult;
+import io.cairn.store.kv.HistoryCursor;
+import io.cairn.store.kv.HistoryHash;
+import io.cairn.store.kv.KeyHistory;
+import io.cairn.store.kv.Query;
+import io.cairn.store.kv.RevisionTimes;
+import io.cairn.store.kv.TxnPlan;
+import io.cairn.store.logs.LogView;
+import io.cairn.store.machine.OwnKeyReader;
+import io.cairn.store.model.Alarm;
+import io.cairn.store.model.BackupStatus;
+import io.cairn.store.model.CheckStatus;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Event;
+import io.cairn.store.model.Events;
+import io.cairn.store.model.Invitation;
+import io.cairn.store.model.KeyChange;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.Lease;
+import io.cairn.store.model.Member;
+import io.cairn.store.model.PageRequest;
+import io.cairn.store.model.Principal;
+import io.cairn.store.model.Restore;
+import io.cairn.store.offline.UserDataExport;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** One reader's reference to a published state. */
+public final class PinnedView implements View {
+    private final ReadSnapshot pin;
+    private final StoreMetadata metadata;
+    private final Access access;
+    private final Rows rows;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    /** Takes over one retained reference of the pin. */
+    PinnedView(Published published) {
+        this.pin = published.pin();
+        this.metadata = published.metadata();
+        this.access = published.access();
+        this.rows = pin.rows(metadata);
+    }
+
+    @Override
+    public long revision() {
+        return metadata.revision();
+    }
+
+    @Override
+    public long compactedRevision() {
+        return metadata.compactedRevision();
+    }
+
+    @Override
+    public EntryId lastEntry() {
+        return metadata.lastEntry();
+    }
+
+    @Override
+    public long timeMillis() {
+        return metadata.timeMillis();
+    }
+
+    @Override
+    public int checksum() {
+        return metadata.checksum();
+    }
+
+    @Override
+    public Outcome range(Range range) {
+        return Query.run(rows(), range);
+    }
+
+    @Override
+    public Outcome scan(Range range, Consumer<KeyValue> candidates) {
+        return Query.scan(rows(), range, candidates);
+    }
+
+    @Override
+    public Outcome page(PageRequest page) {
+        return Query.page(rows(), page);
+    }
+
+    @Override
+    public boolean countAhead() {
+        return CountAhead.step(pin);
+    }
+
+    @Override
+    public Outcome branch(Txn txn) {
+        TxnPlan plan = TxnPlan.of(rows(), txn);
+        Outcome.Reason reason = plan.rejection(rows);
+        return reason == null
+                ? new Outcome.Txn(revision(), plan.succeeded(), List.of())
+                : new Outcome.Rejected(revision(), reason);
+    }
+
+    @Override
+    public Outcome.@Nullable Reason denial(@Nullable Principal principal, RequiredPermission permission) {
+        return access.denial(rows(), principal, permission);
+    }
+
+    @Override
+    public Object usersAndRoles() {
+        return access;
+    }
+
+    @Override
+    public HashResult hash(long revision) {
+        return HistoryHash.of(rows(), revision);
+    }
+
+    @Override
+    public int stateHash(LongConsumer throttle) {
+        return StateHash.of(pin, rows(), throttle);
+    }
+
+    @Override
+    public UserDataUsage usage() {
+        return UserDataUsage.read(rows().userData());
+    }
+
+    @Override
+    public UserDataExport exportUserData() {
+        return new UserDataExport(rows(), metadata);
+    }
+
+    @Override
+    public HistoryCursor history() {
+        return new HistoryCursor(rows());
+    }
+
+    @Override
+    public AuthView auth() {
+        return new AuthTable(rows().meta());
+    }
+
+    @Override
+    public LogView logs() {
+        return new LogView(() -> rows().userData());
+    }
+
+    @Override
+    public RevisionTimes times() {
+        return new RevisionTimes(rows());
+    }
+
+    @Override
+    public Keys machineKeys() {
+        return new OwnKeyReader(rows().userData());
+    }
+
+    @Override
+    public Versions versions() {
+        return metadata.versions();
+    }
+
+    @Override
+    public Events events(long from, long to, Events.Limits limits) {
+        return EventScan.read(rows(), from, to, limits);
+    }
+
+    @Override
+    public void events(long revision, Consumer<Event> visitor) {
+        EventScan.visit(rows(), revision, visitor);
+    }
+
+    @Override
+    public @Nullable KeyValue previous(Event event) {
+        return EventScan.previous(rows(), event);
+    }
+
+    @Override
+    public List<KeyChange> changes(Bytes key, long revision, int limit) {
+        return KeyHistory.read(rows(), key, revision, limit);
+    }
+
+    @Override
+    public Configuration configuration() {
+        return metadata.clusterMetadata().configuration();
+    }
+
+    @Override
+    public List<Member> members() {
+        return metadata.clusterMetadata().allMembers();
+    }
+
+    @Override
+    public List<Invitation> invitations() {
+        return metadata.clusterMetadata().invitations();
+    }
+
+    @Override
+    public List<Alarm> alarms() {
+        return metadata.clusterMetadata().alarms();
+    }
+
+    @Override
+    public BackupStatus backups() {
+        return metadata.clusterMetadata().backups();
+    }
+
+    @Override
+    public CheckStatus checks() {
+        return metadata.clusterMetadata().checks();
+    }
+
+    @Override
+    public List<Restore> lineage() {
+        return LineageRow.read(rows());
+    }
+
+    @Override
+    public @Nullable Lease lease(long id) {
+        return rows().leases().get(id);
+    }
+
+    @Override
+    public void leaseKeys(long id, Consumer<Bytes> visitor) {
+        rows().leases().keys(id, key -> {
+            visitor.accept(key);
+            return true;
+        });
+    }
+
+    @Override
+    public void leases(Consumer<Lease> visitor) {
+        rows().leases().all(visitor);
+    }
+
+    /** Raw row access for store internals. */
+    public Rows rows() {
+        if (closed.get()) {
+            throw new IllegalStateException("the view is closed");
+        }
+        return rows;
+    }
+
+    public ReadSnapshot pin() {
+        return pin;
+    }
+
+    public Database database() {
+        return pin.database();
+    }
+
+    @Override
+    public void close() {
+        if (closed.compareAndSet(false, true)) {
+            pin.release();
+        }
+    }
+}

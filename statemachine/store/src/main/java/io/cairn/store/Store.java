@@ -1,0 +1,636 @@
+package io.cairn.store;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.statemachine.StateMachine;
+import io.cairn.store.auth.Access;
+import io.cairn.store.cluster.AlarmRules;
+import io.cairn.store.cluster.ClusterMetadata;
+import io.cairn.store.cluster.ClusterState;
+import io.cairn.store.cluster.DedupTable;
+import io.cairn.store.command.Batch;
+import io.cairn.store.command.BatchResult;
+import io.cairn.store.command.Versions;
+import io.cairn.store.engine.Collector;
+import io.cairn.store.engine.Database;
+import io.cairn.store.engine.MetaRows;
+import io.cairn.store.engine.Overlay;
+import io.cairn.store.engine.ReadSnapshot;
+import io.cairn.store.engine.RecentChecksums;
+import io.cairn.store.engine.Rows;
+import io.cairn.store.engine.StoreMetadata;
+import io.cairn.store.engine.Writer;
+import io.cairn.store.entry.EntryLimit;
+import io.cairn.store.kv.RevisionTimes;
+import io.cairn.store.model.Alarm;
+import io.cairn.store.model.CallId;
+import io.cairn.store.model.CheckStatus;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.CrashPoint;
+import io.cairn.store.model.DedupEntry;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.model.TokenKey;
+import io.cairn.store.offline.Inspection;
+import io.cairn.store.rocksdb.Generations;
+import io.cairn.store.rocksdb.RocksFailures;
+import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.rocksdb.TableScrub;
+import io.cairn.store.row.Family;
+import io.cairn.store.row.RowTable;
+import io.cairn.store.row.UserDataRows;
+import io.cairn.store.session.RecentRejections;
+import io.cairn.store.timer.Timers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Checkpoint;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The replicated state, in one RocksDB. Each applied entry is written as one batch that includes the entry's position,
+ * so a crash always recovers to a consistent state at a known position.
+ *
+ * <p>Methods marked "apply thread" must not run concurrently with each other; all others are thread-safe. If any method
+ * throws a {@link io.cairn.store.model.FaultException}, the process must stop.
+ */
+public final class Store implements ReplicatedState {
+    private static final Set<Family> ALL = EnumSet.allOf(Family.class);
+    private static final Set<Family> USER_DATA = EnumSet.of(Family.USER_DATA);
+
+    /** The families whose tables count against the quota. */
+    private static final Set<Family> QUOTA_TABLES = EnumSet.of(Family.HISTORY, Family.INDEX, Family.LEASE, Family.META);
+
+    /** Without the meta family: each entry overwrites the same few rows, and a flush drops the old ones. */
+    private static final Set<Family> QUOTA_MEMTABLES = EnumSet.of(Family.HISTORY, Family.INDEX, Family.LEASE);
+
+    private static final String TABLE_BYTES = "rocksdb.live-sst-files-size";
+    private static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Store.class);
+
+    private final StoreOptions options;
+    private final long entryBytesMax;
+    private final Generations generations;
+
+    /** Databases that an install has replaced, and that are not deleted yet. */
+    private final AtomicInteger retiring = new AtomicInteger();
+
+    private final RecentRejections rejections = new RecentRejections();
+    private final Writer writer = new Writer();
+    private final RecentChecksums checksums = new RecentChecksums();
+    private final ReadOptions lookups = new ReadOptions();
+    private Database database;
+    /** The metadata in the database; differs from the published metadata only in its position. */
+    private StoreMetadata metadata;
+
+    private Access access;
+    // Every entry needs these two and few change them, so they are kept in memory.
+    private EntryLimit entryLimit;
+    private volatile long nextDueMillis;
+
+    private @Nullable StateMachine stateMachine;
+    private Consumer<CallId> machineCalls = call -> {};
+    private volatile @Nullable Published published;
+    private volatile @Nullable PublishListener listener;
+    private volatile AppendListener appendListener = logs -> {};
+
+    private Store(StoreOptions options, long entryBytesMax, Generations generations, Database database)
+            throws IOException {
+        this.options = options;
+        this.entryBytesMax = entryBytesMax;
+        this.generations = generations;
+        this.database = database;
+        this.metadata = load(database, generations.live());
+        this.access = access(database);
+        this.entryLimit = readEntryLimit();
+        this.nextDueMillis = readNextDue();
+        publish(new Published(new ReadSnapshot(database), metadata, access));
+    }
+
+    /**
+     * Opens the store in a directory, creating it if necessary.
+     *
+     * @throws IOException when another process has it open, it cannot be read, or it has a format that this build does not run at
+     */
+    public static Store open(Path directory, StoreOptions options) throws IOException {
+        return open(directory, options, EntryLimit.BYTES_MIN);
+    }
+
+    /** For tests: assumes this {@link EntryLimit} of members that have not published theirs. */
+    static Store open(Path directory, StoreOptions options, long entryBytesMax) throws IOException {
+        Generations generations = Generations.open(directory);
+        boolean create = !Generations.hasTables(generations.live());
+        Database database = Database.open(generations.live(), options, create);
+        try {
+            generations.removeOthers();
+            return new Store(options, entryBytesMax, generations, database);
+        } catch (IOException | RuntimeException | Error e) {
+            database.release();
+            throw e;
+        }
+    }
+
+    private StoreMetadata load(Database from, Path where) throws IOException {
+        Rows rows = new Rows(from, lookups, null, 0, 0);
+        MetaRows.checkFormat(rows, where.toString());
+        StoreMetadata read = MetaRows.read(rows);
+        if (read.equals(StoreMetadata.EMPTY)) {
+            writer.writeFormat(from);
+        }
+        return read;
+    }
+
+    private Access access(Database from) {
+        return Access.of(new Rows(from, lookups, null, 0, 0).meta());
+    }
+
+    private EntryLimit readEntryLimit() {
+        return EntryLimit.of(stored().meta(), metadata.clusterMetadata().configuration(), entryBytesMax);
+    }
+
+    private long readNextDue() {
+        RowTable table = stored().userData();
+        ClusterMetadata clusterMetadata = metadata.clusterMetadata();
+        return Math.min(
+                AlarmRules.allowsTimers(clusterMetadata)
+                        ? Timers.nextDue(table, UserDataRows.MACHINE_TIMER)
+                        : Timers.NEVER,
+                AlarmRules.allowsExpiry(clusterMetadata)
+                        ? Timers.nextDue(table, UserDataRows.LOG_EXPIRY)
+                        : Timers.NEVER);
+    }
+
+    private Rows stored() {
+        return new Rows(database, lookups, null, metadata.revision(), metadata.compactedRevision());
+    }
+
+    /** Registers the application's state machine. Call before the first entry is applied. */
+    public void use(StateMachine machine) {
+        use(machine, call -> {});
+    }
+
+    /** @param calls told of each command and timer, just before the machine gets it */
+    public void use(StateMachine machine, Consumer<CallId> calls) {
+        stateMachine = machine;
+        machineCalls = calls;
+    }
+
+    @Override
+    public EntryId lastEntry() {
+        return metadata.lastEntry();
+    }
+
+    /** For tests: applies an entry with a single batch and no time. */
+    public BatchResult apply(EntryId entryId, Batch batch) {
+        return apply(entryId, 0, List.of(batch)).get(0);
+    }
+
+    @Override
+    public List<BatchResult> apply(EntryId entryId, long timeMillis, List<Batch> batches) {
+        return apply(entryId, timeMillis, batches, Long.MAX_VALUE);
+    }
+
+    /**
+     * Applies an entry only until a timer or command has made the given revision. The rest of the entry is lost, so
+     * the store can then seed a new cluster, but not follow this log any further. Apply thread.
+     */
+    public void applyUpTo(long revision, EntryId entryId, long timeMillis, List<Batch> batches) {
+        apply(entryId, timeMillis, batches, revision);
+    }
+
+    private List<BatchResult> apply(EntryId entryId, long timeMillis, List<Batch> batches, long lastRevision) {
+        if (covers(entryId)) {
+            return Collections.nCopies(batches.size(), new BatchResult.Skipped(BatchResult.SkipReason.COVERED));
+        }
+        Rows stored = current().pin().rows(metadata);
+        Overlay overlay = new Overlay(stored);
+        StoreMetadata entry = metadata.at(entryId, timeMillis);
+        Execution execution = new Execution(overlay, entry, access, entryLimit, stateMachine, machineCalls, rejections);
+        if (nextDueMillis <= entry.timeMillis()) {
+            execution.fireTimers(lastRevision);
+        }
+        DedupTable origins = metadata.origins();
+        List<BatchResult> applied = new ArrayList<>(batches.size());
+        for (Batch batch : batches) {
+            BatchResult.SkipReason rejected = origins.skipReason(batch);
+            if (rejected != null) {
+                applied.add(new BatchResult.Skipped(rejected));
+            } else {
+                applied.add(new BatchResult.Executed(execution.execute(batch, lastRevision)));
+                origins = origins.with(
+                        new DedupEntry(batch.origin(), batch.incarnation(), batch.nonce(), batch.sequence()));
+            }
+        }
+        boolean accessChanged = access != execution.access();
+
+        access = execution.access();
+        UserDataUsage.update(overlay.userData(), stored.userData());
+        StoreMetadata after = entry.withRevisions(overlay.revision(), overlay.compactedRevision())
+                .with(execution.clusterMetadata(), origins)
+                .with(execution.versions());
+        RevisionTimes.record(overlay.meta(), metadata, after);
+        write(overlay, after);
+
+        if (accessChanged || !execution.appended().isEmpty()) {
+            appendListener.appended(accessChanged ? null : execution.appended());
+        }
+        return applied;
+    }
+
+    @Override
+    public void applyConfiguration(EntryId entryId, Configuration configuration) {
+        if (covers(entryId)) {
+            return;
+        }
+        ClusterMetadata clusterMetadata = metadata.clusterMetadata().with(configuration);
+        DedupTable origins = metadata.origins().with(clusterMetadata);
+        write(null, metadata.at(entryId).with(clusterMetadata, origins));
+    }
+
+    private boolean covers(EntryId entryId) {
+        return entryId.index() <= metadata.lastEntry().index();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // An unchanged membership is the same object.
+    private void write(@Nullable Overlay state, StoreMetadata after) {
+        StoreMetadata written = writer.write(database, state, metadata, after);
+        CrashPoint.ENTRY_WRITTEN.reached();
+        boolean membershipChanged = after.clusterMetadata() != metadata.clusterMetadata();
+        metadata = written;
+        if (membershipChanged || (state != null && EntryLimit.isChangedBy(state.meta()))) {
+            entryLimit = readEntryLimit();
+        }
+        if (membershipChanged || (state != null && Timers.isNextDueChangedBy(state.userData()))) {
+            nextDueMillis = readNextDue();
+        }
+        publish(new Published(current().pin().next(state), metadata, access));
+    }
+
+    @Override
+    public void advance(EntryId entryId) {
+        Published now = published;
+        if (now != null && entryId.index() > now.metadata().lastEntry().index()) {
+            published = new Published(now.pin(), now.metadata().at(entryId), now.access());
+        }
+    }
+
+    private void publish(Published next) {
+        checksums.add(metadata.lastEntry().index(), metadata.checksum());
+        Published last = published;
+        published = next;
+        if (last != null) {
+            last.pin().release();
+            notifyListener(last, next);
+        }
+    }
+
+    private void notifyListener(Published last, Published next) {
+        StoreMetadata before = last.metadata();
+        StoreMetadata after = next.metadata();
+        PublishListener current = listener;
+        boolean changed = before.revision() != after.revision()
+                || before.compactedRevision() != after.compactedRevision()
+                || last.access() != next.access();
+        if (current != null && changed) {
+            current.published(after.revision(), after.compactedRevision());
+        }
+    }
+
+    /** Sets the listener for new revisions and compactions, replacing any previous one. */
+    public void listen(PublishListener listener) {
+        this.listener = listener;
+    }
+
+    /** Sets the listener for new records, replacing any previous one. */
+    public void listenToAppends(AppendListener listener) {
+        this.appendListener = listener;
+    }
+
+    /** The newest published state, to be closed by the caller. */
+    public View view() {
+        return pinned();
+    }
+
+    private PinnedView pinned() {
+        while (true) {
+            Published now = current();
+            if (now.pin().retain()) {
+                return new PinnedView(now);
+            }
+            Thread.onSpinWait();
+        }
+    }
+
+    /** Position of the newest published state: the last applied entry, whether it changed anything or not. */
+    public EntryId published() {
+        return current().metadata().lastEntry();
+    }
+
+    @Override
+    public ClusterState cluster() {
+        return current().metadata();
+    }
+
+    /** The active alarms in the newest published state. Cheap. */
+    public List<Alarm> alarms() {
+        return current().metadata().clusterMetadata().alarms();
+    }
+
+    /** The status of the full checks in the newest published state. Cheap. */
+    public CheckStatus checks() {
+        return current().metadata().clusterMetadata().checks();
+    }
+
+    /** The token signing key in the newest published state; null if authentication is off. Cheap. */
+    public @Nullable TokenKey tokenKey() {
+        return current().access().tokenKey();
+    }
+
+    /** The active versions in the newest published state. Cheap. */
+    public Versions versions() {
+        return current().metadata().versions();
+    }
+
+    /** The time of the newest published state, in milliseconds since the epoch; 0 before the first entry with commands. */
+    public long timeMillis() {
+        return current().metadata().timeMillis();
+    }
+
+    @Override
+    public long nextDueMillis() {
+        return nextDueMillis;
+    }
+
+    @Override
+    public Map<Long, Long> entryLimits() {
+        try (PinnedView view = pinned()) {
+            return EntryLimit.byMember(view.rows().meta());
+        }
+    }
+
+    /** The running checksums, which are equal on peers that have applied an entry and all earlier ones alike. */
+    public RecentChecksums checksums() {
+        return checksums;
+    }
+
+    /** Revision of the newest published state. */
+    public long revision() {
+        return current().metadata().revision();
+    }
+
+    /** A peer's batch deduplication row in the newest published state; null if it is not a member. */
+    public @Nullable DedupEntry dedupEntry(long id) {
+        return current().metadata().origins().row(id);
+    }
+
+    private Published current() {
+        Published now = published;
+        if (now == null) {
+            throw new IllegalStateException("the store is closed");
+        }
+        return now;
+    }
+
+    @Override
+    public void writeCheckpoint(Path directory) throws IOException {
+        try (PinnedView view = pinned();
+                Checkpoint checkpoint = Checkpoint.create(view.database().rocks())) {
+            // The checkpoint's own flush waits until it would not stall writes, which may never happen under load.
+            view.database().flush();
+            checkpoint.createCheckpoint(directory.toAbsolutePath().toString());
+        } catch (RocksDBException e) {
+            throw new IOException("cannot write a snapshot to " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public boolean install(Path files) throws IOException {
+        EntryId offered = Inspection.of(files).state().lastEntry();
+        if (offered.index() <= metadata.lastEntry().index()) {
+            LOG.info("not installing files at {}: the store is at {}", offered, metadata.lastEntry());
+            return false;
+        }
+        Path next = generations.next();
+        DurableFiles.delete(next);
+        Generations.copyFiles(files, Files.createDirectory(next), true);
+        CrashPoint.INSTALL_CLONED.reached();
+        DurableFiles.sync(DurableFiles.parent(next));
+        Database replacement = Database.open(next, options, false);
+        Path retired = generations.live();
+        StoreMetadata read;
+        try {
+            read = load(replacement, next);
+            CrashPoint.INSTALL_OPENED.reached();
+            generations.advance();
+            CrashPoint.INSTALL_IN_CHARGE.reached();
+        } catch (IOException | RuntimeException e) {
+            replacement.release();
+            throw e;
+        }
+        swap(replacement, read, retired);
+        return true;
+    }
+
+    private void swap(Database replacement, StoreMetadata read, Path retired) {
+        Database old = database;
+        database = replacement;
+        metadata = read;
+        Published last = current();
+        EntryId entryId = last.metadata().lastEntry().compareTo(read.lastEntry()) > 0
+                ? last.metadata().lastEntry()
+                : read.lastEntry();
+        access = access(replacement);
+        entryLimit = readEntryLimit();
+        nextDueMillis = readNextDue();
+        publish(new Published(new ReadSnapshot(replacement), read.at(entryId), access));
+        appendListener.appended(null);
+        try {
+            retiring.incrementAndGet();
+            old.retire(() -> {
+                delete(retired);
+                retiring.decrementAndGet();
+            });
+        } catch (RocksDBException e) {
+            throw RocksFailures.writing(e);
+        }
+    }
+
+    private static void delete(Path directory) {
+        try {
+            DurableFiles.delete(directory);
+        } catch (IOException e) {
+            LOG.warn("cannot delete {}; the next start tries again", directory, e);
+        }
+    }
+
+    /**
+     * Deletes history rows that the published compaction made unreachable, resuming where the last call stopped, even
+     * after a crash. One caller at a time; may run concurrently with any other method.
+     *
+     * @param maxRows approximate limit on rows examined, excluding a key's older rows that are deleted with it
+     * @return the number of rows examined; 0 if there was nothing to do
+     */
+    public int collectGarbage(int maxRows) {
+        return collectGarbage(maxRows, () -> Long.MAX_VALUE);
+    }
+
+    /**
+     * Like {@link #collectGarbage(int)}, but does nothing while events of compacted revisions are still unread.
+     *
+     * @param delivered the revision up to which events have been read
+     * @return -1 if such events are still unread
+     */
+    public int collectGarbage(int maxRows, LongSupplier delivered) {
+        try (PinnedView view = pinned();
+                Collector collector = new Collector(view.database(), view.revision(), view.compactedRevision())) {
+            return delivered.getAsLong() < view.compactedRevision() ? -1 : collector.collect(maxRows);
+        }
+    }
+
+    /**
+     * What counts against the quota: the uncompacted keys, on disk and in memtables, and the live {@link #usage}. Excludes
+     * the latest family, which only speeds up reads and may hold second copies of values, so that a quota holds as much data as in etcd. Quick.
+     */
+    public long bytes() {
+        return quotaBytes(TABLE_BYTES);
+    }
+
+    /** Estimated size excluding deleted data; at most {@link #bytes}. */
+    public long bytesInUse() {
+        return Math.min(bytes(), quotaBytes("rocksdb.estimate-live-data-size"));
+    }
+
+    private long quotaBytes(String tableProperty) {
+        return sum(tableProperty, QUOTA_TABLES) + sum(MEMTABLE_BYTES, QUOTA_MEMTABLES) + usage().bytes();
+    }
+
+    /** All tables and memtables, with all copies and whatever is dead. */
+    public long bytesOnDisk() {
+        return sum(TABLE_BYTES, ALL) + sum(MEMTABLE_BYTES, ALL);
+    }
+
+    /** What the logs and the state machine hold in the newest published state. Costs one lookup. */
+    public UserDataUsage usage() {
+        try (PinnedView view = pinned()) {
+            return view.usage();
+        }
+    }
+
+    /** The part of {@link #bytesOnDisk} that holds the {@link #usage}, including what is trimmed or overwritten. */
+    public long userDataBytesOnDisk() {
+        return sum(TABLE_BYTES, USER_DATA) + sum(MEMTABLE_BYTES, USER_DATA);
+    }
+
+    private long sum(String property, Set<Family> families) {
+        try (PinnedView view = pinned()) {
+            return view.database().sum(property, families);
+        } catch (RocksDBException e) {
+            throw RocksFailures.reading(e);
+        }
+    }
+
+    @Override
+    public void verify() {
+        verify(bytes -> {});
+    }
+
+    /**
+     * Like {@link #verify()}. Reads past the block cache and, where the file system allows it, past the page cache. Keeps
+     * neither dead rows nor dead tables on the disk.
+     *
+     * @param throttle told the size of each table that was read; may block, or throw to give up
+     */
+    public void verify(LongConsumer throttle) {
+        Database verified;
+        try (PinnedView view = pinned()) {
+            verified = view.database();
+            verified.retain();
+        }
+        try {
+            TableScrub.run(verified.rocks(), throttle);
+        } catch (RocksDBException e) {
+            throw RocksFailures.reading(e);
+        } finally {
+            verified.release();
+        }
+    }
+
+    /** Reclaims the space of deleted data by rewriting all files. May run concurrently with any other method. */
+    public void defragment() {
+        compact(ALL);
+    }
+
+    /** Like {@link #defragment}, but only for the tables of the logs and the state machine. */
+    public void defragmentUserData() {
+        compact(USER_DATA);
+    }
+
+    private void compact(Set<Family> families) {
+        try (PinnedView view = pinned()) {
+            view.database().compact(families);
+        }
+    }
+
+    /** Makes {@link #close} lose what has not been flushed, as a crash does. */
+    public void skipLastFlush() {
+        try (PinnedView view = pinned()) {
+            view.database().skipLastFlush();
+        } catch (RocksDBException e) {
+            throw RocksFailures.writing(e);
+        }
+    }
+
+    /** Flushes and closes the store; open views keep the database open. Apply thread. */
+    @Override
+    public void close() {
+        Published last = published;
+        if (last == null) {
+            return;
+        }
+        published = null;
+        last.pin().release();
+        database.release();
+        writer.close();
+        lookups.close();
+    }
+
+    /** Call after {@link #close}. Whether the last view is closed too, so that nothing touches the directory any more. */
+    public boolean isReleased() {
+        return database.isClosed() && retiring.get() == 0;
+    }
+
+    /** Notified when a published state changes the revision, the compacted revision, or users and roles. */
+    @FunctionalInterface
+    public interface PublishListener {
+        /**
+         * Called on the apply thread once the state is visible to readers. Must be fast and must not throw.
+         *
+         * @param revision the revision of the state
+         * @param compactedRevision the compacted revision of the state; -1: never compacted
+         */
+        void published(long revision, long compactedRevision);
+    }
+
+    /** Wakes the readers that wait at the end of a log. */
+    public interface AppendListener {
+        /**
+         * Called like {@link PublishListener#published}.
+         *
+         * @param logs those that may have grown; null if a snapshot or a change of permissions may concern any reader
+         */
+        void appended(@Nullable Set<String> logs);
+    }
+}

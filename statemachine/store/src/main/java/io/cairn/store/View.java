@@ -1,0 +1,215 @@
+package io.cairn.store;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.Keys;
+import io.cairn.store.auth.AuthView;
+import io.cairn.store.command.Operation.Range;
+import io.cairn.store.command.Operation.Txn;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.command.Versions;
+import io.cairn.store.kv.HashResult;
+import io.cairn.store.kv.HistoryCursor;
+import io.cairn.store.kv.RevisionTimes;
+import io.cairn.store.logs.LogView;
+import io.cairn.store.model.Alarm;
+import io.cairn.store.model.BackupStatus;
+import io.cairn.store.model.CheckStatus;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Event;
+import io.cairn.store.model.Events;
+import io.cairn.store.model.Invitation;
+import io.cairn.store.model.KeyChange;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.Lease;
+import io.cairn.store.model.Member;
+import io.cairn.store.model.PageRequest;
+import io.cairn.store.model.Principal;
+import io.cairn.store.model.Restore;
+import io.cairn.store.offline.UserDataExport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A snapshot of the state after one entry, unaffected by later ones. Keeps its database open until its owner closes it,
+ * exactly once. Thread-safe.
+ */
+public interface View extends AutoCloseable {
+    /** The store's revision; 1 before the first change. */
+    long revision();
+
+    /** Revisions below it are gone; -1 before the first compaction. */
+    long compactedRevision();
+
+    /** The last entry that is in this view. */
+    EntryId lastEntry();
+
+    /** The latest time of an entry up to the {@link #lastEntry}, in milliseconds since the epoch; 0 if none had one. */
+    long timeMillis();
+
+    /** The running checksum of the entries up to the {@link #lastEntry}. */
+    int checksum();
+
+    /**
+     * {@link Outcome.Range}, or {@link Outcome.Rejected} for a compacted or future revision. Holds up to twice the result
+     * on the heap; use {@link #scan} where a client decides its size.
+     */
+    Outcome range(Range range);
+
+    /**
+     * Like {@link #range}, but holds nothing: the outcome has no key-values.
+     *
+     * @param candidates receives key-values in key order, and may throw. The result is the first {@link Range#resultsMax}
+     *     of them by {@link Range#comparator}. They keep their values if they are sorted by them
+     */
+    Outcome scan(Range range, Consumer<KeyValue> candidates);
+
+    /**
+     * Returns the first keys of a range, for pagination; reads at most one key beyond them.
+     *
+     * @return an {@link Outcome.Range} whose count covers only this page, or {@link Outcome.Rejected}
+     */
+    Outcome page(PageRequest page);
+
+    /**
+     * Counts some thousand keys that are not counted yet, so that the first range of a client need not. Changes no result.
+     *
+     * @return false if there is nothing to count for now
+     */
+    boolean countAhead();
+
+    /**
+     * Evaluates a transaction's guards and checks the operations of the branch taken, but runs none of them.
+     *
+     * @return an {@link Outcome.Txn} without outcomes, or {@link Outcome.Rejected}
+     */
+    Outcome branch(Txn txn);
+
+    /**
+     * Returns why this view's users and roles deny access, or null if it is allowed or authentication is off. No other
+     * method checks permissions.
+     *
+     * @param principal null if unauthenticated
+     */
+    Outcome.@Nullable Reason denial(@Nullable Principal principal, RequiredPermission permission);
+
+    /** An identity token for this view's users and roles, replaced whenever they may have changed. Cheap. */
+    Object usersAndRoles();
+
+    /**
+     * etcd's HashKV over the history up to a revision.
+     *
+     * @param revision 0: the current one
+     */
+    HashResult hash(long revision);
+
+    /** CRC-32C over all that a client can read, equal on peers that are at the same entry. Reads everything. */
+    default int stateHash() {
+        return stateHash(bytes -> {});
+    }
+
+    /**
+     * Like {@link #stateHash()}. Adds nothing to the block cache.
+     *
+     * @param throttle told the size of each row that was read; may block, or throw to give up
+     */
+    int stateHash(LongConsumer throttle);
+
+    /** Costs one lookup. */
+    UserDataUsage usage();
+
+    /** The caller must close it before the view. */
+    UserDataExport exportUserData();
+
+    /** A cursor over all retained changes. The caller must close it before the view. */
+    HistoryCursor history();
+
+    /** Usable until the view is closed. */
+    AuthView auth();
+
+    /** Usable until the view is closed. */
+    LogView logs();
+
+    /** Usable until the view is closed. */
+    RevisionTimes times();
+
+    /** The keys of the state machine, for a query. They must not be used once the view is closed. */
+    Keys machineKeys();
+
+    Versions versions();
+
+    /**
+     * Returns the events between two revisions, up to the limits. The cost is proportional to the result. At the
+     * compacted revision itself, only events that are still the newest for their key may remain.
+     *
+     * @param from the first revision; yields {@link Events.Compacted} if some of its events may already be deleted
+     * @param to inclusive; capped at {@link #revision}
+     */
+    Events events(long from, long to, Events.Limits limits);
+
+    /** Visits the events of a revision that {@link Events.Large} has named, in order. */
+    void events(long revision, Consumer<Event> visitor);
+
+    /**
+     * The key as it was before the revision of an event of this view; null when there was none or it is compacted
+     * away. Costs two lookups.
+     */
+    @Nullable
+    KeyValue previous(Event event);
+
+    /**
+     * The changes of a key that compaction has left, newest first. Costs a lookup for each.
+     *
+     * @param revision the newest one of interest; there are no changes if it is compacted
+     */
+    List<KeyChange> changes(Bytes key, long revision, int limit);
+
+    Configuration configuration();
+
+    /** All voters, listeners and invited members, by unsigned id. Names and client URLs are empty until published. */
+    List<Member> members();
+
+    /** The invitations of members that an operator added, whether or not they have joined. */
+    List<Invitation> invitations();
+
+    /** The active alarms, in the order they were raised. */
+    List<Alarm> alarms();
+
+    /** The status of scheduled backups. */
+    BackupStatus backups();
+
+    /** The status of the full checks. */
+    CheckStatus checks();
+
+    /** The most recent restores that led to this cluster, newest first; empty if it began without data. */
+    List<Restore> lineage();
+
+    /** Returns null if there is no such lease. */
+    @Nullable
+    Lease lease(long id);
+
+    /** Visits the live keys attached to a lease, ascending; none if there is no such lease. */
+    void leaseKeys(long id, Consumer<Bytes> visitor);
+
+    default List<Bytes> leaseKeys(long id) {
+        List<Bytes> keys = new ArrayList<>();
+        leaseKeys(id, keys::add);
+        return keys;
+    }
+
+    /** Visits all leases, by unsigned id. */
+    void leases(Consumer<Lease> visitor);
+
+    default List<Lease> leases() {
+        List<Lease> leases = new ArrayList<>();
+        leases(leases::add);
+        return leases;
+    }
+
+    @Override
+    void close();
+}

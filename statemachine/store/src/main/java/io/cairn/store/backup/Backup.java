@@ -1,0 +1,132 @@
+package io.cairn.store.backup;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.store.Store;
+import io.cairn.store.View;
+import io.cairn.store.kv.HashResult;
+import io.cairn.store.model.FaultException;
+import io.cairn.store.offline.FormatConverter;
+import io.cairn.store.offline.Seed;
+import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.snapshot.CheckedText;
+import io.cairn.store.snapshot.CorruptSnapshotException;
+import io.cairn.store.snapshot.Manifest;
+import io.cairn.store.snapshot.Snapshot;
+import io.cairn.store.snapshot.Verification;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A backup directory: a snapshot ({@code manifest} and {@code files/}), {@code state}, and {@code verified} once it
+ * has passed verification. Not thread-safe.
+ *
+ * @param verifiedMillis time of the last successful verification, in epoch milliseconds; -1 if never
+ */
+public record Backup(Path directory, Manifest manifest, BackupState state, long verifiedMillis) {
+    /** Name of the file that records the verification time. */
+    public static final String VERIFIED = "verified";
+
+    private static final String AT = "verified ";
+
+    private static final Set<String> ALWAYS = Set.of(Manifest.NAME, Snapshot.FILES, BackupState.NAME);
+
+    /**
+     * Reads a backup's metadata and checks file names and sizes, but not contents.
+     *
+     * @throws CorruptSnapshotException names the bad file
+     * @throws NoSuchFileException there is no such directory
+     */
+    public static Backup open(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            throw new NoSuchFileException(directory.toString());
+        }
+        Manifest manifest = Manifest.read(directory.resolve(Manifest.NAME));
+        BackupState state = BackupState.decode(CheckedText.read(directory.resolve(BackupState.NAME)));
+        Set<String> allowed = new HashSet<>(ALWAYS);
+        long verified = -1;
+        if (Files.exists(directory.resolve(VERIFIED))) {
+            allowed.add(VERIFIED);
+            verified = readVerified(directory.resolve(VERIFIED));
+        }
+        Verification.shape(directory, manifest, allowed);
+        return new Backup(directory, manifest, state, verified);
+    }
+
+    private static long readVerified(Path file) throws IOException {
+        String at = CheckedText.decode(VERIFIED, CheckedText.read(file), AT).get(0);
+        try {
+            return Long.parseLong(at);
+        } catch (NumberFormatException e) {
+            throw new CorruptSnapshotException(VERIFIED, "is malformed: " + e.getMessage(), e);
+        }
+    }
+
+    public Path files() {
+        return directory.resolve(Snapshot.FILES);
+    }
+
+    /**
+     * Reads all files and compares them with their checksums.
+     *
+     * @throws CorruptSnapshotException names the first bad file
+     */
+    public void checkContents() throws IOException {
+        Verification.contents(files(), manifest);
+    }
+
+    /**
+     * Opens a copy of the backup, reads it in full, and compares it with what the source peer reported. Checksums only
+     * show that the files arrived intact; this shows that they hold the right state.
+     *
+     * @param copy a store that {@link Seed} has made of {@link #files}; it is converted to this build's format first
+     * @throws CorruptSnapshotException if it fails to open or holds a different state
+     */
+    public void checkState(Path copy) throws IOException {
+        try {
+            FormatConverter.convert(copy);
+            try (Store store = Store.open(copy, StoreOptions.DEFAULTS);
+                    View view = store.view()) {
+                // The hash reads only the keys, and a table may have been damaged before its checksum was taken.
+                store.verify();
+                compare((HashResult.Hash) view.hash(0));
+            }
+        } catch (FaultException e) {
+            throw new CorruptSnapshotException(Snapshot.FILES, "do not open: " + e.getMessage(), e);
+        }
+    }
+
+    private void compare(HashResult.Hash found) throws CorruptSnapshotException {
+        boolean same = state.revision() == found.revision()
+                && state.compactedRevision() == found.compactedRevision()
+                && state.hash() == found.hash();
+        if (!same) {
+            throw new CorruptSnapshotException(
+                    Snapshot.FILES,
+                    String.format(
+                            "hold revision %d (compacted %d, hash %08x), but %s had revision %d (compacted %d, hash %08x)",
+                            found.revision(),
+                            found.compactedRevision(),
+                            found.hash(),
+                            state.peer(),
+                            state.revision(),
+                            state.compactedRevision(),
+                            state.hash()));
+        }
+    }
+
+    /** Durably records a successful verification. */
+    public void markVerified(long nowMillis) throws IOException {
+        Path next = directory.resolveSibling("." + directory.getFileName() + "." + VERIFIED);
+        Files.deleteIfExists(next);
+        Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        DurableFiles.write(next, CheckedText.encode(List.of(AT + nowMillis)));
+        DurableFiles.rename(next, directory.resolve(VERIFIED));
+        DurableFiles.sync(directory);
+    }
+}

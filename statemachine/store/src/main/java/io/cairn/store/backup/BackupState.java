@@ -1,0 +1,87 @@
+package io.cairn.store.backup;
+
+import io.cairn.store.model.Restore;
+import io.cairn.store.snapshot.CheckedText;
+import io.cairn.store.snapshot.CorruptSnapshotException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * Describes the state in a backup, as reported by the source peer. Stored in a checksummed file.
+ *
+ * @param peer name of the source peer
+ * @param revision the revision of the files, which may be later than that in their manifest
+ * @param compactedRevision the compacted revision of the files; -1 before the first compaction
+ * @param hash etcd's HashKV at the revision
+ * @param lineage the restores that led to the cluster, newest first
+ * @param timeMillis by the log's clock, the files hold nothing later; 0 if that is not known
+ */
+public record BackupState(
+        String peer, long revision, long compactedRevision, int hash, List<Restore> lineage, long timeMillis) {
+    /** Name of the file beside the manifest. */
+    public static final String NAME = "state";
+
+    private static final String[] LINES = {"cairn backup ", "peer ", "revision ", "compacted ", "hash "};
+    private static final String FORMAT = "1";
+
+    private static final String RESTORE = "restore ";
+    private static final String TIME = "time ";
+
+    public BackupState {
+        lineage = List.copyOf(lineage);
+    }
+
+    public byte[] encode() {
+        List<String> lines = new ArrayList<>(List.of(
+                LINES[0] + FORMAT,
+                LINES[1] + peer,
+                LINES[2] + revision,
+                LINES[3] + compactedRevision,
+                LINES[4] + HexFormat.of().toHexDigits(hash)));
+        for (Restore restore : lineage) {
+            lines.add(RESTORE + HexFormat.of().toHexDigits(restore.sourceCluster()) + " " + restore.sourceRevision()
+                    + " " + restore.firstRevision() + " " + restore.millis());
+        }
+        if (timeMillis != 0) {
+            lines.add(TIME + timeMillis);
+        }
+        return CheckedText.encode(lines);
+    }
+
+    private static Restore restore(String line) {
+        String[] fields = line.split(" ");
+        return new Restore(
+                HexFormat.fromHexDigitsToLong(fields[1]),
+                Long.parseLong(fields[2]),
+                Long.parseLong(fields[3]),
+                Long.parseLong(fields[4]));
+    }
+
+    static BackupState decode(byte[] bytes) throws CorruptSnapshotException {
+        List<String> values = CheckedText.decode(NAME, bytes, LINES);
+        if (!values.get(0).equals(FORMAT)) {
+            throw new CorruptSnapshotException(NAME, "has format " + values.get(0) + ", this build reads " + FORMAT);
+        }
+        try {
+            return new BackupState(
+                    values.get(1),
+                    Long.parseLong(values.get(2)),
+                    Long.parseLong(values.get(3)),
+                    HexFormat.fromHexDigits(values.get(4)),
+                    values.stream()
+                            .skip(LINES.length)
+                            .filter(line -> line.startsWith(RESTORE))
+                            .map(BackupState::restore)
+                            .toList(),
+                    values.stream()
+                            .skip(LINES.length)
+                            .filter(line -> line.startsWith(TIME))
+                            .mapToLong(line -> Long.parseLong(line.substring(TIME.length())))
+                            .findFirst()
+                            .orElse(0));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new CorruptSnapshotException(NAME, "is malformed: " + e.getMessage(), e);
+        }
+    }
+}

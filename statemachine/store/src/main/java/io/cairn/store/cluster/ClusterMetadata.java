@@ -1,0 +1,143 @@
+package io.cairn.store.cluster;
+
+import io.cairn.store.command.Command.PublishMember;
+import io.cairn.store.model.Alarm;
+import io.cairn.store.model.BackupStatus;
+import io.cairn.store.model.CheckStatus;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.Invitation;
+import io.cairn.store.model.Member;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Cluster metadata: members, invitations, active alarms, and the status of backups and checks. Immutable.
+ *
+ * @param members one row per participant, possibly more during a configuration change; sorted by unsigned id
+ * @param invitations the invitations of members that were announced before they joined, in the order of announcement
+ * @param alarms the alarms in the order they were raised
+ */
+public record ClusterMetadata(
+        Configuration configuration,
+        List<Member> members,
+        List<Invitation> invitations,
+        List<Alarm> alarms,
+        BackupStatus backups,
+        CheckStatus checks) {
+    public static final ClusterMetadata NONE = new ClusterMetadata(
+            Configuration.EMPTY, List.of(), List.of(), List.of(), BackupStatus.NONE, CheckStatus.NONE);
+
+    private static final Comparator<Member> BY_ID = (a, b) -> Long.compareUnsigned(a.id(), b.id());
+
+    public ClusterMetadata {
+        members = List.copyOf(members);
+        invitations = List.copyOf(invitations);
+        alarms = List.copyOf(alarms);
+    }
+
+    /**
+     * Ensures a row for every participant of the old and new configuration; existing rows keep their published data.
+     * Only a stable configuration removes rows, since a joint one can still be rolled back. A departing member's
+     * invitation and alarms are removed too, as nothing else would clear them.
+     */
+    public ClusterMetadata with(Configuration next) {
+        Map<Long, Participant> participants = new LinkedHashMap<>();
+        next.current().forEach(p -> participants.put(p.id(), p));
+        next.previous().forEach(p -> participants.putIfAbsent(p.id(), p));
+        List<Member> rows = new ArrayList<>();
+        participants.values().forEach(p -> rows.add(row(p)));
+        if (!next.isStable()) {
+            members.stream().filter(m -> !participants.containsKey(m.id())).forEach(rows::add);
+        }
+        rows.sort(BY_ID);
+        Predicate<Long> left = id -> next.isStable() && member(id) != null && !next.includes(id);
+        return new ClusterMetadata(
+                next,
+                rows,
+                invitations.stream().filter(i -> !left.test(i.id())).toList(),
+                alarms.stream().filter(a -> !left.test(a.member())).toList(),
+                backups,
+                checks);
+    }
+
+    private Member row(Participant participant) {
+        Member old = member(participant.id());
+        if (old != null) {
+            return new Member(old.id(), old.name(), old.peerUrls(), old.clientUrls(), participant.voter());
+        }
+        Invitation invitation = invitation(participant.id());
+        List<String> urls = invitation == null ? List.of("http://" + participant.address()) : invitation.peerUrls();
+        return new Member(participant.id(), "", urls, List.of(), participant.voter());
+    }
+
+    /** A no-op if the publisher is not in the configuration. */
+    public ClusterMetadata with(PublishMember command) {
+        if (!configuration.includes(command.id())) {
+            return this;
+        }
+        return withMembers(members.stream()
+                .map(m -> m.id() == command.id() ? published(m, command) : m)
+                .toList());
+    }
+
+    private static Member published(Member old, PublishMember command) {
+        return new Member(old.id(), command.name(), command.peerUrls(), command.clientUrls(), old.voter());
+    }
+
+    ClusterMetadata withMembers(List<Member> rows) {
+        return new ClusterMetadata(configuration, rows, invitations, alarms, backups, checks);
+    }
+
+    ClusterMetadata withInvitations(List<Invitation> rows) {
+        return new ClusterMetadata(configuration, members, rows, alarms, backups, checks);
+    }
+
+    ClusterMetadata withAlarms(List<Alarm> rows) {
+        return new ClusterMetadata(configuration, members, invitations, rows, backups, checks);
+    }
+
+    ClusterMetadata with(BackupStatus status) {
+        return new ClusterMetadata(configuration, members, invitations, alarms, status, checks);
+    }
+
+    ClusterMetadata with(CheckStatus status) {
+        return new ClusterMetadata(configuration, members, invitations, alarms, backups, status);
+    }
+
+    /** Current and invited members, sorted by unsigned id. */
+    public List<Member> allMembers() {
+        List<Member> rows = new ArrayList<>(
+                members.stream().filter(m -> configuration.includes(m.id())).toList());
+        for (Invitation invitation : pending()) {
+            rows.add(new Member(invitation.id(), "", invitation.peerUrls(), List.of(), !invitation.learner()));
+        }
+        rows.sort(BY_ID);
+        return rows;
+    }
+
+    /** Invited, and not yet in the configuration. */
+    List<Invitation> pending() {
+        return invitations.stream().filter(i -> !configuration.includes(i.id())).toList();
+    }
+
+    @Nullable
+    Member member(long id) {
+        return members.stream().filter(m -> m.id() == id).findFirst().orElse(null);
+    }
+
+    @Nullable
+    Invitation invitation(long id) {
+        return invitations.stream().filter(i -> i.id() == id).findFirst().orElse(null);
+    }
+
+    /** Whether any member has an active alarm of this type. */
+    public boolean alarmed(Alarm.Type type) {
+        return alarms.stream().anyMatch(a -> a.type() == type);
+    }
+}

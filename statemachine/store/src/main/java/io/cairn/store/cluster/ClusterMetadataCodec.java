@@ -1,0 +1,93 @@
+package io.cairn.store.cluster;
+
+import io.cairn.store.model.Alarm;
+import io.cairn.store.model.BackupStatus;
+import io.cairn.store.model.ByteReader;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.CheckStatus;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.Invitation;
+import io.cairn.store.model.Member;
+import java.util.List;
+
+/** Encodes the membership row. */
+public final class ClusterMetadataCodec {
+    private static final Alarm.Type[] ALARMS = Alarm.Type.values();
+
+    private ClusterMetadataCodec() {}
+
+    public static byte[] encode(ClusterMetadata clusterMetadata) {
+        ByteWriter out = new ByteWriter();
+        write(out, clusterMetadata.configuration().current());
+        write(out, clusterMetadata.configuration().previous());
+        out.writeVarint(clusterMetadata.members().size());
+        for (Member member : clusterMetadata.members()) {
+            out.writeFixed64(member.id()).writeText(member.name());
+            out.writeTexts(member.peerUrls());
+            out.writeTexts(member.clientUrls());
+            out.writeByte(member.voter() ? 1 : 0);
+        }
+        out.writeVarint(clusterMetadata.invitations().size());
+        for (Invitation invitation : clusterMetadata.invitations()) {
+            out.writeFixed64(invitation.id());
+            out.writeTexts(invitation.peerUrls());
+            out.writeByte(invitation.learner() ? 1 : 0).writeFixed64(invitation.claim());
+        }
+        out.writeVarint(clusterMetadata.alarms().size());
+        for (Alarm alarm : clusterMetadata.alarms()) {
+            out.writeFixed64(alarm.member()).writeByte(alarm.type().ordinal());
+            out.writeByte(alarm.automatic() ? 1 : 0);
+        }
+        out.writeVarint(clusterMetadata.backups().verifiedMillis());
+        out.writeVarint(clusterMetadata.backups().intervalMillis());
+        out.writeByte(clusterMetadata.backups().continuous() ? 1 : 0);
+        write(out, clusterMetadata.checks());
+        return out.toArray();
+    }
+
+    private static void write(ByteWriter out, CheckStatus checks) {
+        out.writeVarint(checks.index()).writeVarint(checks.begunMillis());
+        out.writeVarint(checks.reports().size());
+        checks.reports().forEach(report -> report.write(out));
+        out.writeVarint(checks.incomplete()).writeVarint(checks.completeMillis());
+    }
+
+    private static void write(ByteWriter out, List<Participant> participants) {
+        out.writeVarint(participants.size());
+        participants.forEach(
+                p -> out.writeFixed64(p.id()).writeText(p.address()).writeByte(p.voter() ? 1 : 0));
+    }
+
+    public static ClusterMetadata decode(ByteReader in) {
+        Configuration configuration = new Configuration(readParticipants(in), readParticipants(in));
+        List<Member> members = in.readList(
+                () -> new Member(in.readFixed64(), in.readText(), in.readTexts(), in.readTexts(), in.readByte() == 1));
+        List<Invitation> invitations = in.readList(
+                () -> new Invitation(in.readFixed64(), in.readTexts(), in.readByte() == 1, in.readFixed64()));
+        List<Alarm> alarms =
+                in.readList(() -> new Alarm(in.readFixed64(), alarmType(in.readByte()), in.readByte() == 1));
+        BackupStatus backups = new BackupStatus(in.readVarint(), in.readVarint(), in.readByte() == 1);
+        return new ClusterMetadata(configuration, members, invitations, alarms, backups, readChecks(in));
+    }
+
+    private static CheckStatus readChecks(ByteReader in) {
+        return new CheckStatus(
+                in.readVarint(),
+                in.readVarint(),
+                in.readList(() -> CheckStatus.Report.read(in)),
+                (int) in.readVarint(),
+                in.readVarint());
+    }
+
+    private static Alarm.Type alarmType(int code) {
+        if (code >= ALARMS.length) {
+            throw new IllegalArgumentException("unknown alarm " + code);
+        }
+        return ALARMS[code];
+    }
+
+    private static List<Participant> readParticipants(ByteReader in) {
+        return in.readList(() -> new Participant(in.readFixed64(), in.readText(), in.readByte() == 1));
+    }
+}

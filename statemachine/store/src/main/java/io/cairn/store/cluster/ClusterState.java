@@ -1,0 +1,39 @@
+package io.cairn.store.cluster;
+
+import io.cairn.store.command.Versions;
+import io.cairn.store.model.Alarm;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.DedupEntry;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Invitation;
+import io.cairn.store.model.Member;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** What the replicated state says about the cluster itself, after one entry. Immutable, so it needs no closing. */
+public interface ClusterState {
+    /** The last entry that was applied, whether it changed anything or not. */
+    EntryId lastEntry();
+
+    /** The revision of the keys. */
+    long revision();
+
+    /** The latest time of any entry, in milliseconds since the epoch; 0 before the first entry with commands. */
+    long timeMillis();
+
+    Versions versions();
+
+    /** The Raft configuration. */
+    Configuration configuration();
+
+    /** The members, including those that were added and have not started yet. */
+    List<Member> members();
+
+    List<Invitation> invitations();
+
+    List<Alarm> alarms();
+
+    /** The last batch that a member has proposed; null if it is not a member. */
+    @Nullable
+    DedupEntry dedupEntry(long id);
+}

@@ -1,0 +1,18 @@
+package io.cairn.store.command;
+
+import java.util.List;
+
+/**
+ * The ordered commands of one peer's clients, carried in a log entry. Each (origin, incarnation, sequence) is executed
+ * at most once, however often it appears in the log.
+ *
+ * @param origin Raft id of the proposing peer
+ * @param incarnation start counter of the origin's data directory; only goes up
+ * @param nonce random id of the origin's process; two processes with the same incarnation indicate a cloned directory
+ * @param sequence number of the batch within the incarnation, from 1
+ */
+public record Batch(long origin, long incarnation, long nonce, long sequence, List<Command> commands) {
+    public Batch {
+        commands = List.copyOf(commands);
+    }
+}

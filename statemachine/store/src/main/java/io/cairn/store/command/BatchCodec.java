@@ -1,0 +1,199 @@
+package io.cairn.store.command;
+
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.command.ClusterCommand.AddMember;
+import io.cairn.store.command.ClusterCommand.ReportCheck;
+import io.cairn.store.command.ClusterCommand.UpdateMember;
+import io.cairn.store.command.Command.MachineCommand;
+import io.cairn.store.command.Command.PublishMember;
+import io.cairn.store.command.Command.SessionWrite;
+import io.cairn.store.command.Command.UserCommand;
+import io.cairn.store.command.Operation.Compare;
+import io.cairn.store.command.Operation.DeleteRange;
+import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Operation.Range;
+import io.cairn.store.command.Operation.Txn;
+import io.cairn.store.model.ByteReader;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The bytes of a batch in the log.
+ *
+ * <pre>
+ * batch    = version:byte origin:fixed64 incarnation:varint nonce:fixed64 sequence:varint count:varint command*
+ * command  = 1 put | 2 deleteRange | 4 txn | 5 revision:varint | 6 publish           (tag byte first)
+ *          | 7 grant | 8 revoke | 9 expire
+ *          | 10 revision:varint | 11 user password:fixed64 command      (no other 11 in it)
+ *          | 12 body | 13 body                                  (13: may not put)
+ *          | 14 member:fixed64 bytes:varint
+ *          | 50 nonce:fixed64 | 51 slot:varint nonce:fixed64 sequence:varint operation      (no range)
+ *          | 20..28, 40, 41: see AuthCodec | 30..35: see ClusterCodec
+ *          | 60 upgrade | 61 | 62..65 as operations
+ * operation= 1 put | 2 deleteRange | 3 range | 4 txn
+ *          | 62 log expected:varint records | 63 log before:varint | 64 log retention | 65 body
+ * upgrade  = cluster:varint machine:varint name?              (no name after machine version 0)
+ * retention= records:varint bytes:varint ageMillis:varint
+ * put      = flags:byte key value lease:varint           flags: 1 prevKv, 2 ignoreValue, 4 ignoreLease
+ * delete   = flags:byte keys                             flags: 1 prevKv
+ * range    = flags:byte keys limit revision order:byte target:byte minMod maxMod minCreate maxCreate
+ *                                                        flags: 1 keysOnly, 2 countOnly; numbers: varints
+ * txn      = count compare* count operation* count operation*
+ * compare  = keys result:byte target:byte number:varint value
+ * publish  = id:fixed64 name count peerUrl* count clientUrl*
+ * grant    = id:fixed64 ttl:varint
+ * revoke   = id:fixed64
+ * expire   = id:fixed64 granted:varint term:varint
+ * keys     = 0 key | 1 start end | 2 start               (2: no end)
+ * </pre>
+ *
+ * Byte strings and UTF-8 texts have a varint length before them; enum codes are ordinals, so constants
+ * may only be appended. A new feature gets a new tag, flag, code or version, which older builds reject.
+ * Stateless and thread-safe.
+ */
+public final class BatchCodec {
+    /**
+     * Maximum transaction nesting; each level uses stack to decode and execute. etcd's limit of 128 operations per path
+     * allows 128 nested txns, plus an empty innermost one.
+     */
+    public static final int MAX_TXN_DEPTH = 129;
+
+    static final int VERSION = 1;
+
+    /** Upper bound on the tag, flags, lengths and numbers of one command or operation; see {@link #encodedSize}. */
+    private static final long COMMAND_OVERHEAD = 96;
+
+    private BatchCodec() {}
+
+    /** @throws IllegalArgumentException for transactions nested deeper than {@link #MAX_TXN_DEPTH} */
+    public static byte[] encode(Batch batch) {
+        return new BatchEncoder(batch).encode(batch);
+    }
+
+    public static Batch decode(byte[] bytes) throws MalformedBatchException {
+        return decode(ByteBuffer.wrap(bytes));
+    }
+
+    /**
+     * Reads the buffer to its limit.
+     *
+     * @throws UnknownCommandException for a version or tag of a newer build
+     * @throws MalformedBatchException for anything else that {@link #encode} cannot have made
+     */
+    public static Batch decode(ByteBuffer buffer) throws MalformedBatchException {
+        try {
+            return new BatchDecoder(new ByteReader(buffer)).decode();
+        } catch (BufferUnderflowException e) {
+            throw new MalformedBatchException("batch is truncated", e);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedBatchException("malformed batch: " + e.getMessage(), e);
+        }
+    }
+
+    /** An upper bound, without encoding, of what a command adds to a batch: close for large values. */
+    public static long encodedSize(Command command) {
+        if (command instanceof Operation operation) {
+            return sizeOf(operation);
+        }
+        if (command instanceof PublishMember member) {
+            return COMMAND_OVERHEAD
+                    + sizeOf(List.of(member.name()))
+                    + sizeOf(member.peerUrls())
+                    + sizeOf(member.clientUrls());
+        }
+        if (command instanceof AddMember add) {
+            return COMMAND_OVERHEAD + sizeOf(add.peerUrls());
+        }
+        if (command instanceof UpdateMember update) {
+            return COMMAND_OVERHEAD + sizeOf(update.peerUrls());
+        }
+        if (command instanceof ReportCheck check) {
+            return COMMAND_OVERHEAD + sizeOf(List.of(check.report().note()));
+        }
+        if (command instanceof MachineCommand own) {
+            return COMMAND_OVERHEAD + own.body().length();
+        }
+        if (command instanceof SessionWrite sessionWrite) {
+            return COMMAND_OVERHEAD + encodedSize(sessionWrite.write());
+        }
+        if (command instanceof Command.Upgrade upgrade && upgrade.machine() != null) {
+            return COMMAND_OVERHEAD + sizeOf(List.of(upgrade.machine().name()));
+        }
+        if (command instanceof AuthCommand auth) {
+            return AuthCodec.size(auth);
+        }
+        if (command instanceof UserCommand userCommand) {
+            return COMMAND_OVERHEAD + sizeOf(List.of(userCommand.by().user())) + encodedSize(userCommand.command());
+        }
+        return COMMAND_OVERHEAD;
+    }
+
+    private static long sizeOf(Operation operation) {
+        if (operation instanceof Put put) {
+            return COMMAND_OVERHEAD + put.key().length() + put.value().length();
+        }
+        if (operation instanceof DeleteRange delete) {
+            return COMMAND_OVERHEAD + delete.range().start().length() + endLength(delete.range());
+        }
+        if (operation instanceof Range range) {
+            return COMMAND_OVERHEAD + range.range().start().length() + endLength(range.range());
+        }
+        if (operation instanceof Operation.LogWrite write) {
+            long records =
+                    write instanceof Operation.Append append ? append.records().size() : 0;
+            return COMMAND_OVERHEAD + sizeOf(List.of(write.log())) + records;
+        }
+        if (operation instanceof Operation.Submit submit) {
+            return COMMAND_OVERHEAD + submit.body().length();
+        }
+        Txn txn = (Txn) operation;
+        long size = COMMAND_OVERHEAD;
+        for (Compare compare : txn.compares()) {
+            size += COMMAND_OVERHEAD + compare.range().start().length() + endLength(compare.range());
+            size += compare.value().length();
+        }
+        for (Operation inner : txn.success()) {
+            size += sizeOf(inner);
+        }
+        for (Operation inner : txn.failure()) {
+            size += sizeOf(inner);
+        }
+        return size;
+    }
+
+    /** A single key is written without its end: a request for a key of 1 MiB must not count as two. */
+    private static long endLength(KeyRange range) {
+        return range.end() == null || range.isSingle() ? 0 : range.end().length();
+    }
+
+    /** A character is at most three bytes of UTF-8. */
+    private static long sizeOf(List<String> texts) {
+        return texts.stream().mapToLong(text -> 10L + 3L * text.length()).sum();
+    }
+
+    /**
+     * A truncated or garbled batch. The leader rejects it when another peer proposes it; at apply time it causes a
+     * {@link io.cairn.store.model.FaultException}.
+     */
+    public static sealed class MalformedBatchException extends Exception permits UnknownCommandException {
+        private static final long serialVersionUID = 1L;
+
+        MalformedBatchException(String message) {
+            super(message);
+        }
+
+        MalformedBatchException(String message, Throwable cause) {
+            super(message, cause);
+        }
+    }
+
+    /** A batch from a newer peer, with a format version or tag unknown to this build. Never skipped. */
+    public static final class UnknownCommandException extends MalformedBatchException {
+        private static final long serialVersionUID = 1L;
+
+        UnknownCommandException(String message) {
+            super(message);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.cairn.store.command;
+
+import io.cairn.store.command.BatchCodec.UnknownCommandException;
+import io.cairn.store.command.ClusterCommand.AddMember;
+import io.cairn.store.command.ClusterCommand.BeginCheck;
+import io.cairn.store.command.ClusterCommand.ClaimMember;
+import io.cairn.store.command.ClusterCommand.RecordBackup;
+import io.cairn.store.command.ClusterCommand.RemoveMember;
+import io.cairn.store.command.ClusterCommand.ReportCheck;
+import io.cairn.store.command.ClusterCommand.SetAlarm;
+import io.cairn.store.command.ClusterCommand.UpdateMember;
+import io.cairn.store.model.Alarm;
+import io.cairn.store.model.BackupStatus;
+import io.cairn.store.model.ByteReader;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.CheckStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The encoding of cluster commands within a batch.
+ *
+ * <pre>
+ * add     = 30 id:fixed64 count peerUrl* flags:byte learnersMax:varint    flags: 1 learner
+ * claim   = 31 id:fixed64 claim:fixed64
+ * remove  = 32 id:fixed64
+ * update  = 33 id:fixed64 count peerUrl*
+ * alarm   = 34 member:fixed64 type:byte flags:byte                        flags: 1 active, 2 automatic
+ * backup  = 35 good:varint every:varint                                   milliseconds; 36 if continuous
+ * check   = 37
+ * report  = 38 index:varint member:fixed64 damaged:byte hash:varint note
+ * </pre>
+ */
+final class ClusterCodec {
+    private static final Alarm.Type[] ALARMS = Alarm.Type.values();
+
+    private ClusterCodec() {}
+
+    static void write(ByteWriter out, ClusterCommand command) {
+        if (command instanceof AddMember add) {
+            out.writeByte(Tag.ADD_MEMBER).writeFixed64(add.id());
+            out.writeTexts(add.peerUrls());
+            out.writeByte(add.learner() ? Tag.LEARNER : 0).writeVarint(add.learnersMax());
+        } else if (command instanceof ClaimMember claim) {
+            out.writeByte(Tag.CLAIM_MEMBER).writeFixed64(claim.id()).writeFixed64(claim.claim());
+        } else if (command instanceof RemoveMember remove) {
+            out.writeByte(Tag.REMOVE_MEMBER).writeFixed64(remove.id());
+        } else if (command instanceof UpdateMember update) {
+            out.writeByte(Tag.UPDATE_MEMBER).writeFixed64(update.id());
+            out.writeTexts(update.peerUrls());
+        } else if (command instanceof SetAlarm set) {
+            Alarm alarm = set.alarm();
+            int flags = (set.active() ? Tag.ACTIVE : 0) | (alarm.automatic() ? Tag.AUTOMATIC : 0);
+            out.writeByte(Tag.SET_ALARM).writeFixed64(alarm.member());
+            out.writeByte(alarm.type().ordinal()).writeByte(flags);
+        } else if (command instanceof RecordBackup backup) {
+            out.writeByte(backup.status().continuous() ? Tag.RECORD_CONTINUOUS_BACKUP : Tag.RECORD_BACKUP);
+            out.writeVarint(backup.status().verifiedMillis())
+                    .writeVarint(backup.status().intervalMillis());
+        } else if (command instanceof BeginCheck) {
+            out.writeByte(Tag.BEGIN_CHECK);
+        } else if (command instanceof ReportCheck check) {
+            check.report().write(out.writeByte(Tag.REPORT_CHECK).writeVarint(check.index()));
+        }
+    }
+
+    /** Returns null if the tag is not a cluster command. */
+    static @Nullable ClusterCommand read(int tag, ByteReader in) throws UnknownCommandException {
+        return switch (tag) {
+            case Tag.ADD_MEMBER ->
+                new AddMember(
+                        in.readFixed64(), in.readTexts(), Tag.readFlags(in, Tag.LEARNER) != 0, (int) in.readVarint());
+            case Tag.CLAIM_MEMBER -> new ClaimMember(in.readFixed64(), in.readFixed64());
+            case Tag.REMOVE_MEMBER -> new RemoveMember(in.readFixed64());
+            case Tag.UPDATE_MEMBER -> new UpdateMember(in.readFixed64(), in.readTexts());
+            case Tag.SET_ALARM -> setAlarm(in);
+            case Tag.RECORD_BACKUP, Tag.RECORD_CONTINUOUS_BACKUP ->
+                new RecordBackup(new BackupStatus(in.readVarint(), in.readVarint(), tag != Tag.RECORD_BACKUP));
+            case Tag.BEGIN_CHECK -> new BeginCheck();
+            case Tag.REPORT_CHECK -> new ReportCheck(in.readVarint(), CheckStatus.Report.read(in));
+            default -> null;
+        };
+    }
+
+    private static SetAlarm setAlarm(ByteReader in) throws UnknownCommandException {
+        long member = in.readFixed64();
+        Alarm.Type type = Tag.readConstant(in, ALARMS, "alarm");
+        int flags = Tag.readFlags(in, Tag.ACTIVE | Tag.AUTOMATIC);
+        return new SetAlarm(new Alarm(member, type, (flags & Tag.AUTOMATIC) != 0), (flags & Tag.ACTIVE) != 0);
+    }
+}

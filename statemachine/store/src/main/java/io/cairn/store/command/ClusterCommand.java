@@ -1,0 +1,59 @@
+package io.cairn.store.command;
+
+import io.cairn.store.model.Alarm;
+import io.cairn.store.model.BackupStatus;
+import io.cairn.store.model.CheckStatus;
+import java.util.List;
+
+/** Changes cluster metadata: invitations, addresses, alarms, backups, checks. Never affects keys or the revision. */
+public sealed interface ClusterCommand extends Command {
+    /**
+     * Invites a peer. Rejected if the id or a URL is in use, or if the learner limit is reached.
+     *
+     * @param id the new member's id, never 0
+     * @param learnersMax maximum number of learners, including this one
+     */
+    record AddMember(long id, List<String> peerUrls, boolean learner, int learnersMax) implements ClusterCommand {
+        public AddMember {
+            peerUrls = List.copyOf(peerUrls);
+        }
+    }
+
+    /**
+     * Claims an invitation for a data directory. The last claim wins until the id is in the Raft configuration; after
+     * that, only the same directory may repeat its claim.
+     *
+     * @param claim random number of the directory, never 0
+     */
+    record ClaimMember(long id, long claim) implements ClusterCommand {}
+
+    /** Changes a member's advertised peer URLs. */
+    record UpdateMember(long id, List<String> peerUrls) implements ClusterCommand {
+        public UpdateMember {
+            peerUrls = List.copyOf(peerUrls);
+        }
+    }
+
+    /** Withdraws a pending invitation. A member that has joined is removed by a configuration entry instead. */
+    record RemoveMember(long id) implements ClusterCommand {}
+
+    /**
+     * Raises or clears an alarm. Idempotent.
+     *
+     * @param active false to clear. An automatic clear does not affect an alarm raised by an operator
+     */
+    record SetAlarm(Alarm alarm, boolean active) implements ClusterCommand {}
+
+    /** Updates the backup status; see {@link BackupStatus#after}. Idempotent. */
+    record RecordBackup(BackupStatus status) implements ClusterCommand {}
+
+    /** Has every member check its data, and hash its state after this entry; see {@link CheckStatus}. */
+    record BeginCheck() implements ClusterCommand {}
+
+    /**
+     * Adds a member's report to a check. Ignored if the check is superseded or the member has reported.
+     *
+     * @param index the index of the entry that began the check
+     */
+    record ReportCheck(long index, CheckStatus.Report report) implements ClusterCommand {}
+}

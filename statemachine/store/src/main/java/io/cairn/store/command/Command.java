@@ -1,0 +1,144 @@
+package io.cairn.store.command;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.command.Operation.DeleteRange;
+import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Operation.Txn;
+import io.cairn.store.model.Principal;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A change requested by a client or a peer. It carries every input that could otherwise differ between peers. */
+public sealed interface Command
+        permits Put,
+                DeleteRange,
+                Txn,
+                Operation.LogWrite,
+                Operation.Submit,
+                Command.Tick,
+                Command.Upgrade,
+                Command.Compact,
+                Command.PublishMember,
+                Command.PublishEntryLimit,
+                Command.LeaseGrant,
+                Command.LeaseRevoke,
+                Command.LeaseExpire,
+                Command.UserCommand,
+                AuthCommand,
+                Command.MachineCommand,
+                Command.OpenSession,
+                Command.SessionWrite,
+                ClusterCommand {
+    /**
+     * Makes all revisions before this one unreadable; their rows are deleted in the background.
+     *
+     * @param automatic initiated by a peer, so no permission is needed
+     */
+    record Compact(long revision, boolean automatic) implements Command {
+        public Compact(long revision) {
+            this(revision, false);
+        }
+    }
+
+    /**
+     * Creates a lease.
+     *
+     * @param id never 0; if the client leaves it open, one is assigned before the command is proposed
+     * @param ttlSeconds at least 1, already raised to the server's minimum
+     */
+    record LeaseGrant(long id, long ttlSeconds) implements Command {}
+
+    /** Revokes a lease at a client's request and deletes its keys in one revision. */
+    record LeaseRevoke(long id) implements Command {}
+
+    /**
+     * Expires a lease. Like {@link LeaseRevoke}, but valid only in an entry of the term in which the leader detected
+     * the expiry: a later leader may have renewed the lease.
+     *
+     * @param granted grant index of the expired lease; a later lease with the same id is unaffected
+     * @param term the term in which the expiry was detected
+     */
+    record LeaseExpire(long id, long granted, long term) implements Command {}
+
+    /** Publishes a peer's name and URLs at each start. Ignored if the id is not in the Raft configuration. */
+    record PublishMember(long id, String name, List<String> peerUrls, List<String> clientUrls) implements Command {
+        public PublishMember {
+            peerUrls = List.copyOf(peerUrls);
+            clientUrls = List.copyOf(clientUrls);
+        }
+    }
+
+    /**
+     * A client command while authentication is on. It is authorized at apply time, against the current users and roles.
+     */
+    record UserCommand(Principal by, Command command) implements Command {
+        public UserCommand {
+            if (command instanceof UserCommand) {
+                throw new IllegalArgumentException("nested user command");
+            }
+        }
+    }
+
+    /**
+     * The embedding program's command for its {@link io.cairn.statemachine.StateMachine}. Unlike an {@link Operation.Submit}, it
+     * needs no permission, so it must never be made from a client's request.
+     *
+     * @param mayPut false if it was submitted while the store had no space: it is rejected if it adds data
+     */
+    record MachineCommand(Bytes body, boolean mayPut) implements Command {
+        public MachineCommand(Bytes body) {
+            this(body, true);
+        }
+    }
+
+    /** Does nothing. Its entry carries the time, so that timers fire and records expire while no client writes. */
+    record Tick() implements Command {}
+
+    /**
+     * Raises the active versions; see {@link Versions#raisedTo}. Every member must support them.
+     *
+     * @param machine null to leave it as it is
+     */
+    record Upgrade(int clusterVersion, Versions.@Nullable Machine machine) implements Command {
+        // Not compact: javac would leave the annotation out of the class file, where NullAway looks for it.
+        public Upgrade(int clusterVersion, Versions.@Nullable Machine machine) {
+            if (clusterVersion < ClusterVersion.OLDEST) {
+                throw new IllegalArgumentException("cannot upgrade to cluster version " + clusterVersion);
+            }
+            this.clusterVersion = clusterVersion;
+            this.machine = machine;
+        }
+    }
+
+    /**
+     * Publishes how much heap a member has for applying one entry. The smallest limit of all members applies from the
+     * next entry on.
+     */
+    record PublishEntryLimit(long member, long bytes) implements Command {}
+
+    /**
+     * Opens a session, in which a client can retry a write without it being applied twice.
+     *
+     * @param nonce random; distinguishes this session from others that use the same slot, even in a restored cluster
+     */
+    record OpenSession(long nonce) implements Command {}
+
+    /** An operation that is applied once, however many peers propose it. */
+    record SessionWrite(RequestId id, Command write) implements Command {
+        public SessionWrite {
+            if (!(write instanceof Operation)) {
+                throw new IllegalArgumentException(
+                        "not a write of keys: " + write.getClass().getSimpleName());
+            }
+        }
+    }
+
+    /**
+     * Identifies one write in a session.
+     *
+     * @param slot the slot of the session, from {@link Outcome.SessionOpened}
+     * @param nonce the nonce that the session was opened with
+     * @param sequence from 1; rises with each write. A session has one write in flight
+     */
+    record RequestId(long slot, long nonce, long sequence) {}
+}

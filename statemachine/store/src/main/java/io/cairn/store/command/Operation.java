@@ -1,0 +1,189 @@
+package io.cairn.store.command;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.LogInfo;
+import io.cairn.store.model.Retention;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** An operation in a transaction branch. */
+public sealed interface Operation {
+    /** Whether this operation, or one in any of its branches at any depth, matches. */
+    default boolean contains(Predicate<Operation> matches) {
+        return matches.test(this);
+    }
+
+    /**
+     * Reads a range at one revision, by the rules of etcd's Range.
+     *
+     * @param limit maximum number of keys; 0 or less for no limit
+     * @param revision 0: the current one. Outside a transaction less than 0 means the same
+     * @param minModRevision 0 for no bound, as with the other three bounds
+     */
+    record Range(
+            KeyRange range,
+            long limit,
+            long revision,
+            Order order,
+            Range.Target target,
+            boolean keysOnly,
+            boolean countOnly,
+            long minModRevision,
+            long maxModRevision,
+            long minCreateRevision,
+            long maxCreateRevision)
+            implements Operation {
+        /** etcd's sort_order. */
+        public enum Order {
+            NONE,
+            ASCEND,
+            DESCEND
+        }
+
+        /** etcd's sort_target. */
+        public enum Target {
+            KEY,
+            VERSION,
+            CREATE,
+            MOD,
+            VALUE
+        }
+
+        /** Reads the whole range at the current revision, in key order. */
+        public static Range of(KeyRange range) {
+            return new Range(range, 0, 0, Order.NONE, Range.Target.KEY, false, false, 0, 0, 0, 0);
+        }
+
+        /** The limit, or {@link Long#MAX_VALUE} if there is none. */
+        public long resultsMax() {
+            return limit > 0 ? limit : Long.MAX_VALUE;
+        }
+
+        /** The order of the results; null for key order, which also breaks ties. */
+        public @Nullable Comparator<KeyValue> comparator() {
+            boolean descending = order == Order.DESCEND;
+            if (target == Range.Target.KEY && !descending) {
+                return null;
+            }
+            Comparator<KeyValue> ascending = switch (target) {
+                case KEY -> Comparator.comparing(KeyValue::key);
+                case VERSION -> Comparator.comparingLong(KeyValue::version);
+                case CREATE -> Comparator.comparingLong(KeyValue::createRevision);
+                case MOD -> Comparator.comparingLong(KeyValue::modRevision);
+                case VALUE -> Comparator.comparing(KeyValue::value);
+            };
+            return descending ? ascending.reversed() : ascending;
+        }
+    }
+
+    /**
+     * Sets a key. Unless {@code ignoreLease} is set, {@code lease} replaces the key's current lease.
+     *
+     * @param lease 0: none
+     * @param prevKv return the previous key-value
+     * @param ignoreValue keep the current value; the key must exist
+     * @param ignoreLease keep the current lease; the key must exist
+     */
+    record Put(Bytes key, Bytes value, long lease, boolean prevKv, boolean ignoreValue, boolean ignoreLease)
+            implements Command, Operation {
+        public static Put of(Bytes key, Bytes value) {
+            return new Put(key, value, 0, false, false, false);
+        }
+    }
+
+    /** Deletes the live keys of a range in one revision; with {@code prevKv}, returns the deleted key-values. */
+    record DeleteRange(KeyRange range, boolean prevKv) implements Command, Operation {}
+
+    /** Runs one of two branches. All guards, including nested ones, see the state before the transaction. */
+    record Txn(List<Compare> compares, List<Operation> success, List<Operation> failure) implements Command, Operation {
+        public Txn {
+            compares = List.copyOf(compares);
+            success = List.copyOf(success);
+            failure = List.copyOf(failure);
+        }
+
+        @Override
+        public boolean contains(Predicate<Operation> matches) {
+            return matches.test(this) || contains(success, matches) || contains(failure, matches);
+        }
+
+        private static boolean contains(List<Operation> branch, Predicate<Operation> matches) {
+            for (Operation operation : branch) {
+                if (operation.contains(matches)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    /** Changes a log. Logs are not keys: they have no history, and leave the revision as it is. */
+    sealed interface LogWrite extends Command, Operation {
+        /** See {@link LogInfo#checkName}. Needs the permission to write the key of the same name. */
+        String log();
+    }
+
+    /**
+     * Appends records at consecutive positions.
+     *
+     * @param expected the position that the first record must get, or the whole command ends as
+     *     {@link Outcome.WrongPosition}; 0 for any
+     */
+    record Append(String log, Records records, long expected) implements LogWrite {
+        public Append {
+            LogInfo.checkName(log);
+        }
+    }
+
+    /** Removes the records before a position. Beyond the log's next position, it is an {@link Outcome.WrongPosition}. */
+    record Trim(String log, long before) implements LogWrite {
+        public Trim {
+            LogInfo.checkName(log);
+        }
+    }
+
+    /** Replaces a log's retention, which takes effect at once. */
+    record Retain(String log, Retention retention) implements LogWrite {
+        public Retain {
+            LogInfo.checkName(log);
+        }
+    }
+
+    /** A client's command for the {@link io.cairn.statemachine.StateMachine}. If that throws, the whole command fails. */
+    record Submit(Bytes body) implements Command, Operation {
+        /** Commands need the permission to write this key, and queries the permission to read it. */
+        public static final Bytes PERMISSION_KEY = Bytes.utf8("cairn:machine");
+    }
+
+    /**
+     * A guard of a transaction: true when it holds for every key of the range. An empty range counts as one missing
+     * key, whose numbers are all 0 and whose value matches nothing.
+     *
+     * @param number what VERSION, CREATE, MOD and LEASE are compared with
+     * @param value what VALUE is compared with
+     */
+    record Compare(KeyRange range, Result result, Compare.Target target, long number, Bytes value) {
+        /** etcd's compare result; one that etcd does not know is always true. */
+        public enum Result {
+            EQUAL,
+            GREATER,
+            LESS,
+            NOT_EQUAL,
+            UNRECOGNIZED
+        }
+
+        /** etcd's compare target; one that etcd does not know compares as equal. */
+        public enum Target {
+            VERSION,
+            CREATE,
+            MOD,
+            VALUE,
+            LEASE,
+            UNRECOGNIZED
+        }
+    }
+}

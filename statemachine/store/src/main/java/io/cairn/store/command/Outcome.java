@@ -1,0 +1,133 @@
+package io.cairn.store.command;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.model.Alarm;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.Lease;
+import io.cairn.store.model.LogInfo;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The result of a command, computed identically on every peer. */
+public sealed interface Outcome {
+    /** The store's revision after the command (inside a transaction: after the operation). */
+    long revision();
+
+    /** @param previous the previous key-value, if requested and the key existed */
+    record Put(long revision, @Nullable KeyValue previous) implements Outcome {}
+
+    /** @param previous the deleted keys as they were, in key order, if requested */
+    record Deleted(long revision, long deleted, List<KeyValue> previous) implements Outcome {}
+
+    /**
+     * @param more whether the limit truncated the result
+     * @param count number of live keys in the range at that revision, ignoring limit and filters
+     */
+    record Range(long revision, List<KeyValue> kvs, boolean more, long count) implements Outcome {}
+
+    /** @param outcomes the outcomes of the operations of the branch taken, in order */
+    record Txn(long revision, boolean succeeded, List<Outcome> outcomes) implements Outcome {}
+
+    record Compacted(long revision) implements Outcome {}
+
+    /** @param first position of the first appended record */
+    record Appended(long revision, long first) implements Outcome {}
+
+    /** @param log after a trim or a change of its retention */
+    record Trimmed(long revision, LogInfo log) implements Outcome {}
+
+    /**
+     * An append or a trim did not match the end of its log. The command changed nothing.
+     *
+     * @param next the position that the log's next record would have got
+     */
+    record WrongPosition(long revision, String log, long next) implements Outcome {}
+
+    /** The result from the application's state machine. */
+    record MachineResult(long revision, Bytes result) implements Outcome {}
+
+    /** The state machine threw a {@link io.cairn.statemachine.Rejection} or something else. The command changed nothing. */
+    record Failed(long revision, Throwable cause) implements Outcome {}
+
+    record SessionOpened(long revision, long slot) implements Outcome {}
+
+    /**
+     * The session is gone, belongs to another user, or has moved past this write. This attempt changed nothing, but an
+     * earlier one may have.
+     */
+    record SessionExpired(long revision) implements Outcome {}
+
+    /** An earlier copy of this write was applied, and its outcome was too large to keep. */
+    record AlreadyApplied(long revision) implements Outcome {}
+
+    /** Cluster metadata was updated. */
+    record Published(long revision) implements Outcome {}
+
+    /** @param alarms the alarms that the command raised (or found raised already), or cleared */
+    record Alarms(long revision, List<Alarm> alarms) implements Outcome {}
+
+    record Granted(long revision, Lease lease) implements Outcome {}
+
+    /** @param revision the revision at which the lease's keys were deleted, if it had any */
+    record Revoked(long revision, long id) implements Outcome {}
+
+    /**
+     * The lease has more keys than one entry may delete. The first keys are deleted; the lease and the rest remain, so
+     * the revoke must be repeated.
+     *
+     * @param revision the revision at which those keys were deleted, if any fit
+     */
+    record Revoking(long revision, long id) implements Outcome {}
+
+    /** The auth command succeeded; the store's revision is unchanged. */
+    record AuthChanged(long revision) implements Outcome {}
+
+    /** The command was rejected as a whole and changed nothing. */
+    record Rejected(long revision, Reason reason) implements Outcome {}
+
+    /** Why a well-formed command was rejected. */
+    enum Reason {
+        KEY_NOT_FOUND,
+        LEASE_NOT_FOUND,
+        LEASE_EXISTS,
+        /** The leader issued the command in an earlier term. */
+        OLD_TERM,
+        COMPACTED,
+        FUTURE_REVISION,
+        /** The corresponding alarm is active. */
+        NO_SPACE,
+        CORRUPT,
+        MEMBER_ID_EXISTS,
+        PEER_URL_EXISTS,
+        TOO_MANY_LEARNERS,
+        /** No member or invitation has that id. */
+        MEMBER_NOT_FOUND,
+        /** The member is already in the Raft configuration. */
+        MEMBER_JOINED,
+        USER_EXISTS,
+        USER_NOT_FOUND,
+        ROLE_EXISTS,
+        ROLE_NOT_FOUND,
+        ROLE_NOT_GRANTED,
+        PERMISSION_NOT_GRANTED,
+        /** Authentication cannot be switched on: there is no user root. */
+        ROOT_NOT_FOUND,
+        /** Authentication cannot be switched on: the user root has no role root. */
+        ROOT_WITHOUT_ROLE,
+        /** The root user and role are required for administration while authentication is on. */
+        ROOT_NEEDED,
+        /** Authentication is on, but the request has no user. */
+        NO_USER,
+        /** The user was deleted, or the password changed, after login. */
+        LOGGED_OUT,
+        PERMISSION_DENIED,
+        /** The command's changes and response alone would exceed the per-entry budget. */
+        TOO_LARGE,
+        /** Other commands in the same entry left too little of the budget for changes and responses. */
+        ENTRY_FULL,
+        /** A client submitted a command, and the cluster has no active state machine. */
+        NO_STATE_MACHINE,
+        /** A bug that every peer hits identically. The command was rolled back; later commands still run. */
+        INTERNAL
+    }
+}

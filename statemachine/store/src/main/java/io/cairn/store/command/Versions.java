@@ -1,0 +1,77 @@
+package io.cairn.store.command;
+
+import io.cairn.statemachine.StateMachine;
+import io.cairn.store.model.ByteReader;
+import io.cairn.store.model.ByteWriter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The versions that are active in a cluster. They only rise.
+ *
+ * @param cluster see {@link ClusterVersion}
+ * @param machine null until a state machine has been activated
+ */
+public record Versions(int cluster, @Nullable Machine machine) {
+    /** Of an empty store. */
+    public static final Versions INITIAL = new Versions(ClusterVersion.OLDEST, null);
+
+    /**
+     * Identifies a state machine.
+     *
+     * @param name see {@link StateMachine#name}
+     * @param version see {@link StateMachine#version}
+     */
+    public record Machine(String name, int version) {
+        /** @throws IllegalArgumentException if the version is below 1 */
+        public Machine {
+            if (version < 1) {
+                throw new IllegalArgumentException("the version of " + name + " must be at least 1, not " + version);
+            }
+        }
+
+        public static Machine of(StateMachine machine) {
+            return new Machine(machine.name(), machine.version());
+        }
+
+        public static @Nullable Machine read(ByteReader in) {
+            int version = (int) in.readVarint();
+            return version == 0 ? null : new Machine(in.readText(), version);
+        }
+
+        public static void write(ByteWriter out, @Nullable Machine machine) {
+            if (machine == null) {
+                out.writeVarint(0);
+            } else {
+                out.writeVarint(machine.version).writeText(machine.name);
+            }
+        }
+    }
+
+    /** See {@code Transaction.version}. */
+    public int machineVersion() {
+        return machine == null ? 1 : machine.version();
+    }
+
+    /** Why a peer with this state machine, or with none, must not apply entries; null if it may. */
+    public @Nullable String mismatchWith(@Nullable StateMachine own) {
+        if (machine == null) {
+            return null;
+        }
+        if (own == null || !own.name().equals(machine.name())) {
+            return "the cluster runs the state machine " + machine.name() + ", and this peer was started "
+                    + (own == null ? "without one" : "with " + own.name());
+        }
+        return own.version() >= machine.version()
+                ? null
+                : "the cluster runs version " + machine.version() + " of its state machine " + machine.name()
+                        + ", and this peer was started with version " + own.version();
+    }
+
+    /** Ignores whatever is not higher than what is active. */
+    public Versions raisedTo(int nextCluster, @Nullable Machine nextMachine) {
+        Machine active = machine == null || nextMachine != null && nextMachine.version() > machine.version()
+                ? nextMachine
+                : machine;
+        return new Versions(Math.max(cluster, nextCluster), active);
+    }
+}

@@ -1,0 +1,124 @@
+package io.cairn.store.engine;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.model.KeyValue;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Walks the latest keys of a range part by part: in a page of the {@link RangeCache} if there is one, else in RocksDB. */
+final class CachedCursor implements State.Cursor {
+    /**
+     * Each read of an empty range leaves a page, and each part may cost an iterator. After this many parts without a key,
+     * the rest is read from RocksDB in one.
+     */
+    private static final int EMPTY_PARTS_MAX = 16;
+
+    private final RangeCache cache;
+    private final Function<KeyRange, State.Cursor> stored;
+    private final KeyRange range;
+    private final long revision;
+    private State.Cursor part = new PageCursor(List.of());
+    private int emptyParts;
+
+    /** Where the next part begins; null after the last. */
+    private @Nullable Bytes rest;
+
+    /** @param stored opens cursors on the published state of that revision */
+    CachedCursor(RangeCache cache, Function<KeyRange, State.Cursor> stored, KeyRange range, long revision) {
+        this.cache = cache;
+        this.stored = stored;
+        this.range = range;
+        this.revision = revision;
+        this.rest = range.start();
+    }
+
+    @Override
+    public boolean next() {
+        for (boolean justOpened = false; !part.next(); justOpened = true) {
+            if (rest == null || !range.contains(rest)) {
+                return false;
+            }
+            if (justOpened) {
+                emptyParts++;
+            }
+            State.Cursor finished = part;
+            part = emptyParts < EMPTY_PARTS_MAX ? open(rest) : stored.apply(take(rest, null));
+            finished.close();
+        }
+        return true;
+    }
+
+    private State.Cursor open(Bytes start) {
+        RangeCache.Page page = cache.from(start);
+        if (page == null || !page.range().contains(start)) {
+            KeyRange unknown = take(start, page == null ? null : page.range().start());
+            return new OfferingCursor(cache, stored.apply(unknown), unknown, revision, false);
+        }
+        KeyRange known = take(start, page.range().end());
+        List<KeyValue> kvs = page.kvs();
+        if (page.revision() > revision) {
+            return stored.apply(known);
+        }
+        if (kvs == null) {
+            return new OfferingCursor(cache, stored.apply(known), known, revision, true);
+        }
+        Bytes end = known.end();
+        return new PageCursor(
+                kvs.subList(RangeCache.indexOf(kvs, start), end == null ? kvs.size() : RangeCache.indexOf(kvs, end)));
+    }
+
+    /** The next part, which ends there or with the range. */
+    private KeyRange take(Bytes start, @Nullable Bytes end) {
+        rest = end != null && range.contains(end) ? end : range.end();
+        return new KeyRange(start, rest);
+    }
+
+    @Override
+    public Bytes key() {
+        return part.key();
+    }
+
+    @Override
+    public KeyValue keyValue() {
+        return part.keyValue();
+    }
+
+    @Override
+    public KeyValue withoutValue() {
+        return part.withoutValue();
+    }
+
+    @Override
+    public void close() {
+        part.close();
+    }
+
+    private static final class PageCursor implements State.Cursor {
+        private final List<KeyValue> kvs;
+        private int index = -1;
+
+        PageCursor(List<KeyValue> kvs) {
+            this.kvs = kvs;
+        }
+
+        @Override
+        public boolean next() {
+            return ++index < kvs.size();
+        }
+
+        @Override
+        public Bytes key() {
+            return keyValue().key();
+        }
+
+        @Override
+        public KeyValue keyValue() {
+            return kvs.get(index);
+        }
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,0 +1,59 @@
+package io.cairn.store.engine;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.engine.Spans.Span;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** The number of keys in some ranges, at one revision. When the ranges no longer fit, neighbors are joined. */
+record Counts(Spans spans) {
+    static final Counts NONE = new Counts(Spans.NONE);
+
+    /** Neighbors are joined up to this multiple of the mean count, which at least halves an unbroken sequence. */
+    private static final int JOINED_MEANS = 4;
+
+    /** Drops the counts that overlap a found one, and all others too if joining does not make room. */
+    Counts with(Counts found) {
+        Spans all = spans.with(found.spans);
+        while (!all.fits()) {
+            Spans joined = join(all.all());
+            if (joined.all().size() == all.all().size()) {
+                return found.spans.fits() ? found : this;
+            }
+            all = joined;
+        }
+        return new Counts(all);
+    }
+
+    private static Spans join(List<Span> spans) {
+        long rowsMax = JOINED_MEANS * spans.stream().mapToLong(Span::rows).sum() / spans.size();
+        List<Span> joined = new ArrayList<>();
+        Span last = spans.get(0);
+        for (Span span : spans.subList(1, spans.size())) {
+            if (Objects.equals(span.start(), last.end()) && last.rows() + span.rows() <= rowsMax) {
+                last = new Span(
+                        new KeyRange(last.start(), span.end()),
+                        last.rows() + span.rows(),
+                        last.scanned() + span.scanned());
+            } else {
+                joined.add(last);
+                last = span;
+            }
+        }
+        joined.add(last);
+        return Spans.of(joined);
+    }
+
+    /** Both lists are ascending, and have a key as often as it was created or deleted. */
+    Counts after(List<Bytes> created, List<Bytes> deleted) {
+        return new Counts(add(add(spans, created, 1), deleted, -1));
+    }
+
+    private static Spans add(Spans spans, List<Bytes> keys, long each) {
+        return spans.change(
+                keys,
+                (span, inside) -> List.of(new Span(span.range(), span.rows() + each * inside.size(), span.scanned())));
+    }
+}

@@ -1,0 +1,192 @@
+package io.cairn.store.engine;
+
+import io.cairn.store.rocksdb.NativeLibrary;
+import io.cairn.store.rocksdb.RocksFailures;
+import io.cairn.store.rocksdb.RocksVersion;
+import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.rocksdb.Tuning;
+import io.cairn.store.row.Family;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.MutableDBOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/** An open RocksDB and its column families. Reference-counted, since a native call after close crashes. */
+public final class Database {
+    static {
+        NativeLibrary.load();
+    }
+
+    private final RocksDB rocks;
+    private final List<ColumnFamilyHandle> handles;
+    private final References references = new References();
+    private final RangeCache ranges;
+    private final PastCounts pastCounts = new PastCounts();
+    private final AtomicReference<ScanHints> collected = new AtomicReference<>(ScanHints.UNKNOWN);
+    private volatile @Nullable Runnable afterClose;
+    private volatile boolean closed;
+    private volatile boolean flushOnClose = true;
+
+    private Database(RocksDB rocks, List<ColumnFamilyHandle> handles, RangeCache ranges) {
+        this.ranges = ranges;
+        this.rocks = rocks;
+        this.handles = handles;
+    }
+
+    /**
+     * @param create whether to create the database if it is missing
+     * @throws IOException when it is locked by another process, unreadable, or made by a newer build
+     */
+    public static Database open(Path directory, StoreOptions options, boolean create) throws IOException {
+        RocksVersion.loaded().requireReadable(directory);
+        boolean exists = requireKnownFamilies(directory);
+        try (Tuning tuning = new Tuning(options, create && !exists)) {
+            return open(directory, tuning, new RangeCache(options.rangeCacheBytes()));
+        } catch (RocksDBException e) {
+            throw RocksFailures.opening(directory, e);
+        }
+    }
+
+    private static Database open(Path directory, Tuning tuning, RangeCache ranges) throws RocksDBException {
+        List<ColumnFamilyDescriptor> families = new ArrayList<>();
+        for (Family family : Family.values()) {
+            families.add(new ColumnFamilyDescriptor(family.label(), tuning.of(family)));
+        }
+        List<ColumnFamilyHandle> handles = new ArrayList<>();
+        DBOptions database = tuning.database();
+        return new Database(
+                RocksDB.open(database, directory.toString(), families, handles), List.copyOf(handles), ranges);
+    }
+
+    private static boolean requireKnownFamilies(Path directory) throws IOException {
+        try (Options options = new Options()) {
+            List<byte[]> labels = RocksDB.listColumnFamilies(options, directory.toString());
+            for (byte[] label : labels) {
+                if (!Family.isKnown(label)) {
+                    throw new IOException(
+                            "the store in " + directory + " was written by a newer build; use that one or newer");
+                }
+            }
+            return !labels.isEmpty();
+        } catch (RocksDBException e) {
+            return false;
+        }
+    }
+
+    public RocksDB rocks() {
+        return rocks;
+    }
+
+    public ColumnFamilyHandle handle(Family family) {
+        return handles.get(family.ordinal());
+    }
+
+    List<ColumnFamilyHandle> handles() {
+        return handles;
+    }
+
+    PastCounts pastCounts() {
+        return pastCounts;
+    }
+
+    /** What the {@link Collector} keeps between its calls. */
+    AtomicReference<ScanHints> collected() {
+        return collected;
+    }
+
+    RangeCache ranges() {
+        return ranges;
+    }
+
+    /** Flushes the memtables and waits for completion. Closing also flushes, but does not report failures. */
+    public void flush() throws RocksDBException {
+        try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true).setWaitForFlush(true)) {
+            rocks.flush(flush, handles);
+        }
+    }
+
+    /** Rewrites the files of these families to drop deleted data, concurrently with reads and writes. */
+    public void compact(Set<Family> families) {
+        try (CompactRangeOptions options = new CompactRangeOptions()
+                // Otherwise this would block RocksDB's automatic compactions and eventually stall writes.
+                .setExclusiveManualCompaction(false)
+                .setBottommostLevelCompaction(RocksVersion.loaded().fullCompaction())) {
+            for (Family family : families) {
+                rocks.compactRange(handle(family), null, null, options);
+            }
+        } catch (RocksDBException e) {
+            throw RocksFailures.writing(e);
+        }
+    }
+
+    /** Sums a numeric RocksDB property over the given families. */
+    public long sum(String property, Set<Family> families) throws RocksDBException {
+        long sum = 0;
+        for (Family family : families) {
+            sum += rocks.getLongProperty(handle(family), property);
+        }
+        return sum;
+    }
+
+    public boolean retain() {
+        return references.retain();
+    }
+
+    public void release() {
+        if (references.release()) {
+            if (flushOnClose) {
+                flushBeforeClose();
+            }
+            handles.forEach(ColumnFamilyHandle::close);
+            rocks.close();
+            closed = true;
+            Runnable action = afterClose;
+            if (action != null) {
+                action.run();
+            }
+        }
+    }
+
+    /** RocksDB's own flush on close sometimes leaves out the last write. */
+    private void flushBeforeClose() {
+        try {
+            flush();
+        } catch (RocksDBException e) {
+            // As after a crash, the next start replays the Raft log from the last flush.
+        }
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    /**
+     * Releases a database that was replaced, without flushing its memtables.
+     *
+     * @param action run after the database closes, by the thread that releases the last reference
+     */
+    public void retire(Runnable action) throws RocksDBException {
+        skipLastFlush();
+        afterClose = action;
+        release();
+    }
+
+    /** Makes closing discard the memtables. */
+    public void skipLastFlush() throws RocksDBException {
+        flushOnClose = false;
+        rocks.setDBOptions(
+                MutableDBOptions.builder().setAvoidFlushDuringShutdown(true).build());
+    }
+}

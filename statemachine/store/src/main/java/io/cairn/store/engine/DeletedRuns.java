@@ -1,0 +1,42 @@
+package io.cairn.store.engine;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.row.Family;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds gaps while rows are deleted in order, as by a range delete or a queue, so that not even the first scan steps
+ * over them. Its work is proportional to the deletes. Apply thread.
+ */
+final class DeletedRuns {
+    /** The deletes between two searches in a family. */
+    private static final int DELETES_MIN = 128;
+
+    /** A deleted row leaves a tombstone and its versions, of which RocksDB visits at most nine. */
+    private static final int SKIPS_PER_DELETE = 12;
+
+    /** The deletes since the last search. */
+    private record Run(Bytes first, long deletes) {
+        Run plus(Run other) {
+            return new Run(first.compareTo(other.first) <= 0 ? first : other.first, deletes + other.deletes);
+        }
+    }
+
+    private final Map<Family, Run> runs = new EnumMap<>(Family.class);
+
+    /** @param snapshot includes the changes */
+    void follow(RowChanges changes, ReadSnapshot snapshot) {
+        for (Family family : ScanHints.FAMILIES) {
+            List<Bytes> deleted = changes.deleted(family);
+            if (!deleted.isEmpty()) {
+                Run run = runs.merge(family, new Run(deleted.get(0), deleted.size()), Run::plus);
+                if (run.deletes() >= DELETES_MIN) {
+                    runs.remove(family);
+                    new GapSearch(snapshot, family).explore(run.first(), SKIPS_PER_DELETE * run.deletes());
+                }
+            }
+        }
+    }
+}

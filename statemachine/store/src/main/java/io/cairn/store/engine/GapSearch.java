@@ -1,0 +1,81 @@
+package io.cairn.store.engine;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.row.Family;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the {@link Gaps} of one family in a snapshot, and adds them to its {@link ScanHints}. */
+record GapSearch(ReadSnapshot snapshot, Family family) {
+    /**
+     * A gap begins at this many tombstones and old versions, about 32 deleted rows. Stepping over them costs as much as
+     * a few seeks. Overwritten rows stay below it, since RocksDB itself seeks after eight versions.
+     */
+    static final long SKIPS_MAX = 64;
+
+    private Gaps known() {
+        return snapshot.hints().gaps(family);
+    }
+
+    boolean isKnown(Bytes row) {
+        KeyRange gap = known().from(row);
+        return gap != null && gap.contains(row);
+    }
+
+    /** Returns the end of the known gap that contains the row, which may be null, or else the row. */
+    @Nullable
+    Bytes skip(Bytes row) {
+        KeyRange gap = known().from(row);
+        return gap != null && gap.contains(row) ? gap.end() : row;
+    }
+
+    /** Returns the first row of a range that begins with a gap; null if it has none. */
+    @Nullable
+    Bytes cross(KeyRange range) {
+        KeyRange gap = measure(range, RowIterator.UNLIMITED);
+        if (!gap.isEmpty()) {
+            snapshot.learn(ScanHints.of(family, gap));
+        }
+        Bytes end = gap.end();
+        return end != null && range.contains(end) ? end : null;
+    }
+
+    /** Looks for a gap that begins at a deleted row, but gives up on an unknown part of more than {@code skipsMax}. */
+    void explore(Bytes deleted, long skipsMax) {
+        KeyRange gap = measure(new KeyRange(deleted, null), skipsMax);
+        if (!gap.isEmpty() && (!known().extend(gap).equals(gap) || isLong(gap))) {
+            snapshot.learn(ScanHints.of(family, gap));
+        }
+    }
+
+    /** Whether a scan would give up in this range, which has no rows. */
+    boolean isLong(KeyRange gap) {
+        try (RowIterator rows = snapshot.iterator(family, gap.end(), SKIPS_MAX)) {
+            return !rows.seek(gap.start().unsafeArray()) && rows.gaveUp();
+        }
+    }
+
+    /** Returns the gap at the start of the range, which may reach beyond it. Steps only through what is unknown. */
+    private KeyRange measure(KeyRange range, long skipsMax) {
+        Gaps known = known();
+        Bytes reached = range.start();
+        while (reached != null && range.contains(reached)) {
+            KeyRange ahead = known.from(reached);
+            if (ahead != null && ahead.contains(reached)) {
+                reached = ahead.end();
+                continue;
+            }
+            Bytes stop = ahead != null && range.contains(ahead.start()) ? ahead.start() : range.end();
+            try (RowIterator rows = snapshot.iterator(family, stop, skipsMax)) {
+                if (rows.seek(reached.unsafeArray())) {
+                    return new KeyRange(range.start(), Bytes.unsafeWrap(rows.key()));
+                }
+                if (rows.gaveUp()) {
+                    break;
+                }
+            }
+            reached = stop;
+        }
+        return new KeyRange(range.start(), reached);
+    }
+}

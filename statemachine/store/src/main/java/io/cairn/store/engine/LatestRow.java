@@ -1,0 +1,71 @@
+package io.cairn.store.engine;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.model.ByteReader;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.row.KeyValueRow;
+import io.cairn.store.row.RowKeys;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+
+/**
+ * The value of a row in the latest family. It is either a copy of the key's newest row in the history, or a
+ * reference to that row with all that a write needs to know about the key.
+ *
+ * <pre>
+ * copy      = see {@link KeyValueRow}; never begins with 0
+ * reference = 0 modRevision sub createRevision version lease          (varints)
+ * </pre>
+ */
+public final class LatestRow {
+    /** A value up to this size is copied: that takes about as much space as its key does, and saves a lookup. */
+    public static final int COPIED_BYTES_MAX = 64;
+
+    private static final int REFERENCE = 0;
+
+    /** Enough for most references. */
+    private static final int REFERENCE_BYTES = 32;
+
+    private LatestRow() {}
+
+    /** @param change a put */
+    static byte[] encode(Overlay.Change change) {
+        KeyValue kv = Objects.requireNonNull(change.kv());
+        if (kv.value().length() <= COPIED_BYTES_MAX) {
+            return change.row();
+        }
+        return new ByteWriter(REFERENCE_BYTES)
+                .writeByte(REFERENCE)
+                .writeVarint(change.main())
+                .writeVarint(change.sub())
+                .writeVarint(kv.createRevision())
+                .writeVarint(kv.version())
+                .writeVarint(kv.lease())
+                .toArray();
+    }
+
+    /** @param history returns the row of the history with this key, in the state that the latest row is from */
+    static KeyValue keyValue(byte[] row, UnaryOperator<byte[]> history) {
+        return KeyValueRow.decode(isReference(row) ? history.apply(MetaRows.parse(row, LatestRow::readTarget)) : row);
+    }
+
+    static KeyValue withoutValue(Bytes key, byte[] row) {
+        if (!isReference(row)) {
+            return KeyValueRow.decode(row).withoutValue();
+        }
+        return MetaRows.parse(row, in -> {
+            long modRevision = RowKeys.historyMain(readTarget(in));
+            return new KeyValue(key, in.readVarint(), modRevision, in.readVarint(), Bytes.EMPTY, in.readVarint());
+        });
+    }
+
+    private static boolean isReference(byte[] row) {
+        return row.length > 0 && row[0] == REFERENCE;
+    }
+
+    private static byte[] readTarget(ByteReader in) {
+        in.skip(1);
+        return RowKeys.history(in.readVarint(), in.readVarint(), false);
+    }
+}

@@ -1,0 +1,221 @@
+package io.cairn.store.engine;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.row.KeyValueRow;
+import io.cairn.store.row.TableOverlay;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One entry's pending changes, held on the heap and layered over the database until they are written together at the
+ * end of the entry. Later commands in the entry read through it.
+ */
+public final class Overlay implements State {
+    /**
+     * One change of one key.
+     *
+     * @param kv null: deleted
+     * @param row the history row; encoded eagerly, so that an encoding failure fails the command
+     * @param older this entry's previous change to the same key
+     */
+    public record Change(
+            Bytes key,
+            long main,
+            long sub,
+            @Nullable KeyValue kv,
+            byte[] row,
+            @Nullable Change older) {
+        public boolean isDelete() {
+            return kv == null;
+        }
+
+        /** What the entry's changes of this key, up to this one, add to the number of keys: -1, 0 or 1. */
+        int growth() {
+            Change oldest = this;
+            while (oldest.older != null) {
+                oldest = oldest.older;
+            }
+            boolean existed = oldest.kv == null || oldest.kv.version() != 1;
+            return (isDelete() ? 0 : 1) - (existed ? 1 : 0);
+        }
+    }
+
+    private final State base;
+    private final TableOverlay meta;
+    private final TableOverlay userData;
+    private final LeaseOverlay leases;
+    private final NavigableMap<Bytes, Change> newest = new TreeMap<>();
+    private final List<Change> changes = new ArrayList<>();
+    private long revision;
+    private long compactedRevision;
+    private long nextSub;
+
+    public Overlay(State base) {
+        this.base = base;
+        this.meta = new TableOverlay(base.meta());
+        this.userData = new TableOverlay(base.userData());
+        this.leases = new LeaseOverlay(base.leases());
+        this.revision = base.revision();
+        this.compactedRevision = base.compactedRevision();
+    }
+
+    /** A rollback point for a command. */
+    public record Savepoint(int changes, int leaseEdits, long revision, long compactedRevision) {}
+
+    /** Begins a command: its changes share the next revision, if there are any. */
+    public Savepoint begin() {
+        nextSub = 0;
+        meta.begin();
+        userData.begin();
+        return new Savepoint(changes.size(), leases.edits(), revision, compactedRevision);
+    }
+
+    public void undoTo(Savepoint savepoint) {
+        for (int i = changes.size() - 1; i >= savepoint.changes(); i--) {
+            Change undone = changes.remove(i);
+            Change older = undone.older();
+            if (older == null) {
+                newest.remove(undone.key());
+            } else {
+                newest.put(undone.key(), older);
+            }
+        }
+        meta.undo();
+        userData.undo();
+        leases.undoTo(savepoint.leaseEdits());
+        revision = savepoint.revision();
+        compactedRevision = savepoint.compactedRevision();
+    }
+
+    /** Includes the revision of the current command as soon as it has changed something. */
+    @Override
+    public long revision() {
+        return revision;
+    }
+
+    @Override
+    public long compactedRevision() {
+        return compactedRevision;
+    }
+
+    public void compact(long to) {
+        compactedRevision = to;
+    }
+
+    public KeyValue put(Bytes key, Bytes value, long lease, @Nullable KeyValue previous) {
+        long main = advance();
+        long created = previous == null ? main : previous.createRevision();
+        long version = previous == null ? 1 : previous.version() + 1;
+        KeyValue kv = new KeyValue(key, created, main, version, value, lease);
+        add(key, kv);
+        leases.move(key, previous == null ? 0 : previous.lease(), lease);
+        return kv;
+    }
+
+    /** @param lease the key's lease; 0 if none */
+    public void delete(Bytes key, long lease) {
+        advance();
+        add(key, null);
+        leases.move(key, lease, 0);
+    }
+
+    @Override
+    public LeaseOverlay leases() {
+        return leases;
+    }
+
+    @Override
+    public TableOverlay meta() {
+        return meta;
+    }
+
+    @Override
+    public TableOverlay userData() {
+        return userData;
+    }
+
+    private long advance() {
+        if (nextSub == 0) {
+            revision++;
+        }
+        return revision;
+    }
+
+    private void add(Bytes key, @Nullable KeyValue kv) {
+        byte[] row = kv == null ? KeyValueRow.encodeTombstone(key) : KeyValueRow.encode(kv);
+        Change change = new Change(key, revision, nextSub++, kv, row, newest.get(key));
+        newest.put(key, change);
+        changes.add(change);
+    }
+
+    @Override
+    public @Nullable KeyValue get(Bytes key, long at) {
+        Change change = newest.isEmpty() ? null : asOf(newest.get(key), at);
+        return change == null ? base.get(key, Math.min(at, base.revision())) : change.kv();
+    }
+
+    @Override
+    public @Nullable KeyValue withoutValue(Bytes key) {
+        Change change = newest.get(key);
+        if (change == null) {
+            return base.withoutValue(key);
+        }
+        KeyValue kv = change.kv();
+        return kv == null ? null : kv.withoutValue();
+    }
+
+    private static @Nullable Change asOf(@Nullable Change newest, long at) {
+        Change change = newest;
+        while (change != null && change.main() > at) {
+            change = change.older();
+        }
+        return change;
+    }
+
+    @Override
+    public Cursor cursor(KeyRange range, long at) {
+        Cursor below = base.cursor(range, Math.min(at, base.revision()));
+        List<Change> above = changesIn(range, at);
+        return above.isEmpty() ? below : new OverlayCursor(below, above);
+    }
+
+    @Override
+    public long count(KeyRange range, long at) {
+        return base.count(range, Math.min(at, base.revision()))
+                + changesIn(range, at).stream().mapToLong(Change::growth).sum();
+    }
+
+    /** The last change up to a revision of each key in the range, in key order. */
+    private List<Change> changesIn(KeyRange range, long at) {
+        if (range.isEmpty() || newest.isEmpty() || at <= base.revision()) {
+            return List.of();
+        }
+        List<Change> found = new ArrayList<>();
+        Bytes end = range.end();
+        Map<Bytes, Change> inRange =
+                end == null ? newest.tailMap(range.start(), true) : newest.subMap(range.start(), true, end, false);
+        for (Change change : inRange.values()) {
+            Change then = asOf(change, at);
+            if (then != null) {
+                found.add(then);
+            }
+        }
+        return found;
+    }
+
+    /** All changes, in order. */
+    List<Change> changes() {
+        return changes;
+    }
+
+    /** The last change of each changed key, in key order. */
+    public Iterable<Change> newest() {
+        return newest.values();
+    }
+}

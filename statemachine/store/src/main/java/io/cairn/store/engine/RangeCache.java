@@ -1,0 +1,209 @@
+package io.cairn.store.engine;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.model.KeyValue;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The current keys and values of ranges that are read repeatedly, decoded and in disjoint pages. In RocksDB, each key
+ * costs a step over each of its recent versions and a lookup of its value.
+ *
+ * <p>The first read of a range only reserves its page, so a list that does not fit leaves little garbage. The second
+ * fills it. Each entry is applied to the pages before its state is published, so a page is right for every published
+ * state from its revision on. That holds for reservations too: they show whether a reader's keys are still current.
+ *
+ * <p>Thread-safe; nobody waits.
+ */
+final class RangeCache {
+    /** A change copies its page, and a reader of an older state has to read that page from RocksDB. */
+    static final int PAGE_KEYS = 64;
+
+    /** A page is then dropped, so that writes do not pay forever for a range that nobody reads any more. */
+    static final int PAGE_CHANGES_MAX = 4 * PAGE_KEYS;
+
+    /** Each reader holds this much while it collects a page. */
+    private static final long PAGE_BYTES_MAX = 256 << 10;
+
+    private static final int PAGES_MIN = 8;
+
+    /** Heap for a page and for a key-value, without the bytes of their keys and values. */
+    private static final int PAGE_BYTES = 256;
+
+    private static final int KEY_VALUE_BYTES = 128;
+
+    /**
+     * @param revision no key in the range has changed after it
+     * @param kvs ascending; null if the page is only reserved
+     * @param bytes the size of a reservation: what it would hold
+     */
+    record Page(KeyRange range, long revision, @Nullable List<KeyValue> kvs, long bytes, int changes) {
+        private Page after(Overlay.Change change, long now) {
+            if (kvs == null) {
+                return new Page(range, now, null, bytes, changes + 1);
+            }
+            List<KeyValue> changed = new ArrayList<>(kvs);
+            long size = bytes;
+            int index = indexOf(kvs, change.key());
+            if (index < kvs.size() && kvs.get(index).key().equals(change.key())) {
+                size -= sizeOf(changed.remove(index));
+            }
+            if (change.kv() != null) {
+                changed.add(index, change.kv());
+                size += sizeOf(change.kv());
+            }
+            return new Page(range, now, changed, size, changes + 1);
+        }
+    }
+
+    private final long bytesMax;
+    private final ConcurrentNavigableMap<Bytes, Page> pages = new ConcurrentSkipListMap<>();
+
+    private final AtomicLong bytes = new AtomicLong();
+
+    /** No key has changed after it. */
+    private volatile long revision;
+
+    /** Set while a reader reserves a page, so that pages stay disjoint. Other readers reserve none meanwhile. */
+    private final AtomicBoolean reserving = new AtomicBoolean();
+
+    /** Pages make way in the order of their keys, in a circle. This was the start of the last one. */
+    private volatile Bytes evicted = Bytes.EMPTY;
+
+    RangeCache(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /** The page that contains the key, or else the first one after it. */
+    @Nullable
+    Page from(Bytes key) {
+        Page page = containing(key);
+        return page != null ? page : valueOf(pages.higherEntry(key));
+    }
+
+    private @Nullable Page containing(Bytes key) {
+        Page page = valueOf(pages.floorEntry(key));
+        return page != null && page.range().contains(key) ? page : null;
+    }
+
+    private static @Nullable Page valueOf(Map.@Nullable Entry<Bytes, Page> entry) {
+        return entry == null ? null : entry.getValue();
+    }
+
+    /** The most that a page may hold, by {@link #sizeOf}. */
+    long pageBytesMax() {
+        return Math.min(PAGE_BYTES_MAX, bytesMax / PAGES_MIN);
+    }
+
+    /**
+     * Reserves or fills a page, unless other pages or later changes are in the way.
+     *
+     * @param range not empty
+     * @param kvs all keys of the range at a published revision
+     */
+    void offer(KeyRange range, List<KeyValue> kvs, long readAt) {
+        Bytes end = range.end();
+        long size = PAGE_BYTES + range.start().length() + (end == null ? 0L : end.length());
+        for (KeyValue kv : kvs) {
+            size += sizeOf(kv);
+        }
+        if (size > pageBytesMax()) {
+            return;
+        }
+        Page known = pages.get(range.start());
+        if (known != null) {
+            if (known.kvs() == null && known.range().equals(range) && known.revision() <= readAt) {
+                replace(known, new Page(range, readAt, List.copyOf(kvs), size, 0));
+            }
+        } else if (reserving.compareAndSet(false, true)) {
+            try {
+                reserve(range, size);
+            } finally {
+                reserving.set(false);
+            }
+        }
+    }
+
+    private void reserve(KeyRange range, long size) {
+        Page next = from(range.start());
+        if (next != null
+                && (next.range().contains(range.start())
+                        || range.contains(next.range().start()))) {
+            return;
+        }
+        makeRoom(size);
+        Page undated = new Page(range, Long.MAX_VALUE, null, size, 0);
+        bytes.addAndGet(size);
+        pages.put(range.start(), undated);
+        // The revision is read last: an entry that has missed the page has set it before.
+        replace(undated, new Page(range, revision, null, size, 0));
+    }
+
+    private void makeRoom(long size) {
+        while (bytes.get() + size > bytesMax) {
+            Page next = valueOf(pages.higherEntry(evicted));
+            Page page = next != null ? next : valueOf(pages.firstEntry());
+            if (page == null) {
+                return;
+            }
+            evicted = page.range().start();
+            remove(page);
+        }
+    }
+
+    /**
+     * Call for every entry, before its state is published. Apply thread.
+     *
+     * @param changes the last change of each key
+     */
+    void apply(Iterable<Overlay.Change> changes, long now) {
+        revision = now;
+        for (Overlay.Change change : changes) {
+            Page page;
+            do {
+                page = containing(change.key());
+            } while (page != null && !replace(page, page.after(change, now)));
+        }
+    }
+
+    /** Drops the page instead if the new one exceeds a limit. Returns false if another thread was first. */
+    private boolean replace(Page page, Page next) {
+        long growth = next.bytes() - page.bytes();
+        if (next.changes() > PAGE_CHANGES_MAX || next.bytes() > pageBytesMax() || bytes.get() + growth > bytesMax) {
+            return remove(page);
+        }
+        boolean replaced = pages.replace(page.range().start(), page, next);
+        if (replaced) {
+            bytes.addAndGet(growth);
+        }
+        return replaced;
+    }
+
+    private boolean remove(Page page) {
+        boolean removed = pages.remove(page.range().start(), page);
+        if (removed) {
+            bytes.addAndGet(-page.bytes());
+        }
+        return removed;
+    }
+
+    static long sizeOf(KeyValue kv) {
+        return (long) KEY_VALUE_BYTES + kv.key().length() + kv.value().length();
+    }
+
+    /** The index of the first key that is not below the given one. */
+    static int indexOf(List<KeyValue> kvs, Bytes key) {
+        KeyValue probe = new KeyValue(key, 0, 0, 0, Bytes.EMPTY, 0);
+        int found = Collections.binarySearch(kvs, probe, Comparator.comparing(KeyValue::key));
+        return found >= 0 ? found : -found - 1;
+    }
+}

@@ -1,0 +1,106 @@
+package io.cairn.store.engine;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.engine.Spans.Span;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Counts the keys of one range: adds up the known {@link Counts}, scans the rest, and reports what it has found. */
+final class RangeCounter {
+    /** The keys in a new span: about half a page of Kubernetes. Smaller ranges are just scanned. */
+    static final int STRIDE = 256;
+
+    /** A long scan reports in parts, since those that take too long do not reach the newest {@link ScanHintsCache}. */
+    private static final int SPANS_PER_REPORT = 128;
+
+    /** A span begins at a longer key only if a range does, so that a few keys cannot displace all others. */
+    static final int BOUNDARY_BYTES_MAX = 8 << 10;
+
+    private final Function<KeyRange, State.Cursor> keys;
+    private final Consumer<Counts> report;
+    private final List<Span> found = new ArrayList<>();
+
+    /** @param keys opens cursors at the revision that is counted */
+    RangeCounter(Function<KeyRange, State.Cursor> keys, Consumer<Counts> report) {
+        this.keys = keys;
+        this.report = report;
+    }
+
+    /** @param range not empty */
+    long count(KeyRange range, Counts known) {
+        long count = 0;
+        Bytes reached = range.start();
+        for (Span span : known.spans().overlapping(range)) {
+            if (reached != null) {
+                count += survey(new KeyRange(reached, span.start()));
+            }
+            count += countPart(span, range);
+            reached = span.end();
+        }
+        if (reached != null) {
+            count += survey(new KeyRange(reached, range.end()));
+        }
+        if (count >= STRIDE) {
+            reportFound();
+        }
+        return count;
+    }
+
+    private long countPart(Span span, KeyRange range) {
+        Bytes start = span.range().contains(range.start()) ? range.start() : span.start();
+        Bytes end = range.end();
+        KeyRange part = new KeyRange(start, end != null && span.range().contains(end) ? end : span.end());
+        if (part.equals(span.range())) {
+            return span.rows();
+        }
+        long count = 0;
+        try (State.Cursor cursor = keys.apply(part)) {
+            while (cursor.next()) {
+                count++;
+            }
+        }
+        if (count > 2 * STRIDE) {
+            // The span has grown, or was joined. Divide it for the next page.
+            survey(span.range());
+        }
+        return count;
+    }
+
+    /** Scans a range, divides it into spans, and returns its count. */
+    private long survey(KeyRange range) {
+        if (range.isEmpty()) {
+            return 0;
+        }
+        long total = 0;
+        long rows = 0;
+        Bytes start = range.start();
+        try (State.Cursor cursor = keys.apply(range)) {
+            for (; cursor.next(); rows++, total++) {
+                if (rows >= STRIDE && cursor.key().length() <= BOUNDARY_BYTES_MAX) {
+                    add(new Span(new KeyRange(start, cursor.key()), rows));
+                    start = cursor.key();
+                    rows = 0;
+                }
+            }
+        }
+        add(new Span(new KeyRange(start, range.end()), rows));
+        return total;
+    }
+
+    private void add(Span span) {
+        found.add(span);
+        if (found.size() == SPANS_PER_REPORT) {
+            reportFound();
+        }
+    }
+
+    private void reportFound() {
+        if (!found.isEmpty()) {
+            report.accept(new Counts(Spans.of(found)));
+            found.clear();
+        }
+    }
+}

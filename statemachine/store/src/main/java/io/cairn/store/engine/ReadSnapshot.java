@@ -1,0 +1,90 @@
+package io.cairn.store.engine;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.row.Family;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.Snapshot;
+
+/** A RocksDB snapshot that many views share; keeps its database open until the last of them is closed. */
+public final class ReadSnapshot {
+    private final Database database;
+    private final Snapshot snapshot;
+    private final ReadOptions options;
+    private final ScanHintsCache layout;
+    private final ScanHintsCache.Chain layouts;
+    private final DeletedRuns deletedRuns;
+    private final References references = new References();
+
+    /** Retains its own reference to the database, which must be open. */
+    public ReadSnapshot(Database database) {
+        this(database, new ScanHintsCache(), null, new DeletedRuns());
+    }
+
+    private ReadSnapshot(
+            Database database, ScanHintsCache layout, ScanHintsCache.@Nullable Chain layouts, DeletedRuns deletedRuns) {
+        if (!database.retain()) {
+            throw new IllegalStateException("the database is closed");
+        }
+        this.database = database;
+        this.snapshot = database.rocks().getSnapshot();
+        this.options = new ReadOptions().setSnapshot(snapshot);
+        this.layout = layout;
+        this.layouts = layouts == null ? new ScanHintsCache.Chain(layout) : layouts;
+        this.deletedRuns = deletedRuns;
+    }
+
+    /**
+     * Takes the snapshot after the next write, which inherits this one's layout. Apply thread.
+     *
+     * @param entry what was written; null if only the metadata
+     */
+    public ReadSnapshot next(@Nullable Overlay entry) {
+        RowChanges changes = new RowChanges(entry);
+        ReadSnapshot next = new ReadSnapshot(database, new ScanHintsCache(), layouts, deletedRuns);
+        layouts.append(changes, next.layout, next);
+        deletedRuns.follow(changes, next);
+        return next;
+    }
+
+    ScanHints hints() {
+        return layout.get();
+    }
+
+    /** Adds to the layout of this snapshot and of the newest. */
+    void learn(ScanHints found) {
+        layout.learn(found, this);
+    }
+
+    /** See {@link RowIterator#RowIterator}. */
+    RowIterator iterator(Family family, @Nullable Bytes end, long skipsMax) {
+        return new RowIterator(database, family, snapshot, end == null ? null : end.unsafeArray(), skipsMax, true);
+    }
+
+    /** An iterator that steps over any gap, and leaves the block cache to the reads of clients. */
+    RowIterator backgroundIterator(Family family, @Nullable Bytes end) {
+        byte[] bound = end == null ? null : end.unsafeArray();
+        return new RowIterator(database, family, snapshot, bound, RowIterator.UNLIMITED, false);
+    }
+
+    public Database database() {
+        return database;
+    }
+
+    public Rows rows(StoreMetadata metadata) {
+        return new Rows(database, options, this, metadata.revision(), metadata.compactedRevision());
+    }
+
+    public boolean retain() {
+        return references.retain();
+    }
+
+    public void release() {
+        if (references.release()) {
+            layout.close();
+            options.close();
+            database.rocks().releaseSnapshot(snapshot);
+            database.release();
+        }
+    }
+}

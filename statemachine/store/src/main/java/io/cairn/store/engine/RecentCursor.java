@@ -1,0 +1,129 @@
+package io.cairn.store.engine;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.row.Family;
+import io.cairn.store.row.KeyValueRow;
+import io.cairn.store.row.RowKeys;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Walks the keys of a range as they were a few changes ago, as the later pages of a list do: scans the latest versions,
+ * and looks up only the keys that have changed since. Unlike {@link PastCursor}, it never has to skip old versions.
+ */
+final class RecentCursor implements State.Cursor {
+    /** With more changes than this, a {@link PastCursor} is faster for a page of 500 keys. */
+    static final int CHANGES_MAX = 2048;
+
+    /** The same for large values. Also bounds the changed keys on the heap. */
+    static final int CHANGES_BYTES_MAX = 4 << 20;
+
+    /** Reading this many bytes costs as much as one more change. */
+    private static final int BYTES_PER_CHANGE = CHANGES_BYTES_MAX / CHANGES_MAX;
+
+    /** The heap for an element of a set, without the key's bytes. */
+    private static final int KEY_OVERHEAD = 80;
+
+    private final Rows rows;
+    private final long revision;
+    private final State.Cursor latest;
+
+    /** The changed keys that are still ahead. */
+    private final NavigableSet<Bytes> changed;
+
+    private boolean latestUsed = true;
+    private boolean latestValid;
+
+    /** Is at the current key, if that has changed since the revision. */
+    private @Nullable PastCursor older;
+
+    private RecentCursor(Rows rows, KeyRange range, long revision, NavigableSet<Bytes> changed) {
+        this.rows = rows;
+        this.revision = revision;
+        this.changed = changed;
+        this.latest = rows.latest(range);
+    }
+
+    /**
+     * Returns null if too much has changed since the revision.
+     *
+     * @param affordable whether reading this many changes is worth it
+     */
+    static @Nullable RecentCursor open(Rows rows, KeyRange range, long revision, LongPredicate affordable) {
+        // Each revision has at least one change.
+        if (!affordable.test(rows.revision() - revision)) {
+            return null;
+        }
+        NavigableSet<Bytes> changed = new TreeSet<>();
+        long cost = 0;
+        long heapBytes = 0;
+        try (Scan history = rows.scan(Family.HISTORY, null)) {
+            for (boolean more = history.seek(RowKeys.history(revision + 1, 0, false)); more; more = history.next()) {
+                byte[] row = history.value();
+                cost += 1 + row.length / BYTES_PER_CHANGE;
+                if (heapBytes > CHANGES_BYTES_MAX || !affordable.test(cost)) {
+                    return null;
+                }
+                Bytes key = KeyValueRow.decode(row).key();
+                if (range.contains(key) && changed.add(key)) {
+                    heapBytes += KEY_OVERHEAD + key.length();
+                }
+            }
+        }
+        return new RecentCursor(rows, range, revision, changed);
+    }
+
+    @Override
+    public boolean next() {
+        closeOlder();
+        while (older == null) {
+            if (latestUsed) {
+                latestValid = latest.next();
+            }
+            if (changed.isEmpty() || latestValid && latest.key().compareTo(changed.first()) < 0) {
+                latestUsed = true;
+                return latestValid;
+            }
+            Bytes key = changed.first();
+            changed.remove(key);
+            latestUsed = latestValid && latest.key().equals(key);
+            older = new PastCursor(rows, KeyRange.single(key), revision);
+            if (!older.next()) {
+                closeOlder();
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public Bytes key() {
+        return older == null ? latest.key() : older.key();
+    }
+
+    @Override
+    public KeyValue keyValue() {
+        return older == null ? latest.keyValue() : older.keyValue();
+    }
+
+    @Override
+    public KeyValue withoutValue() {
+        return older == null ? latest.withoutValue() : older.withoutValue();
+    }
+
+    @Override
+    public void close() {
+        closeOlder();
+        latest.close();
+    }
+
+    private void closeOlder() {
+        if (older != null) {
+            older.close();
+            older = null;
+        }
+    }
+}

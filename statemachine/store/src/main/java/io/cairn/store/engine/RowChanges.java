@@ -1,0 +1,92 @@
+package io.cairn.store.engine;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.engine.Overlay.Change;
+import io.cairn.store.entry.EntryBudget;
+import io.cairn.store.row.Family;
+import io.cairn.store.row.RowKeys;
+import io.cairn.store.row.UserDataRows;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.RandomAccess;
+import org.jspecify.annotations.Nullable;
+
+/** The rows that one entry added to and deleted from the families of a {@link ScanHints}, each in ascending order. */
+final class RowChanges {
+    /** Heap for an instance and its link in a {@link ScanHintsCache}, and for a row without the bytes of its key. */
+    private static final int ENTRY_BYTES = 512;
+
+    private static final int ROW_BYTES = 40;
+
+    private final Map<Family, List<Bytes>> added = new EnumMap<>(Family.class);
+    private final Map<Family, List<Bytes>> deleted = new EnumMap<>(Family.class);
+    private final IndexRows index = new IndexRows();
+    private long bytes = ENTRY_BYTES;
+
+    /** @param entry null if only the metadata changed */
+    RowChanges(@Nullable Overlay entry) {
+        if (entry == null) {
+            return;
+        }
+        entry.newest().forEach(this::addKey);
+        entry.userData().changes().forEach((key, row) -> {
+            // A log is read from its first record on, so nobody steps over its trimmed ones.
+            if (row.isPresent() || !UserDataRows.LOG_CHUNK.includes(key)) {
+                add(row.isPresent() ? added : deleted, Family.USER_DATA, key);
+            }
+        });
+        entry.leases().newest().forEach((key, edit) -> add(edit.value() != null ? added : deleted, Family.LEASE, key));
+    }
+
+    private void addKey(Change newest) {
+        for (Change change = newest; change != null; change = change.older()) {
+            index.rows.add(new IndexRows.Row(change.key(), change.main(), change.sub()));
+            bytes += 2L * ROW_BYTES + change.key().length();
+        }
+        int growth = newest.growth();
+        if (growth != 0) {
+            add(growth > 0 ? added : deleted, Family.LATEST, newest.key());
+        }
+    }
+
+    private void add(Map<Family, List<Bytes>> rows, Family family, Bytes row) {
+        rows.computeIfAbsent(family, absent -> new ArrayList<>()).add(row);
+        bytes += ROW_BYTES + row.length();
+    }
+
+    /** Exact for the latest keys; in other families, overwritten rows are included. */
+    List<Bytes> added(Family family) {
+        return family == Family.INDEX ? index : added.getOrDefault(family, List.of());
+    }
+
+    /** Exact for the latest keys; in other families, only a hint. */
+    List<Bytes> deleted(Family family) {
+        return deleted.getOrDefault(family, List.of());
+    }
+
+    /** An estimate of the heap that this holds. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** Encodes a row only when it is read: the {@link EntryBudget} has no room for another copy of each key. */
+    private static final class IndexRows extends AbstractList<Bytes> implements RandomAccess {
+        private record Row(Bytes key, long main, long sub) {}
+
+        private final List<Row> rows = new ArrayList<>();
+
+        @Override
+        public Bytes get(int position) {
+            Row row = rows.get(position);
+            return Bytes.unsafeWrap(RowKeys.index(row.key(), row.main(), row.sub()));
+        }
+
+        @Override
+        public int size() {
+            return rows.size();
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.cairn.store.engine;
+
+import io.cairn.store.row.Family;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * CRC-32C over the checksum of the previous entry and the rows that this one writes. Peers that differed in one entry
+ * therefore differ after all later ones, and one comparison covers their whole past. Not thread-safe.
+ */
+final class RunningChecksum {
+    private static final int DELETED = -1;
+
+    private final CRC32C crc = new CRC32C();
+    private final ByteBuffer header = ByteBuffer.allocate(5 * Long.BYTES);
+
+    /** @param entry the state after the entry, still with the previous checksum */
+    void begin(StoreMetadata entry) {
+        crc.reset();
+        crc.update(header.clear()
+                .putInt(entry.checksum())
+                .putLong(entry.lastEntry().index())
+                .putLong(entry.timeMillis())
+                .putLong(entry.revision())
+                .putLong(entry.compactedRevision())
+                .flip());
+    }
+
+    /** @param value null for a deletion */
+    void add(Family family, byte[] key, byte @Nullable [] value) {
+        crc.update(header.clear()
+                .put((byte) family.ordinal())
+                .putInt(key.length)
+                .putInt(value == null ? DELETED : value.length)
+                .flip());
+        crc.update(key);
+        if (value != null) {
+            crc.update(value);
+        }
+    }
+
+    int value() {
+        return (int) crc.getValue();
+    }
+}

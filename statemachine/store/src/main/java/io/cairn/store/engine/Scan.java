@@ -1,0 +1,107 @@
+package io.cairn.store.engine;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.model.FaultException;
+import io.cairn.store.row.Family;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A bounded iterator over one family, which seeks over {@link Gaps}. Errors are thrown, never mistaken for the end. */
+public final class Scan implements AutoCloseable {
+    /** A seek costs about ten steps, so a few wasted steps matter little. */
+    private static final int STEPS_BEFORE_SEEK = 2;
+
+    /** Recording a short gap costs more than stepping over it. After this many, a scan stops only for longer ones. */
+    private static final int GAPS_BEFORE_DOUBLING = 16;
+
+    private final @Nullable Bytes end;
+
+    /** Null if this scan steps over all deleted rows. */
+    private final @Nullable GapSearch gaps;
+
+    private RowIterator rows;
+    private int gapsFound;
+    private boolean started;
+
+    /** The current row's key; null at the end. */
+    private byte @Nullable [] key;
+
+    /**
+     * @param snapshot null to read the live database
+     * @param end first row after the scan; null: to the end of the family
+     */
+    Scan(Database database, Family family, @Nullable ReadSnapshot snapshot, byte @Nullable [] end) {
+        this.end = end == null ? null : Bytes.unsafeWrap(end);
+        this.gaps = snapshot != null && ScanHints.FAMILIES.contains(family) ? new GapSearch(snapshot, family) : null;
+        this.rows = snapshot == null
+                ? new RowIterator(database, family, null, end, RowIterator.UNLIMITED, true)
+                : snapshot.iterator(family, this.end, gaps == null ? RowIterator.UNLIMITED : GapSearch.SKIPS_MAX);
+    }
+
+    /** Moves to the first row at or after the given one; false when there is none. */
+    public boolean seek(byte[] row) {
+        started = true;
+        Bytes from = Bytes.unsafeWrap(row);
+        Bytes start = gaps == null ? from : gaps.skip(from);
+        return moved(start != null && (rows.seek(start.unsafeArray()) || rows.gaveUp() && cross(from)));
+    }
+
+    /** Like {@link #seek}, but never moves backwards, and is faster if the row is near. */
+    boolean advance(byte[] row) {
+        if (!started) {
+            return seek(row);
+        }
+        for (int steps = 0; key != null && Arrays.compareUnsigned(key, row) < 0; steps++) {
+            if (steps == STEPS_BEFORE_SEEK) {
+                return seek(row);
+            }
+            next();
+        }
+        return key != null;
+    }
+
+    public boolean next() {
+        byte[] last = key();
+        if (rows.next()) {
+            return moved(true);
+        }
+        Bytes from = Bytes.unsafeWrap(last).next();
+        return gaps != null && gaps.isKnown(from) ? seek(from.unsafeArray()) : moved(rows.gaveUp() && cross(from));
+    }
+
+    /** Moves to the end of a gap of which at least a part is unknown. */
+    private boolean cross(Bytes from) {
+        GapSearch search = Objects.requireNonNull(gaps);
+        Bytes row = search.cross(new KeyRange(from, end));
+        if (++gapsFound % GAPS_BEFORE_DOUBLING == 0) {
+            rows.close();
+            rows = search.snapshot()
+                    .iterator(search.family(), end, GapSearch.SKIPS_MAX << (gapsFound / GAPS_BEFORE_DOUBLING));
+        }
+        if (row != null && !rows.seek(row.unsafeArray())) {
+            throw new FaultException("the store cannot read a row that it has just read");
+        }
+        return row != null;
+    }
+
+    private boolean moved(boolean found) {
+        key = found ? rows.key() : null;
+        return found;
+    }
+
+    /** Do not modify the result. */
+    public byte[] key() {
+        return Objects.requireNonNull(key);
+    }
+
+    public byte[] value() {
+        return rows.value();
+    }
+
+    @Override
+    public void close() {
+        rows.close();
+    }
+}

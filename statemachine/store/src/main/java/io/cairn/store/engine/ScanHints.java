@@ -1,0 +1,52 @@
+package io.cairn.store.engine;
+
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.row.Family;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What is known about where the rows of one snapshot are. It is exact but never complete: it only saves work, differs
+ * between peers, and is not stored. Immutable.
+ *
+ * @param counts how many of the latest keys some ranges have
+ */
+record ScanHints(Map<Family, Gaps> gaps, Counts counts) {
+    static final ScanHints UNKNOWN = new ScanHints(Map.of(), Counts.NONE);
+
+    /**
+     * The families whose gaps are tracked; {@link RowChanges} must report each row that is added to them. The history is
+     * scanned only above its deleted rows or as a whole, and the meta family hardly has any.
+     */
+    static final Set<Family> FAMILIES = EnumSet.of(Family.USER_DATA, Family.LATEST, Family.INDEX, Family.LEASE);
+
+    static ScanHints of(Family family, KeyRange gap) {
+        return new ScanHints(Map.of(family, Gaps.of(gap)), Counts.NONE);
+    }
+
+    static ScanHints of(Counts counts) {
+        return new ScanHints(Map.of(), counts);
+    }
+
+    Gaps gaps(Family family) {
+        return gaps.getOrDefault(family, Gaps.NONE);
+    }
+
+    /** @param found about the same snapshot */
+    ScanHints with(ScanHints found) {
+        Map<Family, Gaps> all = new EnumMap<>(Family.class);
+        all.putAll(gaps);
+        found.gaps.forEach((family, more) -> all.put(family, gaps(family).with(more)));
+        return new ScanHints(all, counts.with(found.counts));
+    }
+
+    /** @param nearby any open snapshot, to estimate which gaps are still worth knowing */
+    ScanHints after(RowChanges changes, ReadSnapshot nearby) {
+        Map<Family, Gaps> rest = new EnumMap<>(Family.class);
+        gaps.forEach((family, known) ->
+                rest.put(family, known.without(changes.added(family), new GapSearch(nearby, family)::isLong)));
+        return new ScanHints(rest, counts.after(changes.added(Family.LATEST), changes.deleted(Family.LATEST)));
+    }
+}

@@ -1,0 +1,86 @@
+package io.cairn.store.engine;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.Lease;
+import io.cairn.store.row.RowTable;
+import io.cairn.store.row.UserDataRows;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The published or pending state that queries and guards read: keys at a revision, and current leases. */
+public interface State {
+    /** The newest revision that can be read. */
+    long revision();
+
+    /** The oldest revision that can be read; -1 when all can. */
+    long compactedRevision();
+
+    /**
+     * The key as it was at a revision, null when it was not live.
+     *
+     * @param revision from {@link #compactedRevision} to {@link #revision}
+     */
+    @Nullable
+    KeyValue get(Bytes key, long revision);
+
+    /** The key as it is now, null if it is not live. The cost does not depend on the size of its value. */
+    @Nullable
+    KeyValue withoutValue(Bytes key);
+
+    /** The key as it is now, null if it is not live. */
+    default @Nullable KeyValue current(Bytes key, boolean withValue) {
+        return withValue ? get(key, revision()) : withoutValue(key);
+    }
+
+    /** The live keys of the range at a revision, ascending. */
+    Cursor cursor(KeyRange range, long revision);
+
+    /** The number of live keys in the range at a revision. */
+    long count(KeyRange range, long revision);
+
+    /** Users, roles and sessions. */
+    RowTable meta();
+
+    /** Logs, timers and the keys of the state machine; see {@link UserDataRows}. */
+    RowTable userData();
+
+    LeaseTable leases();
+
+    /** Iterates over keys, loading values lazily. */
+    interface Cursor extends AutoCloseable {
+        /** Advances to the next key (initially the first); returns false at the end. */
+        boolean next();
+
+        Bytes key();
+
+        KeyValue keyValue();
+
+        /** Saves the lookup of the value where it can. */
+        default KeyValue withoutValue() {
+            return keyValue().withoutValue();
+        }
+
+        default KeyValue current(boolean withValue) {
+            return withValue ? keyValue() : withoutValue();
+        }
+
+        @Override
+        void close();
+    }
+
+    /** The leases and the live keys attached to them. */
+    interface LeaseTable {
+        @Nullable
+        Lease get(long id);
+
+        /**
+         * Visits a lease's keys in ascending order until the predicate returns false. The predicate may modify leases
+         * and keys.
+         *
+         * @return whether the predicate accepted every key
+         */
+        boolean keys(long id, Predicate<Bytes> wanted);
+    }
+}

@@ -1,0 +1,21 @@
+package io.cairn.store.entry;
+
+import io.cairn.store.command.Outcome;
+import java.util.function.LongFunction;
+
+/** Undoes a command like a {@link CommandRefusedException}, but with an outcome that the client's session remembers. */
+public final class AbortException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final transient LongFunction<Outcome> outcome;
+
+    /** @param outcome given the revision after the command was undone */
+    public AbortException(LongFunction<Outcome> outcome) {
+        super(null, null, false, false);
+        this.outcome = outcome;
+    }
+
+    public Outcome outcome(long revision) {
+        return outcome.apply(revision);
+    }
+}

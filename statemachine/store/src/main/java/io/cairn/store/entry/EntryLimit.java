@@ -1,0 +1,73 @@
+package io.cairn.store.entry;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.command.Command.PublishEntryLimit;
+import io.cairn.store.engine.MetaRows;
+import io.cairn.store.model.ByteReader;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.row.RowTable;
+import io.cairn.store.row.TableOverlay;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The heap that applying one entry may take for what the entry's size does not bound: keys deleted by ranges and leases,
+ * keys and values in outcomes, and user and role rows. Without it, every peer could crash at the same entry, and again on
+ * each restart. It must be equal on all peers, so each member publishes what it can afford, and the smallest limit applies.
+ *
+ * <pre>
+ * entry.limits     (member:fixed64 bytes:varint)*
+ * </pre>
+ */
+public record EntryLimit(long bytes) {
+    /** What the smallest peer can afford, and so what is assumed of a member that has not published its limit yet. */
+    public static final long BYTES_MIN = 24L << 20;
+
+    /** Enough to delete a million keys of 80 bytes. A larger entry would hold up all other writes for too long. */
+    public static final long BYTES_MAX = 512L << 20;
+
+    private static final Bytes ROW = Bytes.utf8("entry.limits");
+
+    /** @param assumedBytes for a member that has not published its limit; {@link #BYTES_MIN}, except in tests */
+    public static EntryLimit of(RowTable state, Configuration members, long assumedBytes) {
+        Map<Long, Long> limits = byMember(state);
+        return new EntryLimit(Stream.concat(members.current().stream(), members.previous().stream())
+                .mapToLong(member -> limits.getOrDefault(member.id(), assumedBytes))
+                .min()
+                .orElse(assumedBytes));
+    }
+
+    public static boolean isChangedBy(TableOverlay entry) {
+        return entry.changes().containsKey(ROW);
+    }
+
+    public static Map<Long, Long> byMember(RowTable state) {
+        byte[] row = state.row(ROW);
+        return row == null ? Map.of() : MetaRows.parse(row, EntryLimit::decode);
+    }
+
+    private static Map<Long, Long> decode(ByteReader in) {
+        Map<Long, Long> limits = new TreeMap<>();
+        while (in.remaining() > 0) {
+            limits.put(in.readFixed64(), in.readVarint());
+        }
+        return limits;
+    }
+
+    /** Also forgets the limits of former members. */
+    public static void publish(TableOverlay state, Configuration members, PublishEntryLimit command) {
+        Map<Long, Long> limits = new TreeMap<>(byMember(state));
+        limits.keySet().removeIf(member -> !members.includes(member));
+        limits.put(command.member(), command.bytes());
+        ByteWriter out = new ByteWriter();
+        limits.forEach((member, bytes) -> out.writeFixed64(member).writeVarint(bytes));
+        state.put(ROW, out.toArray());
+    }
+
+    /** The end of a lease takes all it may, so it must leave something to the commands after it in the entry. */
+    public long leaseBytes() {
+        return bytes - bytes / 8;
+    }
+}

@@ -1,0 +1,49 @@
+package io.cairn.store.kv;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.View;
+import io.cairn.store.engine.PastCursor;
+import io.cairn.store.engine.Rows;
+import io.cairn.store.engine.Scan;
+import io.cairn.store.model.KeyChange;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.row.Family;
+import io.cairn.store.row.RowKeys;
+import io.cairn.store.row.RowKeys.IndexValue;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds the changes of one key in the index. */
+public final class KeyHistory {
+    private KeyHistory() {}
+
+    /** See {@link View#changes}. */
+    public static List<KeyChange> read(Rows rows, Bytes key, long revision, int limit) {
+        List<KeyChange> changes = new ArrayList<>();
+        if (revision < rows.compactedRevision()) {
+            return changes;
+        }
+        try (Scan scan = rows.scan(Family.INDEX, RowKeys.indexAfter(key))) {
+            boolean found = scan.seek(RowKeys.indexAt(key, revision));
+            while (found && changes.size() < limit) {
+                KeyChange change = change(rows, scan);
+                // Compacted rows stay until the collector gets to them; the result must not depend on that.
+                boolean compacted = change.revision() <= rows.compactedRevision();
+                if (!compacted || !change.deleted()) {
+                    changes.add(change);
+                }
+                found = !compacted && scan.next();
+            }
+        }
+        return changes;
+    }
+
+    private static KeyChange change(Rows rows, Scan index) {
+        long main = RowKeys.indexMain(index.key());
+        if (index.value()[0] == IndexValue.DELETE) {
+            return new KeyChange(main, true, 0, 0);
+        }
+        KeyValue put = PastCursor.keyValue(rows, index.key());
+        return new KeyChange(main, false, put.value().length(), put.lease());
+    }
+}

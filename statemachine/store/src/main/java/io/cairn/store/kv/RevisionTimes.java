@@ -1,0 +1,165 @@
+package io.cairn.store.kv;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.engine.LineageRow;
+import io.cairn.store.engine.MetaRows;
+import io.cairn.store.engine.Rows;
+import io.cairn.store.engine.StoreMetadata;
+import io.cairn.store.model.ByteReader;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.Restore;
+import io.cairn.store.row.RowTable;
+import io.cairn.store.row.TableOverlay;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * In which second each revision was made, by the time of its entry.
+ *
+ * <p>The first entry of each second writes a row of the meta family: "time." and the next revision with all bits flipped,
+ * then the second as a varint. If no key changes, the next second overwrites that row. So the first row at or after a
+ * revision's key holds its second. The row of revision 0 holds the second in which recording began.
+ */
+public final class RevisionTimes {
+    private static final Bytes PREFIX = Bytes.utf8("time.");
+    private static final @Nullable Bytes END = KeyRange.prefix(PREFIX).end();
+    private static final long BEGINNING = 0;
+    private static final long SECOND_MILLIS = 1000;
+
+    private final Rows rows;
+
+    public RevisionTimes(Rows rows) {
+        this.rows = rows;
+    }
+
+    /** The result of {@link #revisionAt}. */
+    public sealed interface Lookup {
+        record Found(long revision) implements Lookup {}
+
+        /** @param reason a line for the user */
+        record Unknown(String reason) implements Lookup {}
+    }
+
+    private record Row(long revision, Instant second) {}
+
+    /** Adds an entry's changes of these rows. Reads only if the entry compacts. */
+    public static void record(TableOverlay meta, StoreMetadata before, StoreMetadata after) {
+        if (!isRecorded(after)) {
+            return;
+        }
+        long second = after.timeMillis() / SECOND_MILLIS;
+        if (!isRecorded(before)) {
+            put(meta, BEGINNING, second);
+        }
+        if (!isRecorded(before) || second != before.timeMillis() / SECOND_MILLIS) {
+            put(meta, before.revision() + 1, second);
+        }
+        if (after.compactedRevision() != before.compactedRevision()) {
+            discardCompacted(meta, before.compactedRevision(), after.compactedRevision());
+        }
+    }
+
+    private static boolean isRecorded(StoreMetadata metadata) {
+        return metadata.timeMillis() != 0;
+    }
+
+    private static void put(TableOverlay meta, long revision, long second) {
+        meta.put(key(revision), new ByteWriter(Long.BYTES).writeVarint(second).toArray());
+    }
+
+    /** Once for each hour of history, since every range deletion slows the family's reads until the next flush. */
+    private static void discardCompacted(TableOverlay meta, long compactedBefore, long compacted) {
+        Optional<Row> oldest = covering(meta, compacted);
+        Optional<Instant> hourBefore = covering(meta, compactedBefore).map(RevisionTimes::hour);
+        if (oldest.isPresent() && !oldest.map(RevisionTimes::hour).equals(hourBefore)) {
+            meta.discard(new KeyRange(key(oldest.get().revision()).next(), END));
+        }
+    }
+
+    private static Instant hour(Row row) {
+        return row.second().truncatedTo(ChronoUnit.HOURS);
+    }
+
+    /**
+     * The start of the second in which a revision was made. Empty if it does not exist yet or was made before recording
+     * began, and possibly if it is compacted. Costs one seek.
+     */
+    public Optional<Instant> timeOf(long revision) {
+        return covering(rows.meta(), revision)
+                .filter(row -> row.revision() != BEGINNING && revision <= rows.revision())
+                .map(Row::second);
+    }
+
+    /**
+     * The newest revision that was made before the second of this time began; the current one if that is in the future.
+     * Costs a seek for each bit of the number of uncompacted revisions.
+     */
+    public Lookup revisionAt(Instant time) {
+        Instant second = time.truncatedTo(ChronoUnit.SECONDS);
+        long oldest = Math.max(1, rows.compactedRevision());
+        long revision = lastBefore(second, oldest);
+        if (revision < oldest || covering(rows.meta(), revision).isEmpty()) {
+            return new Lookup.Unknown(tooEarly(second, revision + 1));
+        }
+        for (Restore restore : LineageRow.read(rows)) {
+            if (restore.firstRevision() == revision && !second.isAfter(restoredAt(restore))) {
+                return new Lookup.Unknown("the state at " + second + " is not known: the cluster was restored at "
+                        + restoredAt(restore) + " from older data");
+            }
+        }
+        return new Lookup.Found(revision);
+    }
+
+    /** Bisects. Revisions without a row are older than all others. Returns {@code oldest - 1} if none is before. */
+    private long lastBefore(Instant second, long oldest) {
+        long before = oldest - 1;
+        long notBefore = rows.revision() + 1;
+        while (notBefore - before > 1) {
+            long middle = before + (notBefore - before) / 2;
+            if (covering(rows.meta(), middle)
+                    .map(row -> row.second().isBefore(second))
+                    .orElse(true)) {
+                before = middle;
+            } else {
+                notBefore = middle;
+            }
+        }
+        return before;
+    }
+
+    /** @param next the oldest revision that is known to be too late */
+    private String tooEarly(Instant second, long next) {
+        Optional<Row> row = covering(rows.meta(), next);
+        if (row.isPresent() && row.get().revision() != BEGINNING && next == rows.compactedRevision()) {
+            return "the history at " + second + " is compacted; the oldest revision is " + next;
+        }
+        return "no revision is known for " + second + ": "
+                + row.map(first -> "times are recorded from " + first.second().plusSeconds(1) + " on")
+                        .orElse("snapshot files have no times")
+                + "; name a revision instead";
+    }
+
+    private static Instant restoredAt(Restore restore) {
+        return Instant.ofEpochMilli(restore.millis()).truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    /** The newest row at or before a revision. */
+    private static Optional<Row> covering(RowTable meta, long revision) {
+        return meta.first(new KeyRange(key(Math.max(BEGINNING, revision)), END), 1).stream()
+                .findFirst()
+                .map(row -> new Row(
+                        ~row.getKey().asReadOnlyBuffer().getLong(PREFIX.length()),
+                        Instant.ofEpochSecond(MetaRows.parse(row.getValue(), ByteReader::readVarint))));
+    }
+
+    private static Bytes key(long revision) {
+        return Bytes.unsafeWrap(ByteBuffer.allocate(PREFIX.length() + Long.BYTES)
+                .put(PREFIX.unsafeArray())
+                .putLong(~revision)
+                .array());
+    }
+}

@@ -1,0 +1,115 @@
+package io.cairn.store.kv;
+
+import io.cairn.store.command.Operation;
+import io.cairn.store.command.Operation.Compare;
+import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Operation.Range;
+import io.cairn.store.command.Operation.Txn;
+import io.cairn.store.command.Outcome.Reason;
+import io.cairn.store.engine.State;
+import io.cairn.store.model.KeyValue;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which branches a transaction takes: decided, and checked, before any of its operations runs.
+ *
+ * @param nested plans of the transactions inside the branch taken, in order
+ */
+public record TxnPlan(boolean succeeded, List<Operation> operations, List<TxnPlan> nested) {
+    public static TxnPlan of(State before, Txn txn) {
+        boolean succeeded = true;
+        for (Compare compare : txn.compares()) {
+            if (!holds(before, compare)) {
+                succeeded = false;
+                break;
+            }
+        }
+        List<Operation> operations = succeeded ? txn.success() : txn.failure();
+        List<TxnPlan> nested = new ArrayList<>();
+        for (Operation operation : operations) {
+            if (operation instanceof Txn inner) {
+                nested.add(of(before, inner));
+            }
+        }
+        return new TxnPlan(succeeded, operations, nested);
+    }
+
+    /** Returns why the transaction is rejected, or null. As in etcd 3.7, the first failing operation decides. */
+    public @Nullable Reason rejection(State before) {
+        Iterator<TxnPlan> plans = nested.iterator();
+        for (Operation operation : operations) {
+            Reason reason = null;
+            if (operation instanceof Put put) {
+                reason = rejection(put, before);
+            } else if (operation instanceof Range range) {
+                reason = rejection(range, before);
+            } else if (operation instanceof Txn) {
+                reason = plans.next().rejection(before);
+            }
+            if (reason != null) {
+                return reason;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Reason rejection(Put put, State state) {
+        if (put.lease() != 0 && state.leases().get(put.lease()) == null) {
+            return Reason.LEASE_NOT_FOUND;
+        }
+        boolean needsKey = put.ignoreValue() || put.ignoreLease();
+        return needsKey && state.withoutValue(put.key()) == null ? Reason.KEY_NOT_FOUND : null;
+    }
+
+    private static @Nullable Reason rejection(Range range, State before) {
+        if (range.revision() > before.revision()) {
+            return Reason.FUTURE_REVISION;
+        }
+        return range.revision() != 0 && range.revision() < before.compactedRevision() ? Reason.COMPACTED : null;
+    }
+
+    private static boolean holds(State state, Compare compare) {
+        boolean ofValue = compare.target() == Compare.Target.VALUE;
+        if (compare.range().isSingle()) {
+            return holds(compare, state.current(compare.range().start(), ofValue));
+        }
+        boolean any = false;
+        try (State.Cursor cursor = state.cursor(compare.range(), state.revision())) {
+            while (cursor.next()) {
+                any = true;
+                if (!holds(compare, cursor.current(ofValue))) {
+                    return false;
+                }
+            }
+        }
+        return any || holds(compare, null);
+    }
+
+    private static boolean holds(Compare compare, @Nullable KeyValue kv) {
+        if (compare.target() == Compare.Target.VALUE && kv == null) {
+            return false;
+        }
+        int order = order(compare, kv);
+        return switch (compare.result()) {
+            case EQUAL -> order == 0;
+            case GREATER -> order > 0;
+            case LESS -> order < 0;
+            case NOT_EQUAL -> order != 0;
+            case UNRECOGNIZED -> true;
+        };
+    }
+
+    private static int order(Compare compare, @Nullable KeyValue kv) {
+        return switch (compare.target()) {
+            case VERSION -> Long.compare(kv == null ? 0 : kv.version(), compare.number());
+            case CREATE -> Long.compare(kv == null ? 0 : kv.createRevision(), compare.number());
+            case MOD -> Long.compare(kv == null ? 0 : kv.modRevision(), compare.number());
+            case LEASE -> Long.compare(kv == null ? 0 : kv.lease(), compare.number());
+            case VALUE -> kv == null ? 0 : kv.value().compareTo(compare.value());
+            case UNRECOGNIZED -> 0;
+        };
+    }
+}

@@ -1,0 +1,69 @@
+package io.cairn.store.lease;
+
+import io.cairn.store.command.Command.LeaseExpire;
+import io.cairn.store.command.Command.LeaseGrant;
+import io.cairn.store.command.Command.LeaseRevoke;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Outcome.Reason;
+import io.cairn.store.engine.Overlay;
+import io.cairn.store.entry.CommandRefusedException;
+import io.cairn.store.entry.EntryBudget;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Lease;
+
+/**
+ * Grants, revokes and expires leases. A command that is refused throws a {@link CommandRefusedException}.
+ *
+ * @param entryId the entry id of the entry that is being applied
+ */
+public record LeaseRules(Overlay state, EntryId entryId, EntryBudget budget) {
+    public Outcome grant(LeaseGrant grant) {
+        if (state.leases().get(grant.id()) != null) {
+            throw new CommandRefusedException(Reason.LEASE_EXISTS);
+        }
+        Lease lease = new Lease(grant.id(), grant.ttlSeconds(), entryId.index());
+        state.leases().add(lease);
+        return new Outcome.Granted(state.revision(), lease);
+    }
+
+    public Outcome revoke(LeaseRevoke revoke) {
+        return revoke(lease(revoke.id()));
+    }
+
+    /** Refused unless the leader that proposed it still leads, and the lease has not been granted again since. */
+    public Outcome expire(LeaseExpire expire) {
+        if (expire.term() != entryId.term()) {
+            throw new CommandRefusedException(Reason.OLD_TERM);
+        }
+        Lease lease = lease(expire.id());
+        if (lease.granted() != expire.granted()) {
+            throw new CommandRefusedException(Reason.LEASE_NOT_FOUND);
+        }
+        return revoke(lease);
+    }
+
+    private Lease lease(long id) {
+        Lease lease = state.leases().get(id);
+        if (lease == null) {
+            throw new CommandRefusedException(Reason.LEASE_NOT_FOUND);
+        }
+        return lease;
+    }
+
+    /** Never rejected for size, since the lease could then never be removed. */
+    private Outcome revoke(Lease lease) {
+        boolean all = state.leases().keys(lease.id(), key -> {
+            if (budget.used() + EntryBudget.changeOf(key) > budget.limit().leaseBytes()) {
+                return false;
+            }
+            budget.take(EntryBudget.changeOf(key));
+            state.delete(key, lease.id());
+            return true;
+        });
+        if (!all) {
+            return new Outcome.Revoking(state.revision(), lease.id());
+        }
+        state.leases().remove(lease.id());
+        return new Outcome.Revoked(state.revision(), lease.id());
+    }
+}

@@ -1,0 +1,228 @@
+package io.cairn.store.machine;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.MutableKeys;
+import io.cairn.statemachine.Transaction;
+import io.cairn.store.command.Versions;
+import io.cairn.store.engine.Overlay;
+import io.cairn.store.entry.CommandRefusedException;
+import io.cairn.store.entry.EntryBudget;
+import io.cairn.store.logs.Logs;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.LogInfo;
+import io.cairn.store.row.TableOverlay;
+import io.cairn.store.row.UserDataRows;
+import io.cairn.store.timer.Timers;
+import java.time.Instant;
+import java.util.function.BiPredicate;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The store as one command or timer of the state machine sees it. */
+public final class CommandTransaction implements Transaction {
+    /** Heap copies of a shared value: the original, the row buffered here, and the entry's row. */
+    private static final long VALUE_COPIES = 3;
+
+    /** A thousand due timers are listed at a time, which must take little heap. */
+    private static final int TIMER_ID_BYTES_MAX = 1024;
+
+    private static final Instant NEVER = Instant.ofEpochMilli(Timers.NEVER);
+
+    /**
+     * What the commands of an entry have in common.
+     *
+     * @param budget charged with the heap bytes that a change is about to use; may throw a {@link CommandRefusedException}
+     */
+    public record Context(Overlay state, Logs logs, Timers timers, long nowMillis, LongConsumer budget) {}
+
+    private final Context entry;
+    private final Versions versions;
+    private final String user;
+    private final MachineCall call;
+    private final Shared shared;
+    private final MutableKeys keys;
+
+    CommandTransaction(Context entry, Versions versions, String user, MachineCall call) {
+        this.entry = entry;
+        this.versions = versions;
+        this.user = user;
+        this.call = call;
+        this.shared = new Shared(new Overlay(entry.state()));
+        this.keys = new Own(entry.state().userData());
+    }
+
+    @Override
+    public @Nullable Bytes get(Bytes key) {
+        return keys.get(key);
+    }
+
+    @Override
+    public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+        keys.scan(range, visitor);
+    }
+
+    @Override
+    public void put(Bytes key, Bytes value) {
+        keys.put(key, value);
+    }
+
+    @Override
+    public void delete(Bytes key) {
+        keys.delete(key);
+    }
+
+    @Override
+    public MutableKeys shared() {
+        return shared;
+    }
+
+    @Override
+    public long append(String log, Bytes record) {
+        LogInfo.checkName(log);
+        return call.get(() -> entry.logs().append(log, record));
+    }
+
+    @Override
+    public Instant time() {
+        return Instant.ofEpochMilli(entry.nowMillis());
+    }
+
+    @Override
+    public String user() {
+        return user;
+    }
+
+    @Override
+    public int version() {
+        return versions.machineVersion();
+    }
+
+    @Override
+    public void schedule(Bytes id, Instant at) {
+        if (id.length() > TIMER_ID_BYTES_MAX) {
+            throw new IllegalArgumentException("the id of a timer must have at most " + TIMER_ID_BYTES_MAX + " bytes");
+        }
+        long dueMillis = dueMillis(at);
+        call.execute(() -> entry.timers().schedule(id, dueMillis));
+    }
+
+    /** Rounds up, so that no timer is early. */
+    private long dueMillis(Instant at) {
+        if (!at.isAfter(time())) {
+            return entry.nowMillis();
+        }
+        return at.isBefore(NEVER) ? at.minusNanos(1).toEpochMilli() + 1 : Timers.NEVER;
+    }
+
+    @Override
+    public void cancel(Bytes id) {
+        call.execute(() -> entry.timers().cancel(id));
+    }
+
+    boolean putsSharedKey() {
+        for (Overlay.Change change : shared.changes.newest()) {
+            if (!change.isDelete()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Makes the changes of shared keys part of the entry. */
+    void commit() {
+        Overlay state = entry.state();
+        for (Overlay.Change change : shared.changes.newest()) {
+            KeyValue before = state.withoutValue(change.key());
+            KeyValue after = change.kv();
+            if (after != null) {
+                state.put(change.key(), after.value(), after.lease(), before);
+            } else if (before != null) {
+                state.delete(change.key(), before.lease());
+            }
+        }
+    }
+
+    private static void checkKey(Bytes key) {
+        if (key.isEmpty()) {
+            throw new IllegalArgumentException("a key must not be empty");
+        }
+    }
+
+    private void charge(long bytes) {
+        call.execute(() -> entry.budget().accept(bytes));
+    }
+
+    /** Writes straight to the entry's overlay, which undoes a failed command. */
+    private final class Own implements MutableKeys {
+        private final TableOverlay table;
+
+        Own(TableOverlay table) {
+            this.table = table;
+        }
+
+        @Override
+        public @Nullable Bytes get(Bytes key) {
+            return call.get(() -> new OwnKeyReader(table).get(key));
+        }
+
+        @Override
+        public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+            call.scan(new OwnKeyReader(table), range, visitor);
+        }
+
+        @Override
+        public void put(Bytes key, Bytes value) {
+            checkKey(key);
+            charge(EntryBudget.changeOf(key) + value.length());
+            table.put(UserDataRows.MACHINE_KEY.key(key), value.unsafeArray());
+        }
+
+        @Override
+        public void delete(Bytes key) {
+            if (get(key) != null) {
+                charge(EntryBudget.changeOf(key));
+                table.delete(UserDataRows.MACHINE_KEY.key(key));
+            }
+        }
+    }
+
+    /** Buffers changes until the command returns, so that it changes each key once. */
+    private final class Shared implements MutableKeys {
+        private final Overlay changes;
+
+        Shared(Overlay changes) {
+            this.changes = changes;
+        }
+
+        @Override
+        public @Nullable Bytes get(Bytes key) {
+            return call.get(() -> new SharedKeyReader(changes).get(key));
+        }
+
+        @Override
+        public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+            call.scan(new SharedKeyReader(changes), range, visitor);
+        }
+
+        @Override
+        public void put(Bytes key, Bytes value) {
+            checkKey(key);
+            charge(2 * EntryBudget.changeOf(key) + VALUE_COPIES * value.length());
+            changes.put(key, value, 0, find(key));
+        }
+
+        @Override
+        public void delete(Bytes key) {
+            KeyValue kv = find(key);
+            if (kv != null) {
+                charge(2 * EntryBudget.changeOf(key));
+                changes.delete(key, kv.lease());
+            }
+        }
+
+        private @Nullable KeyValue find(Bytes key) {
+            return call.get(() -> changes.get(key, changes.revision()));
+        }
+    }
+}

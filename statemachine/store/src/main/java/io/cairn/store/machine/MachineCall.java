@@ -1,0 +1,115 @@
+package io.cairn.store.machine;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.Keys;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.entry.AbortException;
+import io.cairn.store.entry.CommandRefusedException;
+import io.cairn.store.model.FaultException;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One call of the state machine. Tells the store's failures from the machine's, which may catch or wrap the former. */
+final class MachineCall {
+    private static final Logger LOG = LoggerFactory.getLogger(MachineCall.class);
+
+    /** Causes can form a cycle. */
+    private static final int CAUSES_MAX = 32;
+
+    private @Nullable CommandRefusedException rejection;
+    private @Nullable FaultException fault;
+    /** What a visitor of the machine threw through the store. */
+    private @Nullable RuntimeException visitorFailure;
+
+    private volatile boolean ended;
+
+    /**
+     * Returns the machine's result.
+     *
+     * @throws AbortException if the machine threw
+     * @throws CommandRefusedException if it exceeded the budget
+     * @throws FaultException if the store or the JVM failed, which other peers may not see
+     */
+    Bytes run(Supplier<Bytes> machine) {
+        Bytes result;
+        try {
+            result = Objects.requireNonNull(machine.get(), "apply returned null");
+        } catch (Throwable thrown) {
+            checkJvm(thrown);
+            checkStore();
+            // The submitter gets the cause. An exception may be the fault of the command, but an error is a defect.
+            BiConsumer<String, Throwable> log = thrown instanceof Error ? LOG::error : LOG::debug;
+            log.accept("the state machine threw; the command changes nothing", thrown);
+            throw new AbortException(revision -> new Outcome.Failed(revision, thrown));
+        } finally {
+            ended = true;
+        }
+        checkStore();
+        return result;
+    }
+
+    private static void checkJvm(Throwable thrown) {
+        Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .filter(VirtualMachineError.class::isInstance)
+                .findFirst()
+                .ifPresent(error -> {
+                    throw new FaultException("the JVM could not run the state machine: " + error, thrown);
+                });
+    }
+
+    private void checkStore() {
+        if (fault != null) {
+            throw fault;
+        }
+        if (rejection != null) {
+            throw rejection;
+        }
+    }
+
+    /** Wraps everything that the machine makes the store do. */
+    @SuppressWarnings("ReferenceEquality") // The very exception that the visitor threw.
+    <T extends @Nullable Object> T get(Supplier<T> step) {
+        if (ended) {
+            throw new IllegalStateException("the command of this transaction has returned");
+        }
+        try {
+            return step.get();
+        } catch (CommandRefusedException rejected) {
+            rejection = rejected;
+            throw rejected;
+        } catch (FaultException failure) {
+            if (failure != visitorFailure) {
+                fault = failure;
+            }
+            throw failure;
+        }
+    }
+
+    /** Like {@link #get}. */
+    void execute(Runnable step) {
+        get(() -> {
+            step.run();
+            return null;
+        });
+    }
+
+    /** Like {@link #get}, for a scan, which calls back into the machine. */
+    void scan(Keys keys, KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+        execute(() -> keys.scan(range, (key, value) -> {
+            try {
+                return visitor.test(key, value);
+            } catch (RuntimeException thrown) {
+                visitorFailure = thrown;
+                throw thrown;
+            }
+        }));
+    }
+}

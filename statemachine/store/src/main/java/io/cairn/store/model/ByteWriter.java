@@ -1,0 +1,95 @@
+package io.cairn.store.model;
+
+import io.cairn.common.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+
+/** A growable buffer for the primitives of Cairn's formats; see {@link ByteReader}. Not thread-safe. */
+public final class ByteWriter {
+    /** A small put with its key fits without growing. */
+    private static final int INITIAL_CAPACITY = 256;
+
+    private byte[] buffer;
+    private int length;
+
+    public ByteWriter() {
+        this(INITIAL_CAPACITY);
+    }
+
+    /** @param capacity initial size in bytes; output that fills the buffer exactly is returned without a copy */
+    public ByteWriter(int capacity) {
+        buffer = new byte[capacity];
+    }
+
+    /** The size that {@link #writeBytes} produces for a value of the given length. */
+    public static int sizeOf(int bytes) {
+        int size = 1 + bytes;
+        for (int rest = bytes >>> 7; rest != 0; rest >>>= 7) {
+            size++;
+        }
+        return size;
+    }
+
+    public ByteWriter writeByte(int value) {
+        reserve(1);
+        buffer[length++] = (byte) value;
+        return this;
+    }
+
+    /** Base 128, least significant group first; a negative number takes 10 bytes. */
+    public ByteWriter writeVarint(long value) {
+        long rest = value;
+        while ((rest & ~0x7FL) != 0) {
+            writeByte((int) (rest & 0x7F | 0x80));
+            rest >>>= 7;
+        }
+        return writeByte((int) rest);
+    }
+
+    /** Eight bytes, most significant first. */
+    public ByteWriter writeFixed64(long value) {
+        reserve(Long.BYTES);
+        for (int shift = 56; shift >= 0; shift -= 8) {
+            buffer[length++] = (byte) (value >>> shift);
+        }
+        return this;
+    }
+
+    /** Length as a varint, then the bytes. */
+    public ByteWriter writeBytes(Bytes bytes) {
+        return writeArray(bytes.unsafeArray());
+    }
+
+    public ByteWriter writeText(String text) {
+        return writeArray(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The count as a varint, then each text. */
+    public ByteWriter writeTexts(List<String> texts) {
+        writeVarint(texts.size());
+        texts.forEach(this::writeText);
+        return this;
+    }
+
+    private ByteWriter writeArray(byte[] array) {
+        writeVarint(array.length);
+        reserve(array.length);
+        System.arraycopy(array, 0, buffer, length, array.length);
+        length += array.length;
+        return this;
+    }
+
+    /** What was written; nothing may be written afterwards. */
+    public byte[] toArray() {
+        return length == buffer.length ? buffer : Arrays.copyOf(buffer, length);
+    }
+
+    private void reserve(int more) {
+        int needed = Math.addExact(length, more);
+        if (needed > buffer.length) {
+            buffer =
+                    Arrays.copyOf(buffer, (int) Math.min(Integer.MAX_VALUE - 8L, Math.max(needed, 2L * buffer.length)));
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.cairn.store.model;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The newest full check of the members' data, and the last one that was complete: every member read all of its data and
+ * reported the same hash. Times are the cluster's, in epoch milliseconds.
+ *
+ * @param index the index of the entry that began the newest check, and whose state is hashed; 0 if there was none
+ * @param begunMillis the time of that entry
+ * @param reports the reports of that check, at most one for each member
+ * @param incomplete how many checks have begun since the last complete one, including one that is running
+ * @param completeMillis when the last complete check began; 0 if there was none
+ */
+public record CheckStatus(long index, long begunMillis, List<Report> reports, int incomplete, long completeMillis) {
+    public static final CheckStatus NONE = new CheckStatus(0, 0, List.of(), 0, 0);
+
+    /** Raised when hashes differ and no majority agrees. 0 is etcd's member id for the whole cluster. */
+    public static final Alarm DISPUTE = new Alarm(0, Alarm.Type.CORRUPT, true);
+
+    public CheckStatus {
+        reports = List.copyOf(reports);
+    }
+
+    /**
+     * What one member found.
+     *
+     * @param damaged whether its store has a block that cannot be read; the hash is then meaningless
+     * @param note the note for an operator; may be empty, and is cut to a line
+     */
+    public record Report(long member, boolean damaged, int hash, String note) {
+        /** Enough for RocksDB's description of a bad block, with the file's path. */
+        private static final int NOTE_LENGTH_MAX = 500;
+
+        public Report {
+            note = note.substring(0, Math.min(note.length(), NOTE_LENGTH_MAX));
+        }
+
+        /** Appends the encoding that the log and the store share. */
+        public void write(ByteWriter out) {
+            out.writeFixed64(member).writeByte(damaged ? 1 : 0);
+            out.writeVarint(Integer.toUnsignedLong(hash)).writeText(note);
+        }
+
+        /** The inverse of {@link #write}. */
+        public static Report read(ByteReader in) {
+            return new Report(in.readFixed64(), in.readByte() != 0, (int) in.readVarint(), in.readText());
+        }
+    }
+
+    /** The status once an entry has begun another check, which supersedes the newest. */
+    public CheckStatus begin(long entry, long timeMillis) {
+        return entry == index ? this : new CheckStatus(entry, timeMillis, List.of(), incomplete + 1, completeMillis);
+    }
+
+    /**
+     * The status with one more report.
+     *
+     * @param members whose reports complete the check
+     */
+    public CheckStatus with(Report report, List<Long> members) {
+        List<Report> all = new ArrayList<>(reports);
+        all.add(report);
+        CheckStatus next = new CheckStatus(index, begunMillis, all, incomplete, completeMillis);
+        Map<Long, Integer> hashes = next.hashes();
+        boolean complete = hashes.keySet().containsAll(members)
+                && members.stream().map(hashes::get).distinct().count() == 1;
+        return complete ? new CheckStatus(index, begunMillis, all, 0, begunMillis) : next;
+    }
+
+    /** Empty if the member has not reported on the newest check. */
+    public Optional<Report> report(long member) {
+        return reports.stream().filter(report -> report.member() == member).findFirst();
+    }
+
+    /** The hashes of the newest check, by member id. */
+    public Map<Long, Integer> hashes() {
+        return reports.stream()
+                .filter(report -> !report.damaged())
+                .collect(Collectors.toMap(Report::member, Report::hash));
+    }
+
+    /** Whether there is a check, and the newest is complete. */
+    public boolean isComplete() {
+        return index > 0 && incomplete == 0;
+    }
+
+    /** Age of the last complete check; -1 if there is none. */
+    public long ageMillis(long nowMillis) {
+        return completeMillis == 0 ? -1 : Math.max(0, nowMillis - completeMillis);
+    }
+}

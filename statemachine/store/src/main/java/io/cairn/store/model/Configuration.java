@@ -1,0 +1,64 @@
+package io.cairn.store.model;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The Raft configuration, as of an applied configuration entry.
+ *
+ * @param current voters and listeners of the configuration
+ * @param previous voters and listeners of the old configuration during joint consensus; otherwise empty
+ */
+public record Configuration(List<Participant> current, List<Participant> previous) {
+    public static final Configuration EMPTY = new Configuration(List.of(), List.of());
+
+    /**
+     * @param id Raft id, never 0
+     * @param address host:port of the peer port
+     */
+    public record Participant(long id, String address, boolean voter) {}
+
+    public Configuration {
+        current = List.copyOf(current);
+        previous = List.copyOf(previous);
+    }
+
+    public boolean isStable() {
+        return previous.isEmpty();
+    }
+
+    /** The ids of the current voters and listeners. */
+    public List<Long> memberIds() {
+        return current.stream().map(Participant::id).toList();
+    }
+
+    /** Whether the peer is in the current or the previous configuration. */
+    public boolean includes(long id) {
+        return current.stream().anyMatch(p -> p.id() == id) || previous.stream().anyMatch(p -> p.id() == id);
+    }
+
+    /** The host:port of a peer in the current or the previous configuration; empty if it is in neither. */
+    public Optional<String> address(long id) {
+        return Stream.concat(current.stream(), previous.stream())
+                .filter(p -> p.id() == id)
+                .map(Participant::address)
+                .findFirst();
+    }
+
+    /** Whether these peers include a majority of the voters; during joint consensus, of both sets of voters. */
+    public boolean isMajority(Set<Long> peers) {
+        return isMajority(current, peers) && (isStable() || isMajority(previous, peers));
+    }
+
+    private static boolean isMajority(List<Participant> participants, Set<Long> peers) {
+        int lead = 0;
+        for (Participant participant : participants) {
+            if (participant.voter()) {
+                lead += peers.contains(participant.id()) ? 1 : -1;
+            }
+        }
+        return lead > 0;
+    }
+}

@@ -1,0 +1,10 @@
+package io.cairn.store.model;
+
+/**
+ * Deduplication state for one peer's batches. Created and removed only by applied configuration entries.
+ *
+ * @param incarnation newest incarnation seen; 0: none yet
+ * @param nonce process nonce of that incarnation
+ * @param sequence last executed sequence number of that incarnation
+ */
+public record DedupEntry(long origin, long incarnation, long nonce, long sequence) {}

@@ -1,0 +1,21 @@
+package io.cairn.store.model;
+
+/**
+ * A position in the Raft log, such as the last entry applied or covered by a snapshot.
+ *
+ * @param term term of the entry at the index; 0 only at the start
+ * @param index from 1; 0: before the first entry
+ */
+public record EntryId(long term, long index) implements Comparable<EntryId> {
+    public static final EntryId START = new EntryId(0, 0);
+
+    @Override
+    public int compareTo(EntryId other) {
+        return Long.compare(index, other.index);
+    }
+
+    @Override
+    public String toString() {
+        return "(t:" + term + ", i:" + index + ")";
+    }
+}

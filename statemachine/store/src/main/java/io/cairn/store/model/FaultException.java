@@ -1,0 +1,35 @@
+package io.cairn.store.model;
+
+import org.jspecify.annotations.Nullable;
+
+/** A bug or corruption has left the state unknown; the process must stop with this one-line message. */
+public final class FaultException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final boolean damage;
+
+    public FaultException(String message) {
+        super(message);
+        this.damage = false;
+    }
+
+    public FaultException(String message, Throwable cause) {
+        super(message, cause);
+        this.damage = false;
+    }
+
+    private FaultException(String message, @Nullable Throwable cause, boolean damage) {
+        super(message, cause);
+        this.damage = damage;
+    }
+
+    /** Creates a fault for store files that are corrupt or unreadable. */
+    public static FaultException damage(String message, @Nullable Throwable cause) {
+        return new FaultException(message, cause, true);
+    }
+
+    /** Whether the cause is the store's files or the underlying disk. */
+    public boolean isDamage() {
+        return damage;
+    }
+}

@@ -1,0 +1,9 @@
+package io.cairn.store.model;
+
+/**
+ * One change of a key, without its value.
+ *
+ * @param valueBytes 0 for a delete
+ * @param lease the lease that a put attached the key to; 0: none
+ */
+public record KeyChange(long revision, boolean deleted, int valueBytes, long lease) {}

@@ -1,0 +1,37 @@
+package io.cairn.store.model;
+
+import io.cairn.common.Bytes;
+
+/**
+ * The extent of a log. Positions start at 1, have no gaps, and outlast trims. A log that was never written is empty.
+ *
+ * @param first position of the oldest record that is not trimmed; equal to {@code next} if there is none
+ * @param next position that the next record gets
+ * @param bytes sum of the lengths of the records from {@code first} on
+ */
+public record LogInfo(String name, long first, long next, long bytes, Retention retention) {
+    /** The name is repeated in the key of every stored row. */
+    public static final int NAME_BYTES_MAX = 255;
+
+    /**
+     * Returns the name if it is valid.
+     *
+     * @throws IllegalArgumentException unless it has 1 to {@link #NAME_BYTES_MAX} bytes of UTF-8 and no control character
+     */
+    public static String checkName(String name) {
+        if (!isName(name)) {
+            throw new IllegalArgumentException(
+                    "the name of a log must have 1 to " + NAME_BYTES_MAX + " bytes of UTF-8 and no control characters");
+        }
+        return name;
+    }
+
+    /** Whether {@link #checkName} accepts the name. */
+    public static boolean isName(String name) {
+        Bytes encoded = Bytes.utf8(name);
+        return !name.isEmpty()
+                && encoded.length() <= NAME_BYTES_MAX
+                && name.chars().noneMatch(Character::isISOControl)
+                && encoded.text().equals(name);
+    }
+}

@@ -1,0 +1,28 @@
+package io.cairn.store.model;
+
+import io.cairn.common.Bytes;
+import java.nio.ByteBuffer;
+
+/**
+ * A password hash. The proposing peer computes it, so the plaintext never reaches the log or the store.
+ *
+ * @param bytes bcrypt's text form; empty for users without a password. Omitted from {@link #toString}, so that printing
+ *     commands or rows does not leak hashes
+ */
+public record PasswordHash(Bytes bytes) {
+    public static final PasswordHash NONE = new PasswordHash(Bytes.EMPTY);
+
+    /** Identifies this hash; salting makes ids differ even for the same password. 0 if there is no password. */
+    public long id() {
+        int length = bytes.length();
+        return length < Long.BYTES
+                ? 0
+                : ByteBuffer.wrap(bytes.unsafeArray(), length - Long.BYTES, Long.BYTES)
+                        .getLong();
+    }
+
+    @Override
+    public String toString() {
+        return "PasswordHash[hidden]";
+    }
+}

@@ -1,0 +1,28 @@
+package io.cairn.store.model;
+
+/**
+ * How much of a log is kept. The oldest records are trimmed while any bound is exceeded; 0 means no bound.
+ *
+ * @param records the number of records
+ * @param bytes the sum of their lengths
+ * @param ageMillis the time since a record was appended
+ */
+public record Retention(long records, long bytes, long ageMillis) {
+    /** Keeps everything. */
+    public static final Retention NONE = new Retention(0, 0, 0);
+
+    /** @throws IllegalArgumentException if a bound is negative */
+    public Retention {
+        if (records < 0 || bytes < 0 || ageMillis < 0) {
+            throw new IllegalArgumentException("a retention bound must not be negative");
+        }
+    }
+
+    public static Retention read(ByteReader in) {
+        return new Retention(in.readVarint(), in.readVarint(), in.readVarint());
+    }
+
+    public void write(ByteWriter out) {
+        out.writeVarint(records).writeVarint(bytes).writeVarint(ageMillis);
+    }
+}

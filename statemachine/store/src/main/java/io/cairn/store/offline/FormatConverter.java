@@ -1,0 +1,96 @@
+package io.cairn.store.offline;
+
+import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.command.Versions;
+import io.cairn.store.engine.Database;
+import io.cairn.store.engine.MetaRows;
+import io.cairn.store.model.ByteReader;
+import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.row.Family;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Converts the copy of a backup that an unreleased build made, at a cluster version below {@link ClusterVersion#OLDEST}. This is
+ * the only class that knows those formats. They differ from today's in three rows of {@link MetaRows}:
+ *
+ * <pre>
+ * applied      may end before the time or before the checksum, which then are 0
+ * machine      begins with a byte that is 1 if the state machine's keys were those of the key-value store
+ * membership   may end early. It is deleted, since a restore names new members
+ * </pre>
+ */
+public final class FormatConverter {
+    private static final Logger LOG = LoggerFactory.getLogger(FormatConverter.class);
+    private static final int APPLIED_BYTES = 6 * Long.BYTES;
+
+    private FormatConverter() {}
+
+    /**
+     * Whether the files of a database must be converted. Changes nothing.
+     *
+     * @throws io.cairn.store.model.FaultException if the files are corrupt
+     */
+    public static boolean isNeeded(Path files) throws IOException {
+        return Inspection.format(files) < ClusterVersion.OLDEST;
+    }
+
+    /**
+     * Converts a store if that is needed, in one write that is durable on return.
+     *
+     * @param directory the directory of a store that {@link Seed} has made, and that is not open
+     * @throws io.cairn.store.model.FaultException if its files are corrupt
+     */
+    public static void convert(Path directory) throws IOException {
+        Path files = Inspection.live(directory);
+        if (!isNeeded(files)) {
+            return;
+        }
+        Database database = Database.open(files, StoreOptions.DEFAULTS, false);
+        try {
+            rewrite(database.rocks(), database.handle(Family.META));
+            database.flush();
+        } catch (RocksDBException e) {
+            throw new IOException("cannot convert the store in " + files + ": " + e.getMessage(), e);
+        } finally {
+            database.release();
+        }
+    }
+
+    private static void rewrite(RocksDB rocks, ColumnFamilyHandle meta) throws RocksDBException {
+        byte[] applied = rocks.get(meta, MetaRows.APPLIED);
+        byte[] machine = rocks.get(meta, MetaRows.MACHINE);
+        try (WriteBatch batch = new WriteBatch();
+                WriteOptions options = new WriteOptions().setDisableWAL(true)) {
+            if (applied != null) {
+                batch.put(meta, MetaRows.APPLIED, Arrays.copyOf(applied, APPLIED_BYTES));
+            }
+            batch.delete(meta, MetaRows.MEMBERSHIP);
+            MetaRows.writeVersions(
+                    batch,
+                    meta,
+                    machine == null ? Versions.INITIAL : MetaRows.parse(machine, FormatConverter::readVersions));
+            rocks.write(options, batch);
+        }
+    }
+
+    /** Reads an old machine row, which is also the end of an old header of an {@link UserDataExport}. */
+    static Versions readVersions(ByteReader in) {
+        boolean keysWereShared = in.readByte() != 0;
+        Versions.Machine machine = Versions.Machine.read(in);
+        if (keysWereShared && machine != null) {
+            LOG.warn(
+                    "the state machine {} kept its keys in the key-value store; it now finds them through Transaction.shared()",
+                    machine.name());
+        }
+        return new Versions(ClusterVersion.OLDEST, machine);
+    }
+}

@@ -1,0 +1,128 @@
+package io.cairn.store.offline;
+
+import io.cairn.store.cluster.ClusterMetadata;
+import io.cairn.store.engine.MetaRows;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.FaultException;
+import io.cairn.store.model.Member;
+import io.cairn.store.model.StoredState;
+import io.cairn.store.rocksdb.Generations;
+import io.cairn.store.rocksdb.NativeLibrary;
+import io.cairn.store.rocksdb.RocksFailures;
+import io.cairn.store.rocksdb.RocksVersion;
+import io.cairn.store.rocksdb.TableScrub;
+import io.cairn.store.row.Family;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Metadata read from a store's files without modifying them.
+ *
+ * @param members the member table; names are set once published
+ */
+public record Inspection(StoredState state, Configuration configuration, List<Member> members) {
+
+    static {
+        NativeLibrary.load();
+    }
+
+    public Inspection {
+        members = List.copyOf(members);
+    }
+
+    /**
+     * Reads a few rows.
+     *
+     * @throws FaultException the files are corrupt
+     * @throws IOException they cannot be read
+     */
+    public static Inspection of(Path files) throws IOException {
+        if (!Files.isDirectory(files)) {
+            throw new IOException(files + " is not a directory");
+        }
+        RocksVersion.loaded().requireReadable(files);
+        return read(files, List.of(Family.USER_DATA.label(), Family.META.label()), (rocks, meta) -> {
+            StoredState state = MetaRows.state(rocks.get(meta, MetaRows.APPLIED));
+            ClusterMetadata clusterMetadata = MetaRows.clusterMetadata(rocks.get(meta, MetaRows.MEMBERSHIP));
+            return new Inspection(state, clusterMetadata.configuration(), clusterMetadata.members());
+        });
+    }
+
+    /** The cluster version that the files were written at. Fails as {@link #of} does. */
+    static int format(Path files) throws IOException {
+        RocksVersion.loaded().requireReadable(files);
+        return read(
+                files,
+                List.of(Family.USER_DATA.label(), Family.META.label()),
+                (rocks, meta) -> MetaRows.format(rocks.get(meta, MetaRows.FORMAT_ROW)));
+    }
+
+    /**
+     * Verifies the checksum of every block, which reads all files in full.
+     *
+     * @throws FaultException the files are corrupt; names the file
+     * @throws IOException they cannot be read
+     */
+    public static void verify(Path files) throws IOException {
+        verify(files, bytes -> {});
+    }
+
+    /** @param progress told the size of each table that was read; may throw to give up */
+    public static void verify(Path files, LongConsumer progress) throws IOException {
+        RocksVersion.loaded().requireReadable(files);
+        List<byte[]> all;
+        try (Options options = new Options()) {
+            all = RocksDB.listColumnFamilies(options, files.toString());
+        } catch (RocksDBException e) {
+            throw RocksFailures.opening(files, e);
+        }
+        read(files, all, (rocks, first) -> {
+            TableScrub.run(rocks, progress);
+            return files;
+        });
+    }
+
+    /**
+     * Finds the live database in the directory of a store that is not open.
+     *
+     * @throws FaultException if the live generation cannot be determined
+     * @throws IOException if there is no store
+     */
+    public static Path live(Path directory) throws IOException {
+        return Generations.existing(directory);
+    }
+
+    private interface Reader<T> {
+        T read(RocksDB rocks, ColumnFamilyHandle meta) throws RocksDBException;
+    }
+
+    /** @param labels the labels of the families to open; the last is that of the meta rows, if it matters */
+    private static <T> T read(Path files, List<byte[]> labels, Reader<T> reader) throws IOException {
+        List<ColumnFamilyHandle> handles = new ArrayList<>();
+        // Pass options to every descriptor; otherwise it allocates its own, which leak.
+        try (DBOptions options = new DBOptions();
+                ColumnFamilyOptions plain = new ColumnFamilyOptions();
+                RocksDB rocks = RocksDB.openReadOnly(options, files.toString(), families(labels, plain), handles)) {
+            return reader.read(rocks, handles.get(handles.size() - 1));
+        } catch (RocksDBException e) {
+            throw RocksFailures.opening(files, e);
+        }
+    }
+
+    private static List<ColumnFamilyDescriptor> families(List<byte[]> labels, ColumnFamilyOptions options) {
+        return labels.stream()
+                .map(label -> new ColumnFamilyDescriptor(label, options))
+                .toList();
+    }
+}

@@ -1,0 +1,145 @@
+package io.cairn.store.rocksdb;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.store.model.FaultException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Locates the live database: {@code live-<n>}, where n is stored in the file {@code GENERATION}. An install creates the
+ * next generation alongside the live one and then replaces that file, so a crash at any step leaves one complete live
+ * database. Leftover generations are removed on the next open.
+ */
+public final class Generations {
+    private static final Logger LOG = LoggerFactory.getLogger(Generations.class);
+    private static final String POINTER = "GENERATION";
+    private static final String PREFIX = "live-";
+
+    private final Path directory;
+    private long current;
+
+    private Generations(Path directory, long current) {
+        this.directory = directory;
+        this.current = current;
+    }
+
+    public static Generations open(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        Path pointer = directory.resolve(POINTER);
+        if (!Files.exists(pointer)) {
+            requireNoData(directory);
+            Generations first = new Generations(directory, 1);
+            Files.createDirectories(first.live());
+            DurableFiles.sync(directory);
+            first.writePointer(1);
+            return first;
+        }
+        return read(directory);
+    }
+
+    private static Generations read(Path directory) throws IOException {
+        Generations generations = new Generations(directory, readPointer(directory.resolve(POINTER)));
+        if (!Files.isDirectory(generations.live())) {
+            throw FaultException.damage(
+                    "store in " + directory + " is corrupt: " + generations.live() + " is missing", null);
+        }
+        return generations;
+    }
+
+    /** Finds the live database without modifying the directory. */
+    public static Path existing(Path directory) throws IOException {
+        Path pointer = directory.resolve(POINTER);
+        if (!Files.exists(pointer)) {
+            throw new IOException("there is no store in " + directory);
+        }
+        return read(directory).live();
+    }
+
+    /** Without the pointer the live generation is unknown, and starting an empty one would delete the others. */
+    private static void requireNoData(Path directory) throws IOException {
+        for (Path entry : DurableFiles.list(directory)) {
+            if (entry.getFileName().toString().startsWith(PREFIX) && hasTables(entry)) {
+                throw FaultException.damage(
+                        "store in " + directory + " is corrupt: there is data, but no " + POINTER, null);
+            }
+        }
+    }
+
+    private static long readPointer(Path pointer) throws IOException {
+        // Latin-1 decodes any byte, so corruption surfaces as a parse error.
+        String text = Files.readString(pointer, StandardCharsets.ISO_8859_1).strip();
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw FaultException.damage("store is corrupt: " + pointer + " does not contain a number", e);
+        }
+    }
+
+    public Path live() {
+        return directory(current);
+    }
+
+    public Path next() {
+        return directory(current + 1);
+    }
+
+    private Path directory(long generation) {
+        return directory.resolve(PREFIX + generation);
+    }
+
+    /** Makes the next generation live. */
+    public void advance() throws IOException {
+        writePointer(current + 1);
+        current++;
+    }
+
+    private void writePointer(long generation) throws IOException {
+        DurableFiles.replace(
+                directory.resolve(POINTER), ".partial", (generation + "\n").getBytes(StandardCharsets.US_ASCII));
+        DurableFiles.sync(directory);
+    }
+
+    /**
+     * Call once the live database is locked. Checks that it is still current, and removes all other generations.
+     *
+     * @throws IOException when another process installed a new generation just before
+     */
+    public void removeOthers() throws IOException {
+        if (readPointer(directory.resolve(POINTER)) != current) {
+            throw new IOException("the store in " + directory + " is in use by another process");
+        }
+        for (Path entry : DurableFiles.list(directory)) {
+            boolean other = entry.getFileName().toString().startsWith(PREFIX) && !entry.equals(live());
+            if (other) {
+                LOG.info("removing {}, left behind by an install", entry);
+                DurableFiles.delete(entry);
+            }
+        }
+    }
+
+    public static boolean hasTables(Path database) throws IOException {
+        return DurableFiles.list(database).stream().anyMatch(Generations::isTable);
+    }
+
+    /** Tables never change, so they can be linked; RocksDB rewrites the few small files, so those are always copied. */
+    public static void copyFiles(Path from, Path to, boolean linkTables) throws IOException {
+        for (Path file : DurableFiles.list(from)) {
+            Path target = to.resolve(file.getFileName());
+            if (linkTables && isTable(file)) {
+                Files.createLink(target, file);
+            } else {
+                Files.copy(file, target);
+            }
+            DurableFiles.sync(target);
+        }
+        DurableFiles.sync(to);
+    }
+
+    static boolean isTable(Path file) {
+        return file.toString().endsWith(".sst");
+    }
+}

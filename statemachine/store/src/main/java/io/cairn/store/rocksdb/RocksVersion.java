@@ -1,0 +1,98 @@
+package io.cairn.store.rocksdb;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.store.model.UnsupportedRocksDbException;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.RocksDB;
+
+/**
+ * A version of RocksDB. Its native code binds to class names, so it cannot be shaded, and a program that embeds a peer
+ * may bring another version than Cairn's.
+ */
+public record RocksVersion(int major, int minor) {
+    /** The version that Cairn is built with. */
+    static final RocksVersion OWN = new RocksVersion(11, 8);
+
+    /** The oldest that Cairn is tested with: that of Kafka Streams 3.9. */
+    private static final RocksVersion OLDEST = new RocksVersion(7, 9);
+
+    /** The first with table format 6, whose checksums also cover the footer and the place of a block. */
+    private static final RocksVersion FORMAT_6 = new RocksVersion(8, 6);
+
+    /** RocksDB's default, which peers wrote before the format was fixed. */
+    private static final int NEWEST_FORMAT = 7;
+
+    /** A table ends with its format (4 bytes, little-endian) and a magic number (8). */
+    private static final int FORMAT_FROM_END = 12;
+
+    /** The version that this process has loaded. */
+    public static RocksVersion loaded() {
+        NativeLibrary.load();
+        RocksDB.Version version = RocksDB.rocksdbVersion();
+        return new RocksVersion(version.getMajor(), version.getMinor());
+    }
+
+    /** @throws UnsupportedRocksDbException if Cairn does not run on this version; says what to do */
+    public void requireSupported() throws UnsupportedRocksDbException {
+        if (isBefore(OLDEST) || major > OWN.major) {
+            throw new UnsupportedRocksDbException("Cairn needs RocksDB " + OLDEST + " to " + OWN.major
+                    + ".x, but the class path has " + this + ". Use another version of the library that brings it,"
+                    + " or run the peer as a process of its own and use cairn-client");
+        }
+    }
+
+    /** The format of new tables. Not RocksDB's default, so that peers with different versions can share snapshots. */
+    int tableFormat() {
+        return isBefore(FORMAT_6) ? 5 : 6;
+    }
+
+    /** The Java API of 7.9 lacks the mode that avoids rewriting a table twice. */
+    public BottommostLevelCompaction fullCompaction() {
+        return BottommostLevelCompaction.valueOf(isBefore(FORMAT_6) ? "kForce" : "kForceOptimized");
+    }
+
+    /**
+     * Checks the tables of a database before RocksDB sees them: it reports a format that it does not know as corruption,
+     * and possibly only when it first reads that table.
+     *
+     * @throws UnsupportedRocksDbException if one may be too new for this version
+     */
+    public void requireReadable(Path database) throws IOException {
+        if (!isBefore(OWN) || !Files.isDirectory(database)) {
+            return;
+        }
+        for (Path file : DurableFiles.list(database)) {
+            int format = Generations.isTable(file) && Files.isRegularFile(file) ? format(file) : 0;
+            if (format > tableFormat() && format <= NEWEST_FORMAT) {
+                throw new UnsupportedRocksDbException(
+                        file + " has table format " + format + ", but with RocksDB " + this
+                                + ", which the class path has, Cairn reads only formats up to " + tableFormat()
+                                + ". Keep the data directory, and run this peer with RocksDB " + OWN);
+            }
+        }
+    }
+
+    /** Returns 0 for a file that is too short: that is for RocksDB to judge. */
+    private static int format(Path table) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(table.toFile(), "r")) {
+            if (file.length() < FORMAT_FROM_END) {
+                return 0;
+            }
+            file.seek(file.length() - FORMAT_FROM_END);
+            return Integer.reverseBytes(file.readInt());
+        }
+    }
+
+    private boolean isBefore(RocksVersion other) {
+        return major != other.major ? major < other.major : minor < other.minor;
+    }
+
+    @Override
+    public String toString() {
+        return major + "." + minor;
+    }
+}

@@ -1,0 +1,49 @@
+package io.cairn.store.rocksdb;
+
+/**
+ * How much memory a store may use.
+ *
+ * @param cacheBytes for decoded ranges on the heap and decompressed blocks outside it; see also {@link #partitionsIndexes}
+ * @param rangeCacheBytes the part of the cache that is on the heap; 0 for none
+ * @param memtableBytes bytes written before a flush starts; up to three times as much is held during flushes
+ */
+public record StoreOptions(long cacheBytes, long rangeCacheBytes, long memtableBytes) {
+    /** Sized for three peers on a laptop: the cache holds a small working set, the page cache the rest. */
+    public static final long DEFAULT_CACHE_BYTES = 32L << 20;
+
+    /** Large enough that a flush is a rare, sequential write; small enough to be flushed within a checkpoint. */
+    public static final long DEFAULT_MEMTABLE_BYTES = 32L << 20;
+
+    public static final StoreOptions DEFAULTS = new StoreOptions(DEFAULT_CACHE_BYTES, DEFAULT_MEMTABLE_BYTES);
+
+    public StoreOptions {
+        if (cacheBytes <= 0 || memtableBytes <= 0) {
+            throw new IllegalArgumentException("sizes must be above 0: " + cacheBytes + ", " + memtableBytes);
+        }
+        if (rangeCacheBytes < 0 || rangeCacheBytes >= cacheBytes) {
+            throw new IllegalArgumentException("not a part of a cache of " + cacheBytes + ": " + rangeCacheBytes);
+        }
+    }
+
+    /** With a quarter of the cache on the heap: by default, enough for 20,000 values of 256 bytes. */
+    public StoreOptions(long cacheBytes, long memtableBytes) {
+        this(cacheBytes, cacheBytes / 4, memtableBytes);
+    }
+
+    /** Moves what exceeds this size from the heap to the cache of blocks. */
+    public StoreOptions withRangeCacheUpTo(long bytes) {
+        return new StoreOptions(cacheBytes, Math.min(rangeCacheBytes, bytes), memtableBytes);
+    }
+
+    long blockCacheBytes() {
+        return cacheBytes - rangeCacheBytes();
+    }
+
+    /**
+     * Whether new tables get indexes and filters that are read in parts, through the cache. Otherwise they stay in memory
+     * beside it, which takes about 1 % of the files' size: too much for a peer that cannot even afford the default cache.
+     */
+    boolean partitionsIndexes() {
+        return cacheBytes < DEFAULT_CACHE_BYTES;
+    }
+}

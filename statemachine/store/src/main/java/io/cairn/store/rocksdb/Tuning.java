@@ -1,0 +1,133 @@
+package io.cairn.store.rocksdb;
+
+import io.cairn.store.row.Family;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.Set;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.ConfigOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.Filter;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+
+/** RocksDB options for one database. Closed once the database is open, since RocksDB keeps its own references. */
+public final class Tuning implements AutoCloseable {
+    /** One flush and one compaction at a time, leaving resources for the log and for clients. */
+    private static final int BACKGROUND_JOBS = 2;
+
+    /** Ten million keys can take 700 tables. The JVM raises its limit of descriptors to the hard one, usually 4096 or more. */
+    private static final int MAX_OPEN_FILES = 1024;
+
+    /** Each shard has its own share of the open files. With RocksDB's 64, tables are reopened long before the limit. */
+    private static final int OPEN_FILES_SHARD_BITS = 2;
+
+    /** Manifests are copied into every checkpoint, RocksDB's own logs are rarely read: both stay small. */
+    private static final long MAX_MANIFEST_BYTES = 4L << 20;
+
+    private static final long MAX_INFO_LOG_BYTES = 1L << 20;
+    private static final int INFO_LOGS_KEPT = 2;
+
+    /** Gives a false positive rate of about 1%, each costing a needless block read. */
+    private static final double BLOOM_BITS_PER_KEY = 10;
+
+    /** Families with lookups that can miss. The index is only scanned, and the history is asked for rows that exist. */
+    private static final Set<Family> FILTERED = EnumSet.of(Family.USER_DATA, Family.LATEST, Family.META, Family.LEASE);
+
+    /** A memtable's filter spares new keys a search. This share gives each of 50,000 rows 20 bits. */
+    private static final double MEMTABLE_FILTER_SHARE = 0.004;
+
+    /** Memtables grow, and count against the quota, in these steps. With RocksDB's default, one key counts as 3 MiB. */
+    private static final long ARENA_BLOCK_BYTES = 8L << 10;
+
+    /** A checkpoint flushes even while another flush runs. With RocksDB's default of two, writes stop until that ends. */
+    private static final int MEMTABLES = 3;
+
+    /**
+     * Tables of the history do not overlap, so they move to the last level without being rewritten. There RocksDB would
+     * rewrite each at once, only to clear its sequence numbers. In this time, most are compacted or deleted anyway.
+     */
+    private static final Duration LAST_LEVEL_REWRITE_DELAY = Duration.ofDays(1);
+
+    private final Cache cache;
+    private final Filter filter = new BloomFilter(BLOOM_BITS_PER_KEY);
+    private final DBOptions database = new DBOptions();
+    private final Map<Family, ColumnFamilyOptions> families = new EnumMap<>(Family.class);
+
+    public Tuning(StoreOptions options, boolean create) {
+        cache = new LRUCache(options.blockCacheBytes());
+        database.setCreateIfMissing(create)
+                .setCreateMissingColumnFamilies(true)
+                .setAtomicFlush(true)
+                .setDbWriteBufferSize(options.memtableBytes())
+                .setMaxBackgroundJobs(BACKGROUND_JOBS)
+                .setMaxOpenFiles(MAX_OPEN_FILES)
+                .setTableCacheNumshardbits(OPEN_FILES_SHARD_BITS)
+                .setMaxManifestFileSize(MAX_MANIFEST_BYTES)
+                .setMaxLogFileSize(MAX_INFO_LOG_BYTES)
+                .setKeepLogFileNum(INFO_LOGS_KEPT)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setStatsDumpPeriodSec(0)
+                .setStatsPersistPeriodSec(0)
+                .setAvoidUnnecessaryBlockingIO(true);
+        for (Family family : Family.values()) {
+            families.put(family, tune(family, options));
+        }
+    }
+
+    private ColumnFamilyOptions tune(Family family, StoreOptions options) {
+        ColumnFamilyOptions tuned = (family == Family.HISTORY ? appendOnly() : new ColumnFamilyOptions())
+                .setWriteBufferSize(options.memtableBytes())
+                .setMaxWriteBufferNumber(MEMTABLES)
+                .setArenaBlockSize(ARENA_BLOCK_BYTES)
+                .setCompressionType(CompressionType.LZ4_COMPRESSION);
+        // Indexes and filters stay with their open tables: in the cache, scans would evict them.
+        BlockBasedTableConfig table = new BlockBasedTableConfig()
+                .setBlockCache(cache)
+                .setFormatVersion(RocksVersion.loaded().tableFormat());
+        if (options.partitionsIndexes()) {
+            table.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true);
+        }
+        if (FILTERED.contains(family)) {
+            table.setFilterPolicy(filter);
+        }
+        if (family == Family.LATEST) {
+            tuned.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE);
+        }
+        return tuned.setTableFormatConfig(table);
+    }
+
+    /** The option has no setter in Java, and older versions of RocksDB lack it. */
+    private static ColumnFamilyOptions appendOnly() {
+        Properties named = new Properties();
+        named.setProperty("bottommost_file_compaction_delay", String.valueOf(LAST_LEVEL_REWRITE_DELAY.toSeconds()));
+        try (ConfigOptions parser = new ConfigOptions().setIgnoreUnknownOptions(true)) {
+            return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(parser, named));
+        }
+    }
+
+    public DBOptions database() {
+        return database;
+    }
+
+    public ColumnFamilyOptions of(Family family) {
+        return Objects.requireNonNull(families.get(family));
+    }
+
+    @Override
+    public void close() {
+        families.values().forEach(ColumnFamilyOptions::close);
+        database.close();
+        filter.close();
+        cache.close();
+    }
+}

@@ -1,0 +1,36 @@
+package io.cairn.store.row;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** The rows of a family that has no history: published ones, or those as of the current command. */
+public interface RowTable {
+    byte @Nullable [] row(Bytes key);
+
+    /**
+     * Visits the rows of a range in key order until the visitor returns false. The visitor may change rows; the scan
+     * returns them as they were when it began.
+     */
+    void scan(KeyRange range, BiPredicate<Bytes, byte[]> visitor);
+
+    /** Visits all rows with the prefix. */
+    default void rows(Bytes prefix, BiConsumer<Bytes, byte[]> visitor) {
+        scan(KeyRange.prefix(prefix), (key, row) -> {
+            visitor.accept(key, row);
+            return true;
+        });
+    }
+
+    /** The first rows of a range, at most {@code limit}, which is at least 1. */
+    default List<Map.Entry<Bytes, byte[]>> first(KeyRange range, int limit) {
+        List<Map.Entry<Bytes, byte[]>> rows = new ArrayList<>();
+        scan(range, (key, row) -> rows.add(Map.entry(key, row)) && rows.size() < limit);
+        return rows;
+    }
+}

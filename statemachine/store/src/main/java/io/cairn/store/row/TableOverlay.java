@@ -1,0 +1,176 @@
+package io.cairn.store.row;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** One entry's pending changes to a table, layered over the database. */
+public final class TableOverlay implements RowTable {
+    /** Changes of completed commands. */
+    private final Layer done;
+
+    /** Takes the changes: that of the current command, or of the innermost open {@link Step}. */
+    private Layer top;
+
+    private final List<KeyRange> discarded = new ArrayList<>();
+    private int discardedBefore;
+
+    public TableOverlay(RowTable base) {
+        this.done = new Layer(base);
+        this.top = new Layer(done);
+    }
+
+    /** Begins a command, keeping the previous command's changes. */
+    public void begin() {
+        done.changes.putAll(top.changes);
+        top.changes.clear();
+        discardedBefore = discarded.size();
+    }
+
+    /** Discards the current command's changes. */
+    public void undo() {
+        top.changes.clear();
+        discarded.subList(discardedBefore, discarded.size()).clear();
+    }
+
+    public void put(Bytes key, byte[] row) {
+        top.changes.put(key, Optional.of(row));
+    }
+
+    public void delete(Bytes key) {
+        top.changes.put(key, Optional.empty());
+    }
+
+    /** Deletes a bounded range of any size at the end of the entry. It must never be read or written again. */
+    public void discard(KeyRange range) {
+        discarded.add(range);
+    }
+
+    /** The rows that the entry changed, as they are now; an empty one is deleted. */
+    public Map<Bytes, Optional<byte[]>> changes() {
+        begin();
+        return done.changes;
+    }
+
+    /** To be deleted after the {@link #changes} are written. */
+    public List<KeyRange> discarded() {
+        return discarded;
+    }
+
+    @Override
+    public byte @Nullable [] row(Bytes key) {
+        return top.row(key);
+    }
+
+    @Override
+    public void scan(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
+        try (Step visiting = step()) {
+            visiting.before.scan(range, visitor);
+        }
+    }
+
+    /** Must be closed before the command ends, and before any step that began earlier. */
+    public Step step() {
+        return new Step();
+    }
+
+    /** A part of the current command, whose changes are kept apart from the earlier ones until it is closed. */
+    public final class Step implements AutoCloseable {
+        private final Layer before = top;
+
+        private Step() {
+            top = new Layer(before);
+        }
+
+        /** The bytes that it added, less those that it removed. Costs a lookup for each change. */
+        public long growth() {
+            long bytes = 0;
+            for (Map.Entry<Bytes, Optional<byte[]>> change : top.changes.entrySet()) {
+                Bytes key = change.getKey();
+                bytes += size(key, change.getValue().orElse(null)) - size(key, before.row(key));
+            }
+            return bytes;
+        }
+
+        private static long size(Bytes key, byte @Nullable [] row) {
+            return row == null ? 0 : (long) key.length() + row.length;
+        }
+
+        @Override
+        public void close() {
+            before.changes.putAll(top.changes);
+            top = before;
+        }
+    }
+
+    /** Changes to the table below. They must not change during a scan, which costs only what it visits. */
+    private static final class Layer implements RowTable {
+        private final RowTable below;
+
+        /** An empty value is a deletion. */
+        private final NavigableMap<Bytes, Optional<byte[]>> changes = new TreeMap<>();
+
+        Layer(RowTable below) {
+            this.below = below;
+        }
+
+        @Override
+        public byte @Nullable [] row(Bytes key) {
+            Optional<byte[]> changed = changes.get(key);
+            return changed == null ? below.row(key) : changed.orElse(null);
+        }
+
+        @Override
+        public void scan(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
+            if (range.isEmpty()) {
+                return;
+            }
+            Bytes end = range.end();
+            Merge merge = new Merge(
+                    end == null
+                            ? changes.tailMap(range.start(), true)
+                            : changes.subMap(range.start(), true, end, false),
+                    visitor);
+            below.scan(range, merge::stored);
+            merge.visitChangesBefore(null);
+        }
+    }
+
+    /** Interleaves changes with the stored rows, which they replace. */
+    private static final class Merge {
+        private final NavigableMap<Bytes, Optional<byte[]>> changed;
+        private final BiPredicate<Bytes, byte[]> visitor;
+        private Map.@Nullable Entry<Bytes, Optional<byte[]>> next;
+        private boolean wanted = true;
+
+        Merge(NavigableMap<Bytes, Optional<byte[]>> changed, BiPredicate<Bytes, byte[]> visitor) {
+            this.changed = changed;
+            this.visitor = visitor;
+            this.next = changed.firstEntry();
+        }
+
+        boolean stored(Bytes key, byte[] row) {
+            visitChangesBefore(key);
+            if (wanted && !changed.containsKey(key)) {
+                wanted = visitor.test(key, row);
+            }
+            return wanted;
+        }
+
+        /** @param end null for all */
+        void visitChangesBefore(@Nullable Bytes end) {
+            while (wanted && next != null && (end == null || next.getKey().compareTo(end) < 0)) {
+                Bytes key = next.getKey();
+                wanted = next.getValue().map(row -> visitor.test(key, row)).orElse(true);
+                next = changed.higherEntry(key);
+            }
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.cairn.store.row;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.UserDataUsage;
+import io.cairn.store.logs.LogHead;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.timer.Timers;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The kinds of rows in the application family, by the first byte of their keys. These rows have no history and no
+ * revision, and etcd's API cannot reach them.
+ */
+public enum UserDataRows {
+    /** A single row; see {@link UserDataUsage}. */
+    USAGE('a'),
+    /** By the name of a log; see {@link LogHead}. */
+    LOG_HEAD('h'),
+    /** By the name of a log and a position; see {@code Chunk}. */
+    LOG_CHUNK('r'),
+    /** When the oldest record of a log reaches its maximum age; see {@link Timers}. */
+    LOG_EXPIRY('e'),
+    /** The state machine's own keys, with their plain values. */
+    MACHINE_KEY('k'),
+    /** The state machine's timers; see {@link Timers}. */
+    MACHINE_TIMER('t');
+
+    private final byte prefix;
+
+    UserDataRows(char prefix) {
+        this.prefix = (byte) prefix;
+    }
+
+    /** The key of the row whose name is these parts, one after the other. */
+    public Bytes key(Bytes... parts) {
+        int length = 1;
+        for (Bytes part : parts) {
+            length += part.length();
+        }
+        ByteBuffer key = ByteBuffer.allocate(length).put(prefix);
+        for (Bytes part : parts) {
+            key.put(part.unsafeArray());
+        }
+        return Bytes.unsafeWrap(key.array());
+    }
+
+    public boolean includes(Bytes key) {
+        return key.unsafeArray()[0] == prefix;
+    }
+
+    /** Eight bytes that sort like the number, which must not be negative. */
+    public static Bytes sortable(long number) {
+        return Bytes.unsafeWrap(new ByteWriter(Long.BYTES).writeFixed64(number).toArray());
+    }
+
+    /** The inverse of {@link #key}. */
+    public static Bytes name(Bytes key) {
+        return Bytes.unsafeWrap(Arrays.copyOfRange(key.unsafeArray(), 1, key.length()));
+    }
+
+    /** The rows whose names are in the range. */
+    public KeyRange range(KeyRange names) {
+        Bytes end = names.end();
+        return new KeyRange(key(names.start()), end == null ? Bytes.copyOf((byte) (prefix + 1)) : key(end));
+    }
+}

@@ -1,0 +1,141 @@
+package io.cairn.store.session;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.Rejection;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.model.ByteReader;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.LogInfo;
+import io.cairn.store.model.Retention;
+import io.cairn.store.row.KeyValueRow;
+import java.util.List;
+
+/** Encodes the outcome cached in a session: a tag, the revision, then the other fields in order. */
+final class OutcomeCodec {
+    private static final int PUT = 1;
+    private static final int DELETED = 2;
+    private static final int RANGE = 3;
+    private static final int TXN = 4;
+    private static final int APPENDED = 5;
+    private static final int TRIMMED = 6;
+    private static final int WRONG_POSITION = 7;
+    private static final int RESULT = 8;
+    private static final int REJECTED = 9;
+
+    private static final int FAILED = 10;
+
+    /** Upper bound on the tag, numbers and lengths of one outcome or key. */
+    private static final int OVERHEAD = 64;
+
+    private OutcomeCodec() {}
+
+    /** An upper bound, without encoding. */
+    static long size(Outcome outcome) {
+        long size = OVERHEAD + payload(outcome);
+        if (outcome instanceof Outcome.Txn txn) {
+            for (Outcome inner : txn.outcomes()) {
+                size += size(inner);
+            }
+        }
+        for (KeyValue kv : keys(outcome)) {
+            size += OVERHEAD + kv.key().length() + kv.value().length();
+        }
+        return size;
+    }
+
+    private static long payload(Outcome outcome) {
+        if (outcome instanceof Outcome.MachineResult applied) {
+            return applied.result().length();
+        }
+        boolean namesLog = outcome instanceof Outcome.Trimmed || outcome instanceof Outcome.WrongPosition;
+        return namesLog ? OVERHEAD + LogInfo.NAME_BYTES_MAX : 0;
+    }
+
+    private static List<KeyValue> keys(Outcome outcome) {
+        if (outcome instanceof Outcome.Put put && put.previous() != null) {
+            return List.of(put.previous());
+        }
+        if (outcome instanceof Outcome.Deleted deleted) {
+            return deleted.previous();
+        }
+        return outcome instanceof Outcome.Range range ? range.kvs() : List.of();
+    }
+
+    static void write(ByteWriter out, Outcome outcome) {
+        if (outcome instanceof Outcome.Put put) {
+            out.writeByte(PUT).writeVarint(put.revision());
+            write(out, keys(put));
+        } else if (outcome instanceof Outcome.Deleted deleted) {
+            out.writeByte(DELETED).writeVarint(deleted.revision()).writeVarint(deleted.deleted());
+            write(out, deleted.previous());
+        } else if (outcome instanceof Outcome.Range range) {
+            out.writeByte(RANGE).writeVarint(range.revision());
+            write(out, range.kvs());
+            out.writeByte(range.more() ? 1 : 0).writeVarint(range.count());
+        } else if (outcome instanceof Outcome.Txn txn) {
+            out.writeByte(TXN).writeVarint(txn.revision()).writeByte(txn.succeeded() ? 1 : 0);
+            out.writeVarint(txn.outcomes().size());
+            txn.outcomes().forEach(inner -> write(out, inner));
+        } else if (outcome instanceof Outcome.Appended appended) {
+            out.writeByte(APPENDED).writeVarint(appended.revision()).writeVarint(appended.first());
+        } else if (outcome instanceof Outcome.Trimmed trimmed) {
+            write(out.writeByte(TRIMMED).writeVarint(trimmed.revision()), trimmed.log());
+        } else if (outcome instanceof Outcome.WrongPosition wrong) {
+            out.writeByte(WRONG_POSITION).writeVarint(wrong.revision());
+            out.writeText(wrong.log()).writeVarint(wrong.next());
+        } else if (outcome instanceof Outcome.MachineResult applied) {
+            out.writeByte(RESULT).writeVarint(applied.revision()).writeBytes(applied.result());
+        } else if (outcome instanceof Outcome.Failed failed) {
+            write(out, failed);
+        } else {
+            throw new IllegalArgumentException("no operation has the outcome " + outcome.getClass());
+        }
+    }
+
+    /** No text is kept, since it may differ between peers, and so would the row; see {@link RecentRejections}. */
+    private static void write(ByteWriter out, Outcome.Failed failed) {
+        if (failed.cause() instanceof Rejection) {
+            out.writeByte(REJECTED).writeVarint(failed.revision());
+        } else {
+            out.writeByte(FAILED).writeVarint(failed.revision());
+        }
+    }
+
+    private static void write(ByteWriter out, LogInfo log) {
+        out.writeText(log.name()).writeVarint(log.first()).writeVarint(log.next());
+        log.retention().write(out.writeVarint(log.bytes()));
+    }
+
+    private static void write(ByteWriter out, List<KeyValue> kvs) {
+        out.writeVarint(kvs.size());
+        kvs.forEach(kv -> out.writeBytes(Bytes.unsafeWrap(KeyValueRow.encode(kv))));
+    }
+
+    static Outcome read(ByteReader in) {
+        int tag = in.readByte();
+        long revision = in.readVarint();
+        return switch (tag) {
+            case PUT ->
+                new Outcome.Put(revision, readKeys(in).stream().findFirst().orElse(null));
+            case DELETED -> new Outcome.Deleted(revision, in.readVarint(), readKeys(in));
+            case RANGE -> new Outcome.Range(revision, readKeys(in), in.readByte() != 0, in.readVarint());
+            case TXN -> new Outcome.Txn(revision, in.readByte() != 0, in.readList(() -> read(in)));
+            case APPENDED -> new Outcome.Appended(revision, in.readVarint());
+            case TRIMMED ->
+                new Outcome.Trimmed(
+                        revision,
+                        new LogInfo(
+                                in.readText(), in.readVarint(), in.readVarint(), in.readVarint(), Retention.read(in)));
+            case WRONG_POSITION -> new Outcome.WrongPosition(revision, in.readText(), in.readVarint());
+            case RESULT -> new Outcome.MachineResult(revision, in.readBytes());
+            case REJECTED -> new Outcome.Failed(revision, new Rejection(RecentRejections.FORGOTTEN));
+            case FAILED -> new Outcome.Failed(revision, new RuntimeException("an exception in an earlier attempt"));
+            default -> throw new IllegalArgumentException("outcome with unknown tag " + tag);
+        };
+    }
+
+    private static List<KeyValue> readKeys(ByteReader in) {
+        return in.readList(() -> KeyValueRow.decode(in.readBytes().unsafeArray()));
+    }
+}

@@ -1,0 +1,100 @@
+package io.cairn.store.snapshot;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.store.snapshot.Manifest.FileSum;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import java.util.zip.CRC32C;
+
+/**
+ * Computes file checksums. An earlier snapshot's checksum is reused only for the same file on disk: RocksDB reuses
+ * file numbers after the store is opened from other files, so a name does not identify the content.
+ */
+final class Checksums {
+    /** Large enough to amortize system calls, small enough to stay in cache. */
+    private static final int BUFFER = 256 << 10;
+
+    /** Keyed by device and inode. Both links still exist, so the inode cannot have been reused. */
+    private final Map<Object, FileSum> known = new HashMap<>();
+
+    private Checksums() {}
+
+    /** Collects the reusable checksums of earlier snapshots. */
+    static Checksums of(List<Snapshot> earlier) throws IOException {
+        Checksums sums = new Checksums();
+        for (Snapshot snapshot : earlier) {
+            sums.learn(snapshot);
+        }
+        return sums;
+    }
+
+    private void learn(Snapshot snapshot) throws IOException {
+        Path manifestFile = snapshot.directory().resolve(Manifest.NAME);
+        if (!DurableFiles.exists(manifestFile)) {
+            return; // corrupt: nothing to reuse, but a new snapshot can still be created
+        }
+        BasicFileAttributes manifest = DurableFiles.attributes(manifestFile);
+        for (FileSum file : snapshot.manifest().files()) {
+            Path path = snapshot.files().resolve(file.name());
+            if (!DurableFiles.exists(path)) {
+                continue;
+            }
+            BasicFileAttributes now = DurableFiles.attributes(path);
+            // The checksum is stale if the file was modified after it was computed.
+            boolean unchanged = now.lastModifiedTime().compareTo(manifest.lastModifiedTime()) < 0;
+            if (now.fileKey() != null && now.size() == file.size() && unchanged) {
+                known.put(now.fileKey(), file);
+            }
+        }
+    }
+
+    /** Returns the checksums of a directory's files, sorted by name. New files are fsynced first. */
+    List<FileSum> syncAndChecksum(Path directory) throws IOException {
+        List<FileSum> files = new ArrayList<>();
+        for (String name : DurableFiles.names(directory)) {
+            Path path = directory.resolve(name);
+            BasicFileAttributes attributes = DurableFiles.attributes(path);
+            if (!attributes.isRegularFile()) {
+                throw new IOException(path + " is not a plain file");
+            }
+            FileSum same = known.get(attributes.fileKey());
+            if (same == null) {
+                DurableFiles.sync(path);
+                files.add(new FileSum(name, attributes.size(), crc32c(path)));
+            } else {
+                files.add(new FileSum(name, same.size(), same.crc32c()));
+            }
+        }
+        return files;
+    }
+
+    /** Reads the whole file. */
+    static int crc32c(Path file) throws IOException {
+        return crc32c(file, bytes -> {});
+    }
+
+    /** @param throttle told the size of each read */
+    static int crc32c(Path file, LongConsumer throttle) throws IOException {
+        CRC32C sum = new CRC32C();
+        ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            while (channel.read(buffer) >= 0) {
+                throttle.accept(buffer.position());
+                sum.update(buffer.flip());
+                buffer.clear();
+            }
+        } catch (IOException e) {
+            throw new IOException("reading " + file + ": " + e.getMessage(), e);
+        }
+        return (int) sum.getValue();
+    }
+}

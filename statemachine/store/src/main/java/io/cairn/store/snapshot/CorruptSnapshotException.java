@@ -1,0 +1,35 @@
+package io.cairn.store.snapshot;
+
+import java.io.IOException;
+
+/** A snapshot does not match its manifest. Never used for other I/O errors (disk full, permission denied). */
+public final class CorruptSnapshotException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private final String file;
+    private final String reason;
+
+    /** @param file as in the manifest, or the name of a file beside it */
+    public CorruptSnapshotException(String file, String reason) {
+        super(file + ": " + reason);
+        this.file = file;
+        this.reason = reason;
+    }
+
+    /** Also records the exception that revealed the corruption. */
+    public CorruptSnapshotException(String file, String reason, Throwable cause) {
+        super(file + ": " + reason, cause);
+        this.file = file;
+        this.reason = reason;
+    }
+
+    /** Name of the damaged, missing or extra file, as in the manifest; {@code manifest} for the manifest itself. */
+    public String file() {
+        return file;
+    }
+
+    /** A human-readable description of the problem. */
+    public String reason() {
+        return reason;
+    }
+}

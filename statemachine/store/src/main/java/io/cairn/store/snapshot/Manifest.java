@@ -1,0 +1,120 @@
+package io.cairn.store.snapshot;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes a snapshot: its last included position and each file's name, size and checksum. The encoding is checksummed, canonical
+ * text, so any changed byte is detected.
+ */
+public record Manifest(SnapshotInfo info, List<FileSum> files) {
+    /** The only supported format; any other is rejected with an error that names it. */
+    static final int FORMAT = 1;
+
+    /** Name of the file beside {@code files/}; errors in the manifest itself carry it. */
+    public static final String NAME = "manifest";
+
+    /** 128 GiB in RocksDB's smallest usual files of 2 MiB; bounds what another peer can make this one hold. */
+    static final int MAX_FILES = 65_536;
+
+    /** Enough for {@link #MAX_FILES} lines with the longest name. */
+    static final int MAX_BYTES = 8 << 20;
+
+    public Manifest {
+        files = List.copyOf(files);
+        if (files.size() > MAX_FILES) {
+            throw new IllegalArgumentException(files.size() + " files, at most " + MAX_FILES);
+        }
+        Set<String> names = new HashSet<>();
+        long total = 0;
+        for (FileSum file : files) {
+            if (!names.add(file.name())) {
+                throw new IllegalArgumentException(file.name() + " is listed twice");
+            }
+            if (Long.MAX_VALUE - total < file.size()) {
+                throw new IllegalArgumentException(file.name() + ": size " + file.size() + " is out of range");
+            }
+            total += file.size();
+        }
+    }
+
+    /** Sum of the files' sizes. */
+    public long bytes() {
+        return files.stream().mapToLong(FileSum::size).sum();
+    }
+
+    /** @return null: no such file */
+    public @Nullable FileSum file(String name) {
+        for (FileSum file : files) {
+            if (file.name().equals(name)) {
+                return file;
+            }
+        }
+        return null;
+    }
+
+    public byte[] encode() {
+        return ManifestText.encode(this);
+    }
+
+    /** @throws CorruptSnapshotException if these are not exactly the bytes that {@link #encode} gave */
+    public static Manifest decode(byte[] bytes) throws CorruptSnapshotException {
+        return ManifestText.decode(bytes);
+    }
+
+    /** @throws CorruptSnapshotException if it is missing or damaged */
+    public static Manifest read(Path file) throws IOException {
+        try {
+            long size = Files.size(file);
+            if (size > MAX_BYTES) {
+                throw new CorruptSnapshotException(NAME, size + " bytes, at most " + MAX_BYTES);
+            }
+            return decode(Files.readAllBytes(file));
+        } catch (NoSuchFileException e) {
+            throw new CorruptSnapshotException(NAME, "is missing", e);
+        }
+    }
+
+    /** Writes a new file and fsyncs it; the caller must fsync the directory. */
+    void write(Path file) throws IOException {
+        DurableFiles.writeNew(file, encode());
+    }
+
+    /**
+     * One file of a snapshot. Names may come from other peers, so they are restricted to prevent path traversal:
+     * letters, digits, dot, dash and underscore, with no leading dot.
+     *
+     * @param size bytes, from 0
+     * @param crc32c checksum of the whole file
+     */
+    public record FileSum(String name, long size, int crc32c) {
+        /** RocksDB's file names have at most about 20 characters. */
+        static final int MAX_NAME = 64;
+
+        private static final Pattern VALID_NAME = Pattern.compile("[\\w-][\\w.-]*");
+
+        public FileSum {
+            if (name.length() > MAX_NAME || !VALID_NAME.matcher(name).matches()) {
+                throw new IllegalArgumentException("not a file name of a snapshot: '" + printable(name) + "'");
+            }
+            if (size < 0) {
+                throw new IllegalArgumentException(name + ": size " + size);
+            }
+        }
+
+        /** Sanitizes an untrusted name for a one-line message. */
+        private static String printable(String name) {
+            String head = name.length() <= MAX_NAME ? name : name.substring(0, MAX_NAME) + "...";
+            return head.replaceAll("[^\\x20-\\x7e]", "?");
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.cairn.store.snapshot;
+
+import io.cairn.store.model.EntryId;
+import java.nio.file.Path;
+
+/**
+ * A complete, immutable snapshot. Its directory exists while it is pinned or retained.
+ *
+ * @param directory holds {@code manifest} and {@code files/}
+ */
+public record Snapshot(Path directory, Manifest manifest) {
+    /** Name of the directory with the store's files. */
+    public static final String FILES = "files";
+
+    /** The files include every entry up to this position, and possibly later ones. */
+    public EntryId lastIncluded() {
+        return manifest.info().lastEntry();
+    }
+
+    /** The store's files. Never write here; open a copy instead. */
+    public Path files() {
+        return directory.resolve(FILES);
+    }
+
+    /** Sum of the files' sizes; less on disk, where hard links are shared. */
+    public long bytes() {
+        return manifest.bytes();
+    }
+
+    /**
+     * What a snapshot is guaranteed to cover. Its files may also hold later entries, which replay skips.
+     *
+     * @param lastEntry every entry up to it is in the files
+     * @param revision the store's revision at that position
+     * @param createdMillis the creating peer's wall clock, in epoch milliseconds; only for display and computing ages
+     * @param clusterId the owning cluster; the caller is responsible for checking it
+     */
+    public record SnapshotInfo(EntryId lastEntry, long revision, long createdMillis, long clusterId) {
+        public SnapshotInfo {
+            if (lastEntry.term() < 0 || lastEntry.index() < 0 || revision < 0 || createdMillis < 0) {
+                throw new IllegalArgumentException("negative number in a snapshot's metadata: " + lastEntry
+                        + ", revision " + revision + ", created " + createdMillis);
+            }
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package io.cairn.store.snapshot;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.store.model.CrashPoint;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
+import io.cairn.store.snapshot.SnapshotStore.SnapshotSource;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The snapshot directory: {@code <term>_<index>} are snapshots, {@code *.tmp} are partly written or deleted,
+ * {@code *.corrupt} are quarantined; anything else is ignored. Not thread-safe.
+ */
+final class SnapshotDirectory {
+    private static final String TMP = ".tmp";
+    private static final String CORRUPT = ".corrupt";
+
+    /** Enough for diagnosis; more would hold disk space for files that the store dropped long ago. */
+    private static final int MAX_QUARANTINED = 2;
+
+    private static final Pattern SNAPSHOT = Pattern.compile("\\d{19}_\\d{19}");
+
+    private final Path dir;
+
+    SnapshotDirectory(Path dir) {
+        this.dir = dir;
+    }
+
+    /** Passes on the readable snapshots, quarantines the others, and returns their errors. */
+    List<CorruptSnapshotException> open(Consumer<Snapshot> found) throws IOException {
+        DurableFiles.createDirectories(dir);
+        removeTemporary();
+        List<CorruptSnapshotException> problems = new ArrayList<>();
+        for (String name : DurableFiles.names(dir)) {
+            Path directory = dir.resolve(name);
+            if (SNAPSHOT.matcher(name).matches() && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+                try {
+                    found.accept(load(directory, name));
+                } catch (CorruptSnapshotException e) {
+                    problems.add(new CorruptSnapshotException(e.file(), e.reason() + ", in " + directory, e));
+                    quarantine(directory);
+                }
+            }
+        }
+        return List.copyOf(problems);
+    }
+
+    private static Snapshot load(Path directory, String name) throws IOException {
+        Manifest manifest = Manifest.read(directory.resolve(Manifest.NAME));
+        EntryId entryId = manifest.info().lastEntry();
+        if (!name.equals(name(entryId))) {
+            throw new CorruptSnapshotException(
+                    Manifest.NAME, "has position " + entryId + ", which does not match its directory's name");
+        }
+        Verification.shape(directory, manifest);
+        return new Snapshot(directory, manifest);
+    }
+
+    @Nullable
+    Snapshot create(SnapshotInfo info, SnapshotSource source, Checksums sums, BooleanSupplier abort)
+            throws IOException {
+        try (TemporaryDirectory tmp = new TemporaryDirectory(dir.resolve(name(info.lastEntry()) + TMP))) {
+            DurableFiles.delete(tmp.path);
+            Files.createDirectory(tmp.path);
+            CrashPoint.SNAPSHOT_BEGUN.reached();
+            Manifest manifest = fill(tmp.path, info, source, sums);
+            return abort.getAsBoolean() ? null : publish(tmp.path, manifest);
+        }
+    }
+
+    /** Deleted on close, unless publishing has renamed it. */
+    private record TemporaryDirectory(Path path) implements Closeable {
+        @Override
+        public void close() throws IOException {
+            DurableFiles.delete(path);
+        }
+    }
+
+    /** Writes the manifest last, so that its presence implies that all files are durable. */
+    private static Manifest fill(Path tmp, SnapshotInfo info, SnapshotSource source, Checksums sums)
+            throws IOException {
+        Path files = tmp.resolve(Snapshot.FILES);
+        source.writeTo(files);
+        CrashPoint.SNAPSHOT_LINKED.reached();
+        Manifest manifest = manifest(info, files, sums);
+        DurableFiles.sync(files);
+        CrashPoint.SNAPSHOT_SYNCED.reached();
+        manifest.write(tmp.resolve(Manifest.NAME));
+        DurableFiles.sync(tmp);
+        CrashPoint.SNAPSHOT_LISTED.reached();
+        return manifest;
+    }
+
+    private static Manifest manifest(SnapshotInfo info, Path files, Checksums sums) throws IOException {
+        try {
+            return new Manifest(info, sums.syncAndChecksum(files));
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the written files are not a valid snapshot: " + e.getMessage(), e);
+        }
+    }
+
+    /** Renames a complete, durable directory after its position. Rolls back if the rename cannot be fsynced. */
+    Snapshot publish(Path complete, Manifest manifest) throws IOException {
+        Path directory = dir.resolve(name(manifest.info().lastEntry()));
+        DurableFiles.rename(complete, directory);
+        CrashPoint.SNAPSHOT_RENAMED.reached();
+        try {
+            DurableFiles.sync(dir);
+        } catch (IOException e) {
+            try {
+                DurableFiles.rename(directory, complete);
+            } catch (IOException rollback) {
+                e.addSuppressed(rollback);
+            }
+            throw e;
+        }
+        CrashPoint.SNAPSHOT_DURABLE.reached();
+        return new Snapshot(directory, manifest);
+    }
+
+    /** Each is renamed durably first: a crash cannot leave a snapshot that lacks files. */
+    void delete(List<Snapshot> snapshots) throws IOException {
+        for (Snapshot snapshot : snapshots) {
+            Path directory = snapshot.directory();
+            DurableFiles.rename(directory, dir.resolve(directory.getFileName() + TMP));
+        }
+        CrashPoint.RETIRE_RENAMED.reached();
+        DurableFiles.sync(dir);
+        removeTemporary();
+        CrashPoint.RETIRED.reached();
+    }
+
+    void quarantine(Path directory) throws IOException {
+        Path aside = dir.resolve(directory.getFileName() + CORRUPT);
+        DurableFiles.delete(aside);
+        DurableFiles.rename(directory, aside);
+        DurableFiles.sync(dir);
+        List<Path> all = quarantined();
+        for (Path oldest : all.subList(0, Math.max(0, all.size() - MAX_QUARANTINED))) {
+            DurableFiles.delete(oldest);
+        }
+    }
+
+    /** Oldest first. */
+    List<Path> quarantined() throws IOException {
+        return DurableFiles.list(dir).stream()
+                .filter(entry -> entry.toString().endsWith(CORRUPT))
+                .toList();
+    }
+
+    private void removeTemporary() throws IOException {
+        for (String name : DurableFiles.names(dir)) {
+            if (name.endsWith(TMP)) {
+                DurableFiles.delete(dir.resolve(name));
+            }
+        }
+    }
+
+    /** Zero-padded, so that names sort by position. */
+    private static String name(EntryId entryId) {
+        return String.format(Locale.ROOT, "%019d_%019d", entryId.term(), entryId.index());
+    }
+}

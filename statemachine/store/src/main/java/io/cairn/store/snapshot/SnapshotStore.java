@@ -1,0 +1,342 @@
+package io.cairn.store.snapshot;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.snapshot.Manifest.FileSum;
+import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One peer's snapshots, in a dedicated directory. Snapshots appear atomically and durably.
+ *
+ * <p>{@link #list}, {@link #newest}, {@link #pin}, {@link #read} and {@link #verify} are thread-safe; only the
+ * snapshotter thread may modify the directory. Create and adopt thus never overlap, and both reject positions below
+ * the newest, so a snapshot begun before an install cannot supersede it.
+ */
+public final class SnapshotStore {
+    /** Maximum bytes per {@link #read}; with its envelope, well under the 4 MiB limit of gRPC and Ratis. */
+    public static final int MAX_CHUNK = 2 << 20;
+
+    private final SnapshotDirectory directory;
+    private final int keep;
+    private final SnapshotIndex snapshotIndex = new SnapshotIndex();
+    private final List<CorruptSnapshotException> problems;
+
+    private SnapshotStore(Path dir, int keep) throws IOException {
+        this.directory = new SnapshotDirectory(dir);
+        this.keep = keep;
+        this.problems = directory.open(snapshotIndex::add);
+    }
+
+    /**
+     * Opens or creates the directory, removes incomplete snapshots and quarantines unreadable ones (missing or
+     * corrupt manifest, missing file, wrong size). File contents are checked only by {@link #verify}.
+     *
+     * @param keep how many {@link #retire} leaves, at least 1
+     */
+    public static SnapshotStore open(Path dir, int keep) throws IOException {
+        if (keep < 1) {
+            throw new IllegalArgumentException("at least one snapshot must be kept, not " + keep);
+        }
+        return new SnapshotStore(dir, keep);
+    }
+
+    /** The errors of the snapshots quarantined on open, if any. */
+    public List<CorruptSnapshotException> problems() {
+        return problems;
+    }
+
+    /** An immutable list of all snapshots, newest first. */
+    public List<Snapshot> list() {
+        return snapshotIndex.list();
+    }
+
+    /** @return null if there is no snapshot */
+    public @Nullable Snapshot newest() {
+        return snapshotIndex.newest();
+    }
+
+    /** The last index that the newest snapshot includes, or 0 if there is none. */
+    public long newestIndex() {
+        Snapshot newest = newest();
+        return newest == null ? 0 : newest.lastIncluded().index();
+    }
+
+    /**
+     * Creates a snapshot. Its position must be captured before the source writes its files.
+     *
+     * @param abort checked after writing, just before the snapshot is published
+     * @return the new snapshot, or the newest if it has the same position; null if aborted, leaving no files
+     * @throws IllegalArgumentException the newest one has a later position
+     * @throws IOException on failure, also leaving no files
+     */
+    public @Nullable Snapshot create(SnapshotInfo info, SnapshotSource source, BooleanSupplier abort)
+            throws IOException {
+        Snapshot newest = notBelow(info.lastEntry());
+        if (newest != null) {
+            return newest;
+        }
+        Snapshot made = directory.create(info, source, Checksums.of(list()), abort);
+        if (made != null) {
+            snapshotIndex.add(made);
+        }
+        return made;
+    }
+
+    /**
+     * Adopts a received and verified snapshot ({@link IncomingSnapshot#finish}). Its directory, which must be on
+     * the same file system, is renamed, or deleted if the newest snapshot has the same position.
+     *
+     * @throws IllegalArgumentException the newest one has a later position; the directory stays where it is
+     * @throws CorruptSnapshotException it was not finished; the directory stays where it is
+     */
+    public Snapshot adopt(Path finishedDirectory) throws IOException {
+        Manifest manifest = Manifest.read(finishedDirectory.resolve(Manifest.NAME));
+        Verification.shape(finishedDirectory, manifest);
+        Snapshot newest = notBelow(manifest.info().lastEntry());
+        if (newest != null) {
+            DurableFiles.delete(finishedDirectory);
+            return newest;
+        }
+        Snapshot adopted = directory.publish(finishedDirectory, manifest);
+        snapshotIndex.add(adopted);
+        return adopted;
+    }
+
+    /** Like {@link #adopt} if the directory holds a finished snapshot newer than all local ones; otherwise null. */
+    public @Nullable Snapshot adoptIfFinished(Path directory) throws IOException {
+        Path manifest = directory.resolve(Manifest.NAME);
+        if (!Files.exists(manifest)) {
+            return null;
+        }
+        Snapshot newest = newest();
+        boolean newer = newest == null
+                || newest.lastIncluded().index()
+                        < Manifest.read(manifest).info().lastEntry().index();
+        return newer ? adopt(directory) : null;
+    }
+
+    /**
+     * Verifies a whole snapshot against its manifest: sizes, checksums, and no missing or extra files. Does not
+     * bypass the page cache.
+     *
+     * @throws CorruptSnapshotException names the first bad file
+     * @throws NoSuchFileException it is no longer listed
+     */
+    public void verify(Snapshot snapshot) throws IOException {
+        try (Pin pin = pin(snapshot)) {
+            if (pin == null) {
+                throw gone(snapshot);
+            }
+            Verification.everything(snapshot.directory(), snapshot.manifest());
+        }
+    }
+
+    /**
+     * Like {@link #verify} for all snapshots, but reads a file that they share only once. Thread-safe.
+     *
+     * @param throttle told the size of each read; may block, or throw to give up
+     * @return what is wrong with each corrupt one, newest first
+     */
+    public Map<Snapshot, CorruptSnapshotException> verifyAll(LongConsumer throttle) throws IOException {
+        Map<Snapshot, CorruptSnapshotException> corrupt = new LinkedHashMap<>();
+        Set<Object> verified = new HashSet<>();
+        for (Snapshot snapshot : list()) {
+            try (Pin pin = pin(snapshot)) {
+                if (pin != null) {
+                    Verification.everything(snapshot.directory(), snapshot.manifest(), verified, throttle);
+                }
+            } catch (CorruptSnapshotException e) {
+                corrupt.put(snapshot, e);
+            }
+        }
+        return corrupt;
+    }
+
+    /**
+     * Reads one file and compares it with the manifest, before it is sent. Hold a pin meanwhile.
+     *
+     * @throws IllegalArgumentException no such file in the manifest
+     * @throws CorruptSnapshotException it is missing or differs
+     */
+    public static void verify(Snapshot snapshot, String file) throws IOException {
+        FileSum expected = snapshot.manifest().file(file);
+        if (expected == null) {
+            throw new IllegalArgumentException(snapshot.lastIncluded() + " has no file " + file);
+        }
+        Verification.file(snapshot.files(), expected);
+    }
+
+    /**
+     * Supplies a transfer with files that local snapshots already have, newest first. Thread-safe.
+     *
+     * @throws IOException files linked so far are kept; the rest can be fetched
+     */
+    public void linkExistingFiles(IncomingSnapshot incoming) throws IOException {
+        for (Snapshot snapshot : list()) {
+            try (Pin pin = pin(snapshot)) {
+                if (pin != null) {
+                    incoming.linkFrom(snapshot);
+                }
+            }
+        }
+    }
+
+    /** Deletes old, unpinned snapshots. After an IOException, the next call deletes the rest. */
+    public void retire() throws IOException {
+        List<Snapshot> old = snapshotIndex.takeAllBut(keep);
+        try {
+            directory.delete(old);
+        } catch (IOException e) {
+            // Snapshots not yet renamed are intact. Partly deleted ones are cleaned up by a later call.
+            old.stream().filter(c -> DurableFiles.exists(c.directory())).forEach(snapshotIndex::add);
+            throw e;
+        }
+    }
+
+    /**
+     * Keeps a snapshot from being retired, while it is sent for instance.
+     *
+     * @return null if it is no longer listed; retry with the newest
+     */
+    public @Nullable Pin pin(Snapshot snapshot) {
+        return snapshotIndex.pin(snapshot);
+    }
+
+    /** Quarantines a corrupt snapshot, even if pinned: it is never served again and readers fail. Idempotent. */
+    public void quarantine(Snapshot snapshot) throws IOException {
+        if (list().contains(snapshot)) {
+            snapshotIndex.remove(snapshot);
+            directory.quarantine(snapshot.directory());
+        }
+    }
+
+    /** The directories of the quarantined snapshots that are still kept. */
+    public List<Path> quarantined() throws IOException {
+        return directory.quarantined();
+    }
+
+    /**
+     * Quarantines a corrupt snapshot, and all that have a hard link to its corrupt file. A new snapshot would take over the
+     * file's checksum from any of them.
+     */
+    public void quarantine(Snapshot snapshot, String file) throws IOException {
+        Path corrupt = snapshot.files().resolve(file);
+        for (Snapshot other : list()) {
+            Path link = other.files().resolve(file);
+            if (!other.equals(snapshot)
+                    && Files.exists(corrupt)
+                    && Files.exists(link)
+                    && Files.isSameFile(corrupt, link)) {
+                quarantine(other);
+            }
+        }
+        quarantine(snapshot);
+    }
+
+    /**
+     * Reads a part of a file for another peer, whose requests are untrusted. Hold a pin meanwhile.
+     *
+     * @param length 1 to {@link #MAX_CHUNK}
+     * @throws IllegalArgumentException no such file in the manifest, or not a part of it
+     * @throws CorruptSnapshotException the file on disk is missing or shorter than the manifest says
+     * @throws NoSuchFileException it is no longer listed
+     */
+    public byte[] read(Snapshot snapshot, String name, long offset, int length) throws IOException {
+        if (!list().contains(snapshot)) {
+            throw gone(snapshot);
+        }
+        FileSum file = snapshot.manifest().file(name);
+        if (file == null) {
+            throw new IllegalArgumentException("no such file in the snapshot at " + snapshot.lastIncluded());
+        }
+        if (length < 1 || length > MAX_CHUNK || offset < 0 || offset > file.size() - length) {
+            throw new IllegalArgumentException(name + ": no " + length + " bytes at " + offset + " of " + file.size());
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(length);
+        try (FileChannel channel =
+                FileChannel.open(snapshot.files().resolve(name), StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
+            while (bytes.hasRemaining()) {
+                if (channel.read(bytes, offset + bytes.position()) < 0) {
+                    throw new CorruptSnapshotException(
+                            name, "has " + channel.size() + " bytes, the manifest says " + file.size());
+                }
+            }
+        } catch (NoSuchFileException e) {
+            throw new CorruptSnapshotException(name, "is missing", e);
+        }
+        return bytes.array();
+    }
+
+    /** @return the newest snapshot if it is at exactly this position; null if the position is newer than all */
+    private @Nullable Snapshot notBelow(EntryId entryId) {
+        Snapshot newest = newest();
+        if (newest == null) {
+            return null;
+        }
+        if (newest.lastIncluded().equals(entryId)) {
+            return newest;
+        }
+        if (entryId.index() <= newest.lastIncluded().index()
+                || entryId.term() < newest.lastIncluded().term()) {
+            throw new IllegalArgumentException(
+                    "a snapshot at " + entryId + " would go below the newest at " + newest.lastIncluded());
+        }
+        return null;
+    }
+
+    private static NoSuchFileException gone(Snapshot snapshot) {
+        return new NoSuchFileException(snapshot.directory().toString(), null, "no longer a listed snapshot");
+    }
+
+    /** Writes the files of a snapshot. */
+    @FunctionalInterface
+    public interface SnapshotSource {
+        /**
+         * Writes the state as regular files, without subdirectories.
+         *
+         * @param dir does not exist yet, as RocksDB wants it; its parent does, on the snapshots' file system, so that
+         *     hard links work
+         */
+        void writeTo(Path dir) throws IOException;
+    }
+
+    /** Keeps a snapshot from being retired until closed. Thread-safe; close is idempotent. */
+    public static final class Pin implements AutoCloseable {
+        private final Snapshot snapshot;
+        private final Runnable release;
+        private final AtomicBoolean closed = new AtomicBoolean();
+
+        Pin(Snapshot snapshot, Runnable release) {
+            this.snapshot = snapshot;
+            this.release = release;
+        }
+
+        public Snapshot snapshot() {
+            return snapshot;
+        }
+
+        @Override
+        public void close() {
+            if (closed.compareAndSet(false, true)) {
+                release.run();
+            }
+        }
+    }
+}

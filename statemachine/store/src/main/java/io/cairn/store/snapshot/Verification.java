@@ -1,0 +1,121 @@
+package io.cairn.store.snapshot;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.store.snapshot.Manifest.FileSum;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+
+/** Verifies files on disk against a manifest. Thread-safe. */
+public final class Verification {
+    private Verification() {}
+
+    /** Checks names and sizes without reading any file. */
+    public static void shape(Path directory, Manifest manifest) throws IOException {
+        shape(directory, manifest, Set.of(Manifest.NAME, Snapshot.FILES));
+    }
+
+    /**
+     * Checks names and sizes without reading any file.
+     *
+     * @param allowed what may be in the directory, the manifest and {@code files/} included
+     * @throws CorruptSnapshotException names the first file that is missing, of another size, or not expected
+     */
+    public static void shape(Path directory, Manifest manifest, Set<String> allowed) throws IOException {
+        noExtra(DurableFiles.names(directory), allowed);
+        Path files = directory.resolve(Snapshot.FILES);
+        for (FileSum file : manifest.files()) {
+            size(files, file);
+        }
+        if (!DurableFiles.exists(files)) {
+            throw new CorruptSnapshotException(Snapshot.FILES, "is missing");
+        }
+        noExtra(
+                DurableFiles.names(files),
+                manifest.files().stream().map(FileSum::name).collect(Collectors.toSet()));
+    }
+
+    /** Reads everything: the manifest and all files. */
+    static void everything(Path directory, Manifest manifest) throws IOException {
+        everything(directory, manifest, new HashSet<>(), bytes -> {});
+    }
+
+    /**
+     * @param verified identifies the files that need no reading, since snapshots share them; receives this one's
+     * @param throttle told the size of each read
+     */
+    static void everything(Path directory, Manifest manifest, Set<Object> verified, LongConsumer throttle)
+            throws IOException {
+        if (!Manifest.read(directory.resolve(Manifest.NAME)).equals(manifest)) {
+            throw new CorruptSnapshotException(Manifest.NAME, "belongs to another snapshot");
+        }
+        shape(directory, manifest);
+        Path files = directory.resolve(Snapshot.FILES);
+        for (FileSum file : manifest.files()) {
+            Path path = files.resolve(file.name());
+            Object inode = DurableFiles.attributes(path).fileKey();
+            Object identity = List.of(inode == null ? path : inode, file);
+            if (!verified.contains(identity)) {
+                compare(file, Checksums.crc32c(path, throttle));
+                verified.add(identity);
+            }
+        }
+    }
+
+    /**
+     * Reads all files of a directory; files that are not in the manifest are ignored.
+     *
+     * @throws CorruptSnapshotException names the first file that is missing or differs
+     */
+    public static void contents(Path files, Manifest manifest) throws IOException {
+        for (FileSum file : manifest.files()) {
+            file(files, file);
+        }
+    }
+
+    static void file(Path files, FileSum file) throws IOException {
+        size(files, file);
+        content(files, file);
+    }
+
+    static void size(Path files, FileSum file) throws IOException {
+        BasicFileAttributes attributes;
+        try {
+            attributes = DurableFiles.attributes(files.resolve(file.name()));
+        } catch (NoSuchFileException e) {
+            throw new CorruptSnapshotException(file.name(), "is missing", e);
+        }
+        if (!attributes.isRegularFile()) {
+            throw new CorruptSnapshotException(file.name(), "is not a plain file");
+        }
+        if (attributes.size() != file.size()) {
+            throw new CorruptSnapshotException(
+                    file.name(), "has " + attributes.size() + " bytes, the manifest says " + file.size());
+        }
+    }
+
+    static void content(Path files, FileSum file) throws IOException {
+        compare(file, Checksums.crc32c(files.resolve(file.name())));
+    }
+
+    private static void compare(FileSum file, int crc32c) throws CorruptSnapshotException {
+        if (crc32c != file.crc32c()) {
+            throw new CorruptSnapshotException(
+                    file.name(), String.format("has CRC32C %08x, the manifest says %08x", crc32c, file.crc32c()));
+        }
+    }
+
+    private static void noExtra(List<String> found, Set<String> expected) throws CorruptSnapshotException {
+        for (String name : found) {
+            if (!expected.contains(name)) {
+                throw new CorruptSnapshotException(name, "is not in the manifest");
+            }
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.cairn.store.timer;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.engine.MetaRows;
+import io.cairn.store.entry.EntryBudget;
+import io.cairn.store.model.ByteReader;
+import io.cairn.store.row.RowTable;
+import io.cairn.store.row.TableOverlay;
+import io.cairn.store.row.UserDataRows;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ids that are due at a time of the log, in milliseconds since the epoch. After the prefix of their kind, the rows are:
+ *
+ * <pre>
+ * 'i' id                   due:fixed64
+ * 'q' due:fixed64 id       (empty)
+ * 'n'                      due:fixed64: no timer is due earlier. Scans begin there, after the deleted rows
+ * </pre>
+ */
+public final class Timers {
+    public static final long NEVER = Long.MAX_VALUE;
+
+    private static final Bytes NEXT = Bytes.utf8("n");
+    private static final int QUEUE_PREFIX_BYTES = 2 + Long.BYTES;
+
+    private final TableOverlay table;
+    private final UserDataRows kind;
+    private final LongConsumer budget;
+
+    /** @param budget charged with the heap bytes that a row is about to use; may throw */
+    public Timers(TableOverlay table, UserDataRows kind, LongConsumer budget) {
+        this.table = table;
+        this.kind = kind;
+        this.budget = budget;
+    }
+
+    public record Timer(Bytes id, long dueMillis) {}
+
+    /** No timer of that kind is due before this time; {@link #NEVER} if there is none. Costs one lookup. */
+    public static long nextDue(RowTable table, UserDataRows kind) {
+        return time(table.row(kind.key(NEXT)));
+    }
+
+    /** Whether the entry may have changed {@link #nextDue} of any kind. */
+    public static boolean isNextDueChangedBy(TableOverlay entry) {
+        Map<Bytes, Optional<byte[]>> rows = entry.changes();
+        return !rows.isEmpty()
+                && (rows.containsKey(UserDataRows.MACHINE_TIMER.key(NEXT))
+                        || rows.containsKey(UserDataRows.LOG_EXPIRY.key(NEXT)));
+    }
+
+    private static long time(byte @Nullable [] row) {
+        return row == null ? NEVER : MetaRows.parse(row, ByteReader::readFixed64);
+    }
+
+    /** Replaces a timer with the same id. The time must not be negative. */
+    public void schedule(Bytes id, long dueMillis) {
+        cancel(id);
+        if (dueMillis != NEVER) {
+            budget.accept(2 * EntryBudget.changeOf(id));
+            restore(new Timer(id, dueMillis));
+            putTime(kind.key(NEXT), Math.min(dueMillis, nextDue(table, kind)));
+        }
+    }
+
+    public void cancel(Bytes id) {
+        long due = time(table.row(idKey(id)));
+        if (due != NEVER) {
+            budget.accept(2 * EntryBudget.changeOf(id));
+            delete(new Timer(id, due));
+        }
+    }
+
+    /** Costs one lookup. */
+    public boolean mayBeDue(long nowMillis) {
+        return nextDue(table, kind) <= nowMillis;
+    }
+
+    /** The timers that are due, by time and then by id. */
+    public List<Timer> due(long nowMillis, int limit) {
+        return first(nowMillis + 1, limit);
+    }
+
+    /** Removes a due timer. Returns false if it has been cancelled or moved since it was listed. */
+    public boolean take(Timer timer) {
+        boolean pending = time(table.row(idKey(timer.id()))) == timer.dueMillis();
+        if (pending) {
+            delete(timer);
+        }
+        return pending;
+    }
+
+    /** The inverse of {@link #take}. */
+    public void restore(Timer timer) {
+        putTime(idKey(timer.id()), timer.dueMillis());
+        table.put(queueKey(timer.dueMillis(), timer.id()), new byte[0]);
+    }
+
+    /** Call after taking timers. */
+    public void advance() {
+        List<Timer> first = first(NEVER, 1);
+        putTime(kind.key(NEXT), first.isEmpty() ? NEVER : first.get(0).dueMillis());
+    }
+
+    private List<Timer> first(long beforeMillis, int limit) {
+        KeyRange range = new KeyRange(queueKey(nextDue(table, kind), Bytes.EMPTY), queueKey(beforeMillis, Bytes.EMPTY));
+        return table.first(range, limit).stream()
+                .map(row -> row.getKey().unsafeArray())
+                .map(key -> new Timer(
+                        Bytes.unsafeWrap(Arrays.copyOfRange(key, QUEUE_PREFIX_BYTES, key.length)),
+                        ByteBuffer.wrap(key).getLong(QUEUE_PREFIX_BYTES - Long.BYTES)))
+                .toList();
+    }
+
+    private void delete(Timer timer) {
+        table.delete(idKey(timer.id()));
+        table.delete(queueKey(timer.dueMillis(), timer.id()));
+    }
+
+    private void putTime(Bytes key, long millis) {
+        table.put(key, UserDataRows.sortable(millis).unsafeArray());
+    }
+
+    /** Whether this is the one row that stands for a timer. */
+    public static boolean isIdKey(Bytes key) {
+        return key.unsafeArray()[1] == 'i';
+    }
+
+    private Bytes idKey(Bytes id) {
+        return kind.key(Bytes.utf8("i"), id);
+    }
+
+    private Bytes queueKey(long dueMillis, Bytes id) {
+        return kind.key(Bytes.utf8("q"), UserDataRows.sortable(dueMillis), id);
+    }
+}

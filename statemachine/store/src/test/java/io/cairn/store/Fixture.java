@@ -1,0 +1,159 @@
+package io.cairn.store;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.command.Batch;
+import io.cairn.store.command.BatchResult;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Command.Compact;
+import io.cairn.store.command.Operation;
+import io.cairn.store.command.Operation.DeleteRange;
+import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Operation.Range;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Records;
+import io.cairn.store.entry.EntryLimit;
+import io.cairn.store.kv.HashResult;
+import io.cairn.store.logs.LogView;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.DedupEntry;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.LogInfo;
+import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.row.UserDataRows;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** A store with one member, whose batches are numbered as its proposer would number them. */
+public final class Fixture implements AutoCloseable {
+    public static final long ORIGIN = 0xA1;
+    static final long NONCE = 77;
+    private static final StoreOptions OPTIONS = new StoreOptions(8 << 20, 4 << 20);
+
+    public final Store store;
+    public long index;
+    public long sequence;
+    /** Of the next entries. */
+    public long timeMillis;
+
+    public Fixture(Path directory) throws IOException {
+        this(Store.open(directory, OPTIONS));
+    }
+
+    /** @param entryBytesMax the {@link EntryLimit} of members that have not published theirs */
+    public Fixture(Path directory, long entryBytesMax) throws IOException {
+        this(Store.open(directory, OPTIONS, entryBytesMax));
+    }
+
+    private Fixture(Store opened) {
+        store = opened;
+        index = store.lastEntry().index();
+        if (index == 0) {
+            store.applyConfiguration(next(), configuration(ORIGIN));
+        } else {
+            DedupEntry row = store.dedupEntry(ORIGIN);
+            sequence = row == null ? 0 : row.sequence();
+        }
+    }
+
+    public static Configuration configuration(long... voters) {
+        return new Configuration(participants(voters), List.of());
+    }
+
+    static List<Participant> participants(long... voters) {
+        return Arrays.stream(voters)
+                .mapToObj(id -> new Participant(id, "host" + id + ":2380", true))
+                .toList();
+    }
+
+    public EntryId next() {
+        return new EntryId(1, ++index);
+    }
+
+    public Batch batch(Command... commands) {
+        return new Batch(ORIGIN, 1, NONCE, ++sequence, List.of(commands));
+    }
+
+    /** Applies one entry with these commands. */
+    public List<Outcome> apply(Command... commands) {
+        return ((BatchResult.Executed) store.apply(next(), timeMillis, List.of(batch(commands)))
+                        .get(0))
+                .outcomes();
+    }
+
+    public Outcome applyOne(Command command) {
+        return apply(command).get(0);
+    }
+
+    public LogInfo log(String name) {
+        try (View view = store.view()) {
+            return view.logs().info(name);
+        }
+    }
+
+    public List<LogView.LogRecord> read(String name, long from) {
+        List<LogView.LogRecord> entries = new ArrayList<>();
+        try (View view = store.view()) {
+            view.logs().read(view.logs().info(name), from, entries::add);
+        }
+        return entries;
+    }
+
+    /** The number of rows of this kind that are stored. */
+    public int rows(UserDataRows kind) {
+        try (PinnedView view = (PinnedView) store.view()) {
+            return view.rows()
+                    .userData()
+                    .first(kind.range(KeyRange.all()), Integer.MAX_VALUE)
+                    .size();
+        }
+    }
+
+    public static Operation.Append append(String log, long expected, String... records) {
+        return new Operation.Append(
+                log, Records.of(Arrays.stream(records).map(Bytes::utf8).toList()), expected);
+    }
+
+    public long hash(long revision) {
+        try (View view = store.view()) {
+            return Integer.toUnsignedLong(((HashResult.Hash) view.hash(revision)).hash());
+        }
+    }
+
+    public Outcome range(Range range) {
+        try (View view = store.view()) {
+            return view.range(range);
+        }
+    }
+
+    public List<KeyValue> all() {
+        return ((Outcome.Range) range(Range.of(KeyRange.all()))).kvs();
+    }
+
+    public long compactedAndCollected(long revision) {
+        applyOne(new Compact(revision));
+        long looked = 0;
+        for (int rows = store.collectGarbage(3); rows > 0; rows = store.collectGarbage(3)) {
+            looked += rows;
+        }
+        return looked;
+    }
+
+    public static Put put(String key, String value) {
+        return Put.of(Bytes.utf8(key), Bytes.utf8(value));
+    }
+
+    public static DeleteRange delete(String key) {
+        return new DeleteRange(KeyRange.single(Bytes.utf8(key)), false);
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

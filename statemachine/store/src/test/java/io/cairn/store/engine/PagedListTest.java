@@ -1,0 +1,111 @@
+package io.cairn.store.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.Fixture;
+import io.cairn.store.PinnedView;
+import io.cairn.store.View;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Operation.Range;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.model.KeyValue;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Lists that are long enough for {@link PastCounts}, which those of {@link ModelTest} are not. They begin with
+ * {@link RecentCursor} and end with {@link PastCursor}.
+ */
+class PagedListTest {
+    private static final int KEYS = 20 * RangeCounter.STRIDE;
+
+    private final long seed = Long.getLong("cairn.seed", System.nanoTime());
+    private final Random random = new Random(seed);
+
+    @Test
+    void shouldListARevisionWhileItsKeysChange(@TempDir Path directory) throws IOException {
+        System.out.println("PagedListTest: -Dcairn.seed=" + seed);
+        try (Fixture fixture = new Fixture(directory)) {
+            for (int list = 0; list < 4; list++) {
+                change(fixture, KEYS);
+                list(fixture, fixture.all(), fixture.store.revision());
+            }
+        }
+    }
+
+    @Test
+    void shouldReadAllRecentChangesOnlyForALargeRange(@TempDir Path directory) throws IOException {
+        try (Fixture fixture = new Fixture(directory)) {
+            change(fixture, KEYS);
+            try (View view = fixture.store.view()) {
+                Rows rows = ((PinnedView) view).rows();
+                long at = rows.revision() - RecentCursor.CHANGES_MAX / 2;
+                try (State.Cursor large = rows.cursor(KeyRange.all(), at);
+                        State.Cursor small = rows.cursor(KeyRange.prefix(Bytes.utf8("key123")), at)) {
+                    assertInstanceOf(RecentCursor.class, large);
+                    assertInstanceOf(PastCursor.class, small);
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldCountARevisionWhoseLaterChangesAreTooLargeToWindBack(@TempDir Path directory) throws IOException {
+        try (Fixture fixture = new Fixture(directory)) {
+            change(fixture, KEYS);
+            long revision = fixture.store.revision();
+            long count = ((Outcome.Range) fixture.range(page(Bytes.EMPTY, 1, revision))).count();
+            for (int i = 0; i < 6; i++) {
+                fixture.apply(Fixture.put("large" + i, "v".repeat(RecentCursor.CHANGES_BYTES_MAX / 4)));
+            }
+            assertEquals(count, ((Outcome.Range) fixture.range(page(Bytes.EMPTY, 1, revision))).count());
+        }
+    }
+
+    private void list(Fixture fixture, List<KeyValue> all, long revision) {
+        Bytes start = Bytes.EMPTY;
+        int from = 0;
+        while (from < all.size()) {
+            int limit = 1 + random.nextInt(RangeCounter.STRIDE);
+            int to = Math.min(all.size(), from + limit);
+            Outcome.Range expected = new Outcome.Range(
+                    fixture.store.revision(), all.subList(from, to), to < all.size(), all.size() - from);
+            assertEquals(expected, fixture.range(page(start, limit, revision)));
+            change(fixture, RecentCursor.CHANGES_MAX / 10);
+            start = all.get(to - 1).key().next();
+            from = to;
+        }
+    }
+
+    private static Range page(Bytes start, int limit, long revision) {
+        return new Range(
+                new KeyRange(start, null),
+                limit,
+                revision,
+                Range.Order.NONE,
+                Range.Target.KEY,
+                false,
+                false,
+                0,
+                0,
+                0,
+                0);
+    }
+
+    private void change(Fixture fixture, int changes) {
+        fixture.apply(Stream.generate(this::change).limit(changes).toArray(Command[]::new));
+    }
+
+    private Command change() {
+        String key = "key" + random.nextInt(KEYS);
+        return random.nextInt(3) == 0 ? Fixture.delete(key) : Fixture.put(key, "value" + random.nextInt());
+    }
+}

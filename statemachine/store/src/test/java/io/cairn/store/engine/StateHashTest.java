@@ -1,0 +1,153 @@
+package io.cairn.store.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.Fixture;
+import io.cairn.store.PinnedView;
+import io.cairn.store.View;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Command.Compact;
+import io.cairn.store.command.Command.LeaseGrant;
+import io.cairn.store.row.Family;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
+
+class StateHashTest {
+    @TempDir
+    private Path directory;
+
+    private static int hash(Fixture peer) {
+        try (View view = peer.store.view()) {
+            return view.stateHash();
+        }
+    }
+
+    private static void fill(Fixture peer) {
+        peer.apply(Fixture.put("old", "1"), Fixture.put("kept", "x".repeat(100)), Fixture.put("gone", "1"));
+        peer.apply(Fixture.delete("gone"), new LeaseGrant(9, 60), Fixture.append("log", 0, "record"));
+        peer.apply(Fixture.put("last", "1"));
+        peer.compactedAndCollected(peer.store.revision());
+        peer.apply(Fixture.put("old", "2"), Fixture.delete("last"));
+    }
+
+    @Test
+    void shouldNotDependOnGarbageCollectionOrOnRestarts() throws IOException {
+        long seed = System.nanoTime();
+        Random random = new Random(seed);
+        Path lazyDirectory = directory.resolve("lazy");
+        try (Fixture eager = new Fixture(directory.resolve("eager"))) {
+            Fixture lazy = new Fixture(lazyDirectory);
+            for (int entry = 0; entry < 600; entry++) {
+                Command[] commands = {command(random, eager), command(random, eager)};
+                eager.apply(commands);
+                lazy.apply(commands);
+                eager.store.collectGarbage(1000);
+                if (random.nextInt(3) == 0) {
+                    lazy.store.collectGarbage(1 + random.nextInt(4));
+                }
+                if (entry % 200 == 100) {
+                    lazy.close();
+                    lazy = new Fixture(lazyDirectory);
+                }
+                assertEquals(hash(eager), hash(lazy), "entry " + entry + " of seed " + seed);
+            }
+            lazy.close();
+        }
+    }
+
+    private static Command command(Random random, Fixture peer) {
+        String key = "k" + random.nextInt(5);
+        return switch (random.nextInt(8)) {
+            case 0 -> new Compact(peer.store.revision() - random.nextInt(3));
+            case 1, 2, 3 -> Fixture.delete(key);
+            default -> Fixture.put(key, "v".repeat(random.nextInt(100)));
+        };
+    }
+
+    /** After garbage collection, a client can read every row that is left, also the index and the state at the compaction. */
+    @Test
+    void shouldChangeWithTheLossOfAnyRow() throws IOException, RocksDBException {
+        try (Fixture peer = new Fixture(directory)) {
+            fill(peer);
+            int whole = hash(peer);
+            for (Family family : Family.values()) {
+                List<byte[][]> rows = rows(peer, family);
+                assertFalse(rows.isEmpty(), family.name());
+                for (byte[][] row : rows) {
+                    assertNotEquals(whole, hashWithout(peer, family, row), family + " " + Bytes.unsafeWrap(row[0]));
+                }
+            }
+        }
+    }
+
+    private static List<byte[][]> rows(Fixture peer, Family family) {
+        List<byte[][]> rows = new ArrayList<>();
+        try (PinnedView view = (PinnedView) peer.store.view();
+                Scan scan = view.rows().scan(family, null)) {
+            for (boolean more = scan.seek(new byte[0]); more; more = scan.next()) {
+                if (family != Family.META || MetaRows.isReplicated(scan.key())) {
+                    rows.add(new byte[][] {scan.key(), scan.value()});
+                }
+            }
+        }
+        return rows;
+    }
+
+    private static int hashWithout(Fixture peer, Family family, byte[][] row) throws RocksDBException {
+        try (PinnedView view = (PinnedView) peer.store.view()) {
+            Database database = view.database();
+            database.rocks().delete(database.handle(family), row[0]);
+            ReadSnapshot damaged = new ReadSnapshot(database);
+            database.rocks().put(database.handle(family), row[0], row[1]);
+            try {
+                return StateHash.of(damaged, view.rows(), bytes -> {});
+            } finally {
+                damaged.release();
+            }
+        }
+    }
+
+    /** Builds of one cluster version run side by side, and the minority would discard its store. */
+    @Test
+    void shouldBeTheSameInEveryBuild() throws IOException {
+        try (Fixture peer = new Fixture(directory)) {
+            fill(peer);
+            assertEquals(639775451, hash(peer));
+        }
+    }
+
+    @Test
+    void shouldReadPastTheBlockCacheAndInParts() throws IOException, RocksDBException {
+        try (Fixture peer = new Fixture(directory)) {
+            for (int i = 0; i < 200; i++) {
+                peer.apply(Fixture.put("k" + i, "x".repeat(50_000)), Fixture.put("small" + i, "y".repeat(60)));
+            }
+            peer.store.defragment();
+            long stored = 0;
+            for (Family family : Family.values()) {
+                stored += rows(peer, family).stream()
+                        .mapToLong(row -> row[0].length + row[1].length)
+                        .sum();
+            }
+            peer.store.defragment();
+            try (PinnedView view = (PinnedView) peer.store.view()) {
+                long cached = view.database().rocks().getLongProperty("rocksdb.block-cache-usage");
+                long[] read = {0};
+                view.stateHash(bytes -> read[0] += bytes);
+                peer.store.verify();
+                assertEquals(stored, read[0], 200, "each row once");
+                assertTrue(view.database().rocks().getLongProperty("rocksdb.block-cache-usage") <= cached);
+            }
+        }
+    }
+}

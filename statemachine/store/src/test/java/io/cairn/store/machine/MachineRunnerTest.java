@@ -1,0 +1,354 @@
+package io.cairn.store.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.Rejection;
+import io.cairn.statemachine.StateMachine;
+import io.cairn.statemachine.Transaction;
+import io.cairn.store.Fixture;
+import io.cairn.store.View;
+import io.cairn.store.command.ClusterCommand.SetAlarm;
+import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Command.OpenSession;
+import io.cairn.store.command.Command.RequestId;
+import io.cairn.store.command.Command.SessionWrite;
+import io.cairn.store.command.Command.Tick;
+import io.cairn.store.command.Command.Upgrade;
+import io.cairn.store.command.Command.UserCommand;
+import io.cairn.store.command.Operation;
+import io.cairn.store.command.Operation.Submit;
+import io.cairn.store.command.Operation.Txn;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Outcome.Reason;
+import io.cairn.store.command.Versions;
+import io.cairn.store.model.Alarm;
+import io.cairn.store.model.FaultException;
+import io.cairn.store.model.Principal;
+import io.cairn.store.row.UserDataRows;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a state machine can do. */
+class MachineRunnerTest {
+    private static final Bytes A = Bytes.utf8("a");
+    private static final Bytes B = Bytes.utf8("b");
+    private static final Versions.Machine SCRIPTED = new Versions.Machine("Scripted", 1);
+
+    @TempDir
+    Path directory;
+
+    private Fixture fixture;
+    private Consumer<Transaction> command = transaction -> {};
+    private BiConsumer<Bytes, Transaction> timer = (id, transaction) -> transaction.append("fired", id);
+
+    @BeforeEach
+    void open() throws IOException {
+        fixture = new Fixture(directory);
+        fixture.timeMillis = 1000;
+        fixture.store.use(new StateMachine() {
+            @Override
+            public String name() {
+                return SCRIPTED.name();
+            }
+
+            @Override
+            public Bytes apply(Bytes body, Transaction transaction) {
+                command.accept(transaction);
+                return body;
+            }
+
+            @Override
+            public void onTimer(Bytes id, Transaction transaction) {
+                timer.accept(id, transaction);
+            }
+        });
+    }
+
+    @AfterEach
+    void close() {
+        fixture.close();
+    }
+
+    private void activate() {
+        fixture.apply(new Upgrade(ClusterVersion.latest(), SCRIPTED));
+    }
+
+    private Outcome submit(Consumer<Transaction> work) {
+        command = work;
+        return fixture.applyOne(new Submit(A));
+    }
+
+    private Bytes stored(Bytes key) {
+        try (View view = fixture.store.view()) {
+            return view.machineKeys().get(key);
+        }
+    }
+
+    private List<String> firedBy(long timeMillis) {
+        fixture.timeMillis = timeMillis;
+        fixture.apply(new Tick());
+        return fixture.read("fired", 1).stream()
+                .map(entry -> entry.value().text())
+                .toList();
+    }
+
+    private static SetAlarm noSpace(boolean active) {
+        return new SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, true), active);
+    }
+
+    private int checksumAfterRejecting(Path store, String reason) throws IOException {
+        fixture.close();
+        directory = store;
+        open();
+        activate();
+        fixture.apply(new OpenSession(7));
+        command = transaction -> {
+            throw new Rejection(reason);
+        };
+        fixture.apply(new SessionWrite(new RequestId(0, 7, 1), new Submit(A)));
+        try (View view = fixture.store.view()) {
+            return view.checksum();
+        }
+    }
+
+    @Test
+    void shouldHaveTheSameChecksumAsAPeerThatGaveAnotherReason(@TempDir Path one, @TempDir Path other)
+            throws IOException {
+        assertEquals(
+                checksumAfterRejecting(one, "too late at 12:00:00.001"),
+                checksumAfterRejecting(other, "too late at 12:00:00.002"));
+    }
+
+    @Test
+    void shouldKeepItsKeysApartFromThoseOfClients() {
+        activate();
+        submit(transaction -> {
+            transaction.put(A, A);
+            transaction.shared().put(B, A);
+        });
+        assertEquals(List.of(B), fixture.all().stream().map(kv -> kv.key()).toList());
+
+        fixture.apply(Fixture.put("a", "theirs"), new Operation.DeleteRange(KeyRange.all(), false));
+
+        assertEquals(A, stored(A));
+    }
+
+    @Test
+    void shouldRejectAClientsCommandUntilAMachineIsActive() {
+
+        assertEquals(new Outcome.Rejected(1, Reason.NO_STATE_MACHINE), submit(transaction -> {}));
+    }
+
+    @Test
+    void shouldStopAPeerWhoseMachineIsOlderThanTheActiveOne() {
+        activate();
+        fixture.apply(new Upgrade(ClusterVersion.latest(), new Versions.Machine("Scripted", 2)));
+
+        assertThrows(FaultException.class, () -> submit(transaction -> {}));
+    }
+
+    @Test
+    void shouldUndoTheWholeTransactionOfARejectedCommandAndRememberWhy() {
+        activate();
+        fixture.apply(new OpenSession(7));
+        command = transaction -> {
+            transaction.put(A, A);
+            transaction.append("log", A);
+            transaction.schedule(A, Instant.EPOCH);
+            throw new Rejection("not today");
+        };
+        Txn txn = new Txn(List.of(), List.of(Fixture.put("k", "v"), new Submit(A)), List.of());
+        for (int copy = 0; copy < 2; copy++) {
+            Outcome outcome = fixture.applyOne(new SessionWrite(new RequestId(0, 7, 1), txn));
+            assertEquals("not today", ((Rejection) ((Outcome.Failed) outcome).cause()).reason());
+            command = transaction -> {};
+        }
+
+        assertNull(stored(A));
+        assertEquals(List.of(), fixture.all());
+        assertEquals(1, fixture.log("log").next());
+        assertEquals(List.of(), firedBy(2000));
+    }
+
+    @Test
+    void shouldScanStoredAndPendingKeysInOrder() {
+        activate();
+        submit(transaction -> List.of("b", "d", "f").forEach(key -> transaction.put(Bytes.utf8(key), A)));
+        List<String> seen = new ArrayList<>();
+
+        submit(transaction -> {
+            List.of("a", "d", "e", "g", "h").forEach(key -> transaction.put(Bytes.utf8(key), B));
+            transaction.delete(B);
+            transaction.scan(KeyRange.all(), (key, value) -> {
+                transaction.delete(Bytes.utf8("f"));
+                return seen.add(key + "=" + value) && !key.text().equals("g");
+            });
+        });
+
+        assertEquals(List.of("a=b", "d=b", "e=b", "f=a", "g=b"), seen);
+    }
+
+    @Test
+    void shouldKeepWhatAVisitorChangedBeforeItThrew() {
+        activate();
+        submit(transaction -> {
+            transaction.put(A, A);
+            assertThrows(
+                    Rejection.class,
+                    () -> transaction.scan(KeyRange.all(), (key, value) -> {
+                        transaction.put(B, transaction.get(A));
+                        throw new Rejection("caught by the machine");
+                    }));
+            transaction.delete(A);
+        });
+
+        assertNull(stored(A));
+        assertEquals(A, stored(B));
+    }
+
+    @Test
+    void shouldRejectACommandThatCatchesTheLimitEvenIfNoneIsPublished() {
+        activate();
+        Bytes large = Bytes.unsafeWrap(new byte[1 << 20]);
+
+        Outcome outcome = submit(transaction -> assertThrows(RuntimeException.class, () -> {
+            while (true) {
+                transaction.put(A, large);
+            }
+        }));
+
+        assertEquals(new Outcome.Rejected(1, Reason.TOO_LARGE), outcome);
+    }
+
+    /** A peer's determinism check does not pass such deletes on, and a recovery replays the log without that check. */
+    @Test
+    void shouldChargeNothingForDeletingAKeyThatDoesNotExist() {
+        activate();
+        fixture.apply(new Command.PublishEntryLimit(Fixture.ORIGIN, 100_000));
+
+        Outcome outcome = submit(transaction -> IntStream.range(0, 1000).forEach(again -> transaction.delete(A)));
+
+        assertInstanceOf(Outcome.MachineResult.class, outcome);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldCheckTheGrowthOfManyCommandsInOneTransactionInLinearTime() {
+        activate();
+        Txn commands = new Txn(List.of(), Collections.nCopies(8000, new Submit(A)), List.of());
+        AtomicInteger keys = new AtomicInteger();
+        command = transaction -> transaction.put(Bytes.utf8("k" + keys.getAndIncrement() % 8000), A);
+        fixture.apply(commands, noSpace(true));
+
+        assertInstanceOf(Outcome.Txn.class, assertTimeout(Duration.ofSeconds(10), () -> fixture.applyOne(commands)));
+    }
+
+    @Test
+    void shouldPassTheUserAndATimeThatNeverDecreases() {
+        activate();
+        List<String> seen = new ArrayList<>();
+        command =
+                transaction -> seen.add(transaction.user() + transaction.time().toEpochMilli());
+        fixture.timeMillis = 999;
+
+        fixture.apply(new UserCommand(new Principal("ana", 0), new Submit(A)), new Submit(A));
+
+        assertEquals(List.of("ana1000", "1000"), seen);
+    }
+
+    @Test
+    void shouldFireEachTimerOnceInOrderAndNeverEarly() throws IOException {
+        activate();
+        submit(transaction -> {
+            transaction.schedule(A, Instant.ofEpochMilli(1500));
+            transaction.schedule(A, Instant.ofEpochMilli(3000).plusNanos(1));
+            transaction.schedule(B, Instant.ofEpochMilli(3000));
+            transaction.schedule(Bytes.utf8("cancelled"), Instant.MIN);
+            transaction.cancel(Bytes.utf8("cancelled"));
+            transaction.schedule(Bytes.utf8("never"), Instant.MAX);
+        });
+        assertEquals(List.of(), firedBy(2999));
+        assertEquals(3000, fixture.store.nextDueMillis());
+        fixture.close();
+        open();
+
+        assertEquals(List.of("b"), firedBy(3000));
+        assertEquals(List.of("b", "a"), firedBy(3001));
+        assertEquals(List.of("b", "a"), firedBy(9000));
+        assertEquals(Long.MAX_VALUE, fixture.store.nextDueMillis());
+        assertEquals(1, fixture.rows(UserDataRows.MACHINE_TIMER));
+    }
+
+    @Test
+    void shouldDropAFailedTimerAndSkipOneThatAnEarlierTimerCancelled() {
+        activate();
+        submit(transaction ->
+                List.of("a", "b", "c").forEach(id -> transaction.schedule(Bytes.utf8(id), Instant.EPOCH)));
+        timer = (id, transaction) -> {
+            transaction.append("fired", id);
+            transaction.cancel(Bytes.utf8("c"));
+            if (id.equals(A)) {
+                throw new Rejection("a fails");
+            }
+        };
+
+        assertEquals(List.of("b"), firedBy(1000));
+        assertEquals(Long.MAX_VALUE, fixture.store.nextDueMillis());
+    }
+
+    @Test
+    void shouldSpreadABacklogOverEntriesWithoutLosingATimer() {
+        activate();
+        submit(transaction ->
+                IntStream.range(0, 1500).forEach(id -> transaction.schedule(Bytes.utf8("t" + id), Instant.EPOCH)));
+        assertEquals(1000, firedBy(1000).size());
+
+        fixture.apply(new Command.PublishEntryLimit(Fixture.ORIGIN, 100_000));
+        submit(transaction -> List.of(A, B).forEach(id -> transaction.schedule(id, Instant.EPOCH)));
+        timer = (id, transaction) -> transaction.put(id, Bytes.unsafeWrap(new byte[id.equals(A) ? 40_000 : 90_000]));
+
+        assertEquals(1500, firedBy(1000).size());
+        assertNull(stored(B));
+        firedBy(1000);
+        assertEquals(90_000, stored(B).length());
+    }
+
+    @Test
+    void shouldHoldTimersAndAllowOnlyCommandsThatDoNotGrowWithoutSpace() {
+        activate();
+        submit(transaction -> {
+            transaction.put(A, A);
+            transaction.schedule(A, Instant.ofEpochMilli(2000));
+        });
+        fixture.apply(noSpace(true));
+
+        assertInstanceOf(Outcome.MachineResult.class, submit(transaction -> transaction.put(A, B)));
+        assertEquals(new Outcome.Rejected(1, Reason.NO_SPACE), submit(transaction -> transaction.put(B, B)));
+        assertEquals(List.of(), firedBy(5000));
+        assertEquals(Long.MAX_VALUE, fixture.store.nextDueMillis());
+
+        fixture.apply(noSpace(false));
+        assertEquals(List.of("a"), firedBy(5000));
+    }
+}

@@ -1,0 +1,160 @@
+package io.cairn.store.session;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.Fixture;
+import io.cairn.store.command.AuthCommand.AddRole;
+import io.cairn.store.command.AuthCommand.AddUser;
+import io.cairn.store.command.AuthCommand.EnableAuth;
+import io.cairn.store.command.AuthCommand.GrantPermission;
+import io.cairn.store.command.AuthCommand.GrantRole;
+import io.cairn.store.command.ClusterCommand.SetAlarm;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Command.OpenSession;
+import io.cairn.store.command.Command.RequestId;
+import io.cairn.store.command.Command.SessionWrite;
+import io.cairn.store.command.Command.UserCommand;
+import io.cairn.store.command.Growth;
+import io.cairn.store.command.Operation.DeleteRange;
+import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Operation.Range;
+import io.cairn.store.command.Operation.Txn;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Alarm;
+import io.cairn.store.model.PasswordHash;
+import io.cairn.store.model.Permission;
+import io.cairn.store.model.Principal;
+import io.cairn.store.model.TokenKey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SessionsTest {
+    private static final long NONCE = 7;
+    private static final Put PUT = Fixture.put("a", "1");
+
+    @TempDir
+    Path directory;
+
+    private Fixture fixture;
+
+    @BeforeEach
+    void open() throws IOException {
+        fixture = new Fixture(directory.resolve("store"));
+        assertEquals(new Outcome.SessionOpened(1, 0), fixture.applyOne(new OpenSession(NONCE)));
+    }
+
+    @AfterEach
+    void close() {
+        fixture.close();
+    }
+
+    private static Command write(long sequence, Command command) {
+        return new SessionWrite(new RequestId(0, NONCE, sequence), command);
+    }
+
+    private void assertExpired(Command command) {
+        assertEquals(new Outcome.SessionExpired(fixture.store.revision()), fixture.applyOne(command));
+    }
+
+    @Test
+    void shouldGiveCopiesTheFirstOutcome() {
+        fixture.apply(PUT, Fixture.put("b", "2"));
+        Txn inner = new Txn(List.of(), List.of(new DeleteRange(KeyRange.single(Bytes.utf8("b")), true)), List.of());
+        Put previous = new Put(Bytes.utf8("a"), Bytes.EMPTY, 0, true, false, false);
+        Command txn = write(
+                1,
+                new Txn(
+                        List.of(),
+                        List.of(Range.of(KeyRange.all()), previous, Fixture.put("c", "3"), inner),
+                        List.of()));
+        List<Outcome> outcomes = fixture.apply(txn, PUT, txn);
+        assertInstanceOf(Outcome.Txn.class, outcomes.get(0));
+        assertEquals(outcomes.get(0), outcomes.get(2), "in the same entry");
+        assertEquals(outcomes.get(0), fixture.applyOne(txn));
+        assertEquals(5, fixture.store.revision());
+    }
+
+    @Test
+    void shouldRememberAfterARestartAndInASnapshot() throws IOException {
+        Outcome first = fixture.applyOne(write(1, PUT));
+        fixture.store.writeCheckpoint(directory.resolve("snapshot"));
+        try (Fixture other = new Fixture(directory.resolve("other"))) {
+            assertTrue(other.store.install(directory.resolve("snapshot")));
+            other.index = fixture.index;
+            other.sequence = fixture.sequence;
+            assertEquals(first, other.applyOne(write(1, PUT)));
+        }
+        fixture.close();
+        fixture = new Fixture(directory.resolve("store"));
+        assertEquals(first, fixture.applyOne(write(1, PUT)));
+    }
+
+    @Test
+    void shouldIgnoreLateCopiesAndMadeUpIds() {
+        assertExpired(write(0, PUT));
+        fixture.apply(write(1, PUT), write(3, PUT));
+        assertExpired(write(1, PUT));
+        assertExpired(write(2, PUT));
+        assertExpired(new SessionWrite(new RequestId(1, NONCE, 1), PUT));
+    }
+
+    @Test
+    void shouldNotApplyAgainAfterTheSessionWasEvicted() {
+        Outcome first = fixture.applyOne(write(1, PUT));
+        fixture.apply(
+                LongStream.range(1, Sessions.SLOTS).mapToObj(OpenSession::new).toArray(Command[]::new));
+        assertEquals(first, fixture.applyOne(write(1, PUT)));
+        assertEquals(new Outcome.SessionOpened(2, 0), fixture.applyOne(new OpenSession(NONCE + 1)));
+        assertExpired(write(1, PUT));
+    }
+
+    @Test
+    void shouldRememberALargeOutcomeOnlyAsApplied() {
+        fixture.applyOne(Fixture.put("a", "x".repeat(Sessions.OUTCOME_BYTES_MAX)));
+        Command swap = write(1, new Put(Bytes.utf8("a"), Bytes.EMPTY, 0, true, false, false));
+        assertInstanceOf(Outcome.Put.class, fixture.applyOne(swap));
+        assertEquals(new Outcome.AlreadyApplied(3), fixture.applyOne(swap));
+    }
+
+    @Test
+    void shouldObeyAlarmsButReturnTheOutcomeOfRetries() {
+        Outcome first = fixture.applyOne(write(1, PUT));
+        fixture.applyOne(new SetAlarm(new Alarm(Fixture.ORIGIN, Alarm.Type.NOSPACE, false), true));
+        assertEquals(first, fixture.applyOne(write(1, PUT)));
+        assertEquals(new Outcome.Rejected(2, Outcome.Reason.NO_SPACE), fixture.applyOne(write(2, PUT)));
+        assertInstanceOf(Outcome.SessionOpened.class, fixture.applyOne(new OpenSession(1)), "to delete something");
+        assertEquals(Growth.of(PUT), Growth.of(write(2, PUT)));
+    }
+
+    @Test
+    void shouldKeepUsersApartAndCheckTheirPermissions() {
+        fixture.apply(
+                new AddUser("root", true, PasswordHash.NONE),
+                new GrantRole("root", "root"),
+                new AddUser("eve", true, PasswordHash.NONE),
+                new AddRole("a"),
+                new GrantRole("eve", "a"),
+                new GrantPermission("a", new Permission(Permission.Type.WRITE, Bytes.utf8("a"), Bytes.EMPTY)),
+                new EnableAuth(new TokenKey(Bytes.utf8("key"))));
+        Principal eve = new Principal("eve", 0);
+        assertEquals(new Outcome.Rejected(1, Outcome.Reason.NO_USER), fixture.applyOne(new OpenSession(NONCE)));
+        fixture.applyOne(new UserCommand(eve, new OpenSession(NONCE)));
+        Command hers = new SessionWrite(new RequestId(1, NONCE, 1), PUT);
+        assertInstanceOf(Outcome.Put.class, fixture.applyOne(new UserCommand(eve, hers)));
+        assertExpired(new UserCommand(new Principal("root", 0), hers));
+        Command forbidden = new SessionWrite(new RequestId(1, NONCE, 2), Fixture.put("b", "1"));
+        assertEquals(
+                new Outcome.Rejected(2, Outcome.Reason.PERMISSION_DENIED),
+                fixture.applyOne(new UserCommand(eve, forbidden)));
+    }
+}
