@@ -142,7 +142,7 @@ public final class RecoverCommand extends CommandGroup {
                     .put("term", one.term())
                     .put("last_term", extent.lastTerm())
                     .put("last_index", extent.lastIndex())
-                    .put("log_first_index", extent.firstIndex())
+                    .put("raft_log_first_index", extent.firstIndex())
                     .put("applied_index", extent.appliedIndex())
                     .put("snapshot_index", extent.snapshotIndex())
                     .put("revision", extent.revision())

@@ -153,7 +153,7 @@ public final class StatusCommand extends ClientCommand {
         return json.put("ready", status.ready())
                 .putUnlessEmpty("reason", status.reason())
                 .put("db_bytes", status.dbBytes())
-                .put("application", json(status.userData()))
+                .put("user_data", json(status.userData()))
                 .put("disk_free_bytes", status.disk().freeBytes())
                 .put("disk_total_bytes", status.disk().totalBytes())
                 .put("disk_reserve_bytes", status.disk().reserveBytes())

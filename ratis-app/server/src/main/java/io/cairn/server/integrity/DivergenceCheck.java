@@ -103,7 +103,7 @@ public final class DivergenceCheck implements AutoCloseable {
         long through = checksum.isPresent() ? request.getIndex() : Math.min(request.getIndex(), last);
         ChecksumResponse.Builder response = ChecksumResponse.newBuilder()
                 .setLastIndex(last)
-                .putAllResults(ownResults.between(request.getResultsAfter(), through));
+                .putAllResults(ownResults.hashes(request.getResultsAfter(), through));
         checksum.ifPresent(response::setChecksum);
         return CompletableFuture.completedFuture(PeerResponse.newBuilder().setChecksum(response));
     }

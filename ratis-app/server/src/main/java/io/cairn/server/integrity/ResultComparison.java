@@ -15,6 +15,9 @@ final class ResultComparison {
     /** Rounds that a dispute waits for a further opinion: a voter that lags or restarts gets about 15 s. */
     static final int DISPUTED_ROUNDS_MAX = 60;
 
+    /** Rounds that a peer still responds after it has lost a dispute, so that the others learn its result before it stops. */
+    static final int LOST_ROUNDS = 2;
+
     private final ResultHashes own;
     private final long ownId;
 
@@ -64,9 +67,9 @@ final class ResultComparison {
     }
 
     private @Nullable Dispute firstDispute(long index, Map<Long, Map<Long, Integer>> theirs, Set<Long> voters) {
-        for (Map.Entry<Long, Integer> entry : own.between(comparedIndex, index).entrySet()) {
-            if (theirs.values().stream().anyMatch(other -> differs(entry.getValue(), other.get(entry.getKey())))) {
-                Dispute found = new Dispute(own.result(entry.getKey(), entry.getValue()));
+        for (Result result : own.between(comparedIndex, index)) {
+            if (theirs.values().stream().anyMatch(other -> differs(result.hash(), other.get(result.index())))) {
+                Dispute found = new Dispute(result);
                 if (!(verdict(found, theirs, voters) instanceof HashVerdict.Confirmed)) {
                     return found;
                 }
@@ -101,8 +104,9 @@ final class ResultComparison {
                 .filter(voter -> differs(open.result.hash(), open.hashes.get(voter)))
                 .count();
         boolean lost = voters.size() - against <= voters.size() / 2;
-        return lost || ++open.rounds > DISPUTED_ROUNDS_MAX
-                ? Optional.of(own.notDeterministic(open.result))
-                : Optional.empty();
+        if (lost) {
+            open.rounds = Math.max(open.rounds, DISPUTED_ROUNDS_MAX - LOST_ROUNDS);
+        }
+        return ++open.rounds > DISPUTED_ROUNDS_MAX ? Optional.of(own.notDeterministic(open.result)) : Optional.empty();
     }
 }

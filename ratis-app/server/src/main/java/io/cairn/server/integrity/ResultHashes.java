@@ -1,19 +1,22 @@
 package io.cairn.server.integrity;
 
 import io.cairn.common.Bytes;
-import io.cairn.store.engine.RecentChecksums;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.Collectors;
 
 /**
  * Hashes of what the state machine returned and wrote in the latest entries. The apply thread records them before the store has the
- * entry's running checksum; any thread may read.
+ * entry's running checksum. Thread-safe.
  */
 public final class ResultHashes {
+    /** The number of entries in which the machine ran: several seconds at full speed, in a few MB. */
+    static final int KEPT = 16_384;
+
     private final String machine;
-    private final RecentChecksums hashes = new RecentChecksums();
-    private final AtomicReferenceArray<Bytes> firstKeys = new AtomicReferenceArray<>(RecentChecksums.KEPT);
+    private final NavigableMap<Long, Result> results = new TreeMap<>();
 
     /**
      * What the machine did in one entry.
@@ -28,28 +31,22 @@ public final class ResultHashes {
     }
 
     /** Records the calls of the machine in an entry so far. */
-    public void record(long index, int hash, Bytes firstKey) {
-        firstKeys.set(slot(index), firstKey);
-        hashes.add(index, hash);
-    }
-
-    /** The hashes that are still known of the entries after one index, up to and including another. */
-    public NavigableMap<Long, Integer> between(long after, long through) {
-        NavigableMap<Long, Integer> found = new TreeMap<>();
-        long last = Math.min(through, hashes.lastIndex());
-        for (long index = Math.max(after, last - RecentChecksums.KEPT) + 1; index <= last; index++) {
-            long entry = index;
-            hashes.after(index).ifPresent(hash -> found.put(entry, hash));
+    public synchronized void record(long index, int hash, Bytes firstKey) {
+        results.put(index, new Result(index, hash, firstKey));
+        if (results.size() > KEPT) {
+            results.pollFirstEntry();
         }
-        return found;
     }
 
-    Result result(long index, int hash) {
-        return new Result(index, hash, firstKeys.get(slot(index)));
+    /** What is still known of the entries after one index, up to and including another, in order. */
+    synchronized List<Result> between(long after, long through) {
+        return List.copyOf(
+                results.subMap(after, false, Math.max(after, through), true).values());
     }
 
-    private static int slot(long index) {
-        return Math.floorMod(index, RecentChecksums.KEPT);
+    /** The hashes of {@link #between}, by entry. */
+    public Map<Long, Integer> hashes(long after, long through) {
+        return between(after, through).stream().collect(Collectors.toMap(Result::index, Result::hash));
     }
 
     /** Why a peer stops whose result no majority confirms. */

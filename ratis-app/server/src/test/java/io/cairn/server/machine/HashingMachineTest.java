@@ -49,7 +49,7 @@ class HashingMachineTest {
                 // It is part of the result.
             }
         }
-        Map<Long, Integer> hashes = results.between(0, 3);
+        Map<Long, Integer> hashes = results.hashes(0, 3);
         assertEquals(Set.of(1L, 3L), hashes.keySet());
         assertEquals(hashes.get(1L), hashes.get(3L), "a peer that restarted has seen fewer entries");
         return hashes.get(1L);

@@ -3,7 +3,7 @@ package io.cairn.tools.backup;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Backups;
 import io.cairn.client.admin.Backups.BackupSaved;
-import io.cairn.store.model.FaultException;
+import io.cairn.store.rocksdb.RocksVersion;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
 import io.cairn.tools.restore.BackupVerifier;
@@ -14,8 +14,10 @@ import io.cairn.tools.storage.DirectoryBackups;
 import io.cairn.tools.storage.S3Address;
 import io.cairn.tools.storage.Scrub;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * Saves the state of a peer as a verified backup, which shares unchanged files with the earlier ones in its location.
@@ -58,6 +60,7 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
     }
 
     Result save(String endpoint, BackupStore target) throws IOException {
+        requireRocksDb();
         BackupSaved saved = receive(endpoint, target);
         VerifiedBackup verified = verify(saved.directory());
         BackupStore.Added added = target.add(saved.directory(), listener::info);
@@ -79,9 +82,19 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
     private VerifiedBackup verify(Path backup) throws IOException {
         try {
             return BackupVerifier.verifyLocal(backup, listener);
-        } catch (IOException | FaultException e) {
+        } catch (IOException | RuntimeException e) {
             Backups.delete(backup);
             throw new IOException("the new backup was deleted, since it could not be verified: " + e.getMessage(), e);
+        }
+    }
+
+    /** Verifying needs the native library, and a JVM that has failed to load it once never will. */
+    static void requireRocksDb() throws IOException {
+        try {
+            RocksVersion.loaded().requireSupported();
+        } catch (LinkageError | UncheckedIOException e) {
+            throw new ToolException(
+                    "cannot load RocksDB, which verifies backups: " + Objects.requireNonNullElse(e.getCause(), e), e);
         }
     }
 }

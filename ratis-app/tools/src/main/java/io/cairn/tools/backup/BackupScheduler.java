@@ -54,12 +54,13 @@ public record BackupScheduler(
                     Clock.SYSTEM,
                     saver.listener()::info);
             CompletionService<Boolean> running = new ExecutorCompletionService<>(threads);
+            BackupLoop backups = loop(target, archiver, true);
             running.submit(() -> {
                 archiver.run();
                 return true;
             });
             running.submit(() -> {
-                loop(target, archiver, true).run();
+                backups.run();
                 return true;
             });
             running.take().get();
@@ -70,7 +71,8 @@ public record BackupScheduler(
         }
     }
 
-    private BackupLoop loop(BackupStore target, BackupLoop.Archiving archiving, boolean continuous) {
+    private BackupLoop loop(BackupStore target, BackupLoop.Archiving archiving, boolean continuous) throws IOException {
+        BackupSaver.requireRocksDb();
         return new BackupLoop(
                 schedule,
                 target,

@@ -41,14 +41,19 @@ public record Recovery(ToolListener listener) {
     public RecoveryReport inspect(List<Path> directories) throws IOException {
         try (Survivors survivors = Survivors.read(directories, listener)) {
             return RecoveryReport.of(survivors);
+        } catch (FaultException e) {
+            throw new ToolException(String.valueOf(e.getMessage()), e);
         }
     }
 
     /** Makes the checks of {@link #commit}, and creates nothing. */
     public Plan plan(RecoveryRequest request) throws IOException {
+        request.machine().load();
         NewDataDirectories.requireEmpty(request.cluster());
         try (Survivors survivors = Survivors.read(request.directories(), listener)) {
             return new RecoveryChoice(survivors, request).plan();
+        } catch (FaultException e) {
+            throw new ToolException(String.valueOf(e.getMessage()), e);
         }
     }
 

@@ -191,6 +191,15 @@ class RecoveryTest {
     }
 
     @Test
+    void shouldRefuseAPlanWithAMissingStateMachine() throws Exception {
+        RecoveryRequest plain = request(sample.make("n1", 5, 9, 1));
+        RecoveryRequest request = new RecoveryRequest(
+                plain.directories(), plain.from(), 0, plain.cluster(), ReplayMachine.of(folder.resolve("missing.jar")));
+
+        assertThrows(ToolException.class, () -> RECOVERY.plan(request));
+    }
+
+    @Test
     void shouldMakeNothingForAPlan() throws Exception {
         Recovery.Plan plan = RECOVERY.plan(request(sample.make("n1", 5, 9, 1)));
 

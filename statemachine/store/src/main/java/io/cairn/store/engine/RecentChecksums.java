@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /** A checksum for each of the latest entries that has one. Written by the apply thread; any thread may read. */
 public final class RecentChecksums {
     /** Several seconds of entries at full speed, in 256 KiB. */
-    public static final int KEPT = 1 << 15;
+    static final int KEPT = 1 << 15;
 
     /** The checksum in the low half, and in the high half which of the indices that share the slot it belongs to. */
     private final AtomicLongArray slots = new AtomicLongArray(KEPT);
