@@ -94,9 +94,9 @@ change_leader() {
   done
 }
 
-# load KIND SECONDS
+# load KIND SECONDS: only to load classes. On a busy machine no request may complete in that time, which is not an error.
 load() {
-  "$cli" --endpoints="http://127.0.0.1:${clients[0]},http://127.0.0.1:${clients[1]}" bench "$1" --duration="$2s" "${LOAD[@]}" >/dev/null
+  "$cli" --endpoints="http://127.0.0.1:${clients[0]},http://127.0.0.1:${clients[1]}" bench "$1" --duration="$2s" "${LOAD[@]}" &>/dev/null || true
 }
 
 run() {

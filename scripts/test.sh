@@ -7,7 +7,7 @@
 # The parts of the long tier, which need root:
 #   peers         the slow tests with peer processes: crashes, damaged disks, partitions, membership
 #   libraries     the slow tests of the other modules, among them 100,000 seeds of the simulation
-#   conformance   the slow comparisons with etcd and its clients
+#   conformance   the comparisons with etcd, and its clients against both
 #   scripts       the scripts, TLS, a full disk, Maven projects that use Cairn, the docs' sessions, the page in Chromium
 #   recovery      the advice for outages, backups in S3, continuous backups, undo, peers with 256 MiB
 #   migration     from etcd 3.4 to 3.7 and back, a rolling upgrade, and the backup of an unreleased build
@@ -92,7 +92,8 @@ slow_tests() { maven_tests verify -Dgroups=slow -DskipPackages --projects "$1"; 
 
 part_peers() { slow_tests ratis-app/testing/system; }
 part_libraries() { slow_tests '!ratis-app/testing/system,!ratis-app/testing/conformance'; }
-part_conformance() { slow_tests ratis-app/testing/conformance; }
+# Not only the slow ones: without an etcd, the others ran against Cairn alone.
+part_conformance() { maven_tests verify -DskipPackages --projects ratis-app/testing/conformance; }
 
 part_scripts() {
   start_beside script_tests secure disk host-names logs state-machines

@@ -74,7 +74,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
-              summary: The log of a is close to its size limit.
+              summary: The Raft log of a is close to its size limit.
               runbook: docs/operations.md#cairnraftlogalmostfull
 
   - interval: 1m
@@ -126,6 +126,11 @@ tests:
       - {series: 'cairn_finding{rule="backup_overdue",job="bad",instance="a"}', values: 1+0x200}
       - {series: 'cairn_finding{rule="backup_overdue",job="good",instance="a"}', values: 0+0x200}
       - {series: 'cairn_finding{rule="backup_overdue",job="good",instance="lagging"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="backup_overdue",job="bad",instance="stuck"}', values: 0+0x200}
+      - {series: 'cairn_ready{job="bad",instance="stuck"}', values: 0+0x200}
+      - {series: 'cairn_ready{job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_ready{job="good",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_ready{job="good",instance="lagging"}', values: 1+0x200}
     alert_rule_test:
       - {alertname: CairnBackupOverdue, eval_time: 9m, exp_alerts: []}
       - alertname: CairnBackupOverdue
@@ -141,6 +146,11 @@ tests:
       - {series: 'cairn_finding{rule="archive_behind",job="bad",instance="a"}', values: 1+0x200}
       - {series: 'cairn_finding{rule="archive_behind",job="good",instance="a"}', values: 0+0x200}
       - {series: 'cairn_finding{rule="archive_behind",job="good",instance="lagging"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="archive_behind",job="bad",instance="stuck"}', values: 0+0x200}
+      - {series: 'cairn_ready{job="bad",instance="stuck"}', values: 0+0x200}
+      - {series: 'cairn_ready{job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_ready{job="good",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_ready{job="good",instance="lagging"}', values: 1+0x200}
     alert_rule_test:
       - {alertname: CairnArchiveBehind, eval_time: 4m, exp_alerts: []}
       - alertname: CairnArchiveBehind
@@ -156,6 +166,11 @@ tests:
       - {series: 'cairn_finding{rule="check_overdue",job="bad",instance="a"}', values: 1+0x200}
       - {series: 'cairn_finding{rule="check_overdue",job="good",instance="a"}', values: 0+0x200}
       - {series: 'cairn_finding{rule="check_overdue",job="good",instance="lagging"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="check_overdue",job="bad",instance="stuck"}', values: 0+0x200}
+      - {series: 'cairn_ready{job="bad",instance="stuck"}', values: 0+0x200}
+      - {series: 'cairn_ready{job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_ready{job="good",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_ready{job="good",instance="lagging"}', values: 1+0x200}
     alert_rule_test:
       - {alertname: CairnCheckOverdue, eval_time: 179m, exp_alerts: []}
       - alertname: CairnCheckOverdue
@@ -204,7 +219,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
-              summary: A certificate of a expires in less than 14 days.
+              summary: A certificate of a is due for renewal.
               runbook: docs/operations.md#cairncertificateexpiring
 
   - interval: 1m

@@ -2,23 +2,18 @@ package io.cairn.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cairn.testkit.RequiresEtcd;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Manages users and roles in one real etcd through both etcdctl and cairn. */
-@EnabledIfSystemProperty(
-        named = "cairn.etcd.bin",
-        matches = ".+",
-        disabledReason = "SKIPPED: users and roles were NOT compared with etcdctl; pass -Dcairn.etcd.bin=<directory>")
-@Tag("slow")
+@RequiresEtcd
 class AuthTextIT {
     private static final List<String> STEPS = List.of(
             "user add USER:pw",

@@ -5,17 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.testkit.Await;
 import io.cairn.testkit.RealEtcd;
+import io.cairn.testkit.RequiresEtcd;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-@EnabledIfSystemProperty(
-        named = RealEtcd.BIN,
-        matches = ".+",
-        disabledReason = "SKIPPED: no etcd to measure; pass -Dcairn.etcd.bin=<directory>")
+@RequiresEtcd
 class BenchIT {
     @Test
     void shouldRunEveryWorkloadWithoutErrors(@TempDir Path directory) throws IOException {

@@ -1,5 +1,6 @@
 package io.cairn.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -55,6 +56,14 @@ class ClusterCommandsIT {
         assertTrue(at(0, "doctor").out().contains("\nthe archive is 1m30s behind\n"));
         assertEquals(0, at(0, "backup", "unschedule").exitCode());
         assertFalse(at(0, "doctor").out().contains("backup"));
+    }
+
+    @Test
+    void shouldReportOverdueBackupsThatAStalledMemberDoesNotKnowOf() {
+        cluster.stall();
+        cluster.noteBackup(Duration.ofHours(13), Duration.ofHours(6));
+
+        assertThat(at(0, "doctor").out()).contains("the last good backup is 13h0m0s old");
     }
 
     @Test

@@ -7,6 +7,7 @@ import static io.cairn.cli.EtcdctlOutput.withoutRevisions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.testkit.RequiresEtcd;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,9 +16,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,11 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs the same commands through etcdctl and through cairn against one real etcd, and compares standard output, the
  * error line and the exit code. Needs {@code -Dcairn.etcd.bin=<directory of etcd and etcdctl>}.
  */
-@EnabledIfSystemProperty(
-        named = "cairn.etcd.bin",
-        matches = ".+",
-        disabledReason = "SKIPPED: texts were NOT compared with etcdctl; pass -Dcairn.etcd.bin=<directory>")
-@Tag("slow")
+@RequiresEtcd
 class EtcdctlTextIT {
     /** How long to let a watch print past events. Slow machines fall back to the longer durations. */
     private static final List<Duration> WATCHED_FOR =

@@ -86,6 +86,7 @@ final class FakeCairn implements AutoCloseable {
 
     private volatile boolean withUnstarted;
     private volatile boolean led = true;
+    private volatile boolean stalled;
     private volatile boolean moved;
     private volatile boolean listsMembers = true;
     private volatile long clusterId;
@@ -153,6 +154,11 @@ final class FakeCairn implements AutoCloseable {
         skewMillis = ahead.toMillis();
     }
 
+    /** n3 has been cut off since before backups were scheduled. */
+    void stall() {
+        stalled = true;
+    }
+
     void loseLeader() {
         led = false;
     }
@@ -218,6 +224,7 @@ final class FakeCairn implements AutoCloseable {
         @Override
         public void status(PeerStatusRequest request, StreamObserver<PeerStatusResponse> reply) {
             boolean leader = led && FIRST_ID + peer == LEADER;
+            boolean current = !stalled || peer != 2;
             response(
                     reply,
                     new HealthRules(new MetricRegistry())
@@ -236,7 +243,7 @@ final class FakeCairn implements AutoCloseable {
                                     .setSnapshotAgeMs(90_000)
                                     .setRaftLogBytes(8_388_608)
                                     .setToleratedFailures(leader ? 1 : -1)
-                                    .setReady(true)
+                                    .setReady(current)
                                     .setActiveVersions(VersionSet.newBuilder().setCluster(5))
                                     .setSupportedVersions(
                                             VersionSet.newBuilder().setCluster(peer < upgraded ? 6 : 5))
@@ -250,7 +257,7 @@ final class FakeCairn implements AutoCloseable {
                                     .setBackupAgeMs(System.currentTimeMillis() - backups.getGoodMs())
                                     .setBackupContinuous(backups.getContinuous())
                                     .setBackupArchiveAgeMs(peer == 0 ? archiveAge.toMillis() : -1)
-                                    .setBackupIntervalMs(backups.getIntervalMs())
+                                    .setBackupIntervalMs(current ? backups.getIntervalMs() : 0)
                                     .addAllTransfers(leader ? List.of(TO_N3) : List.of())
                                     .mergeFrom(extraStatus)
                                     .build()));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.testkit.Await;
+import io.cairn.testkit.RequiresEtcd;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,14 +22,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Locks and elections against one real etcd, alongside etcdctl: output and queue order. */
-@EnabledIfSystemProperty(
-        named = "cairn.etcd.bin",
-        matches = ".+",
-        disabledReason = "SKIPPED: locks were NOT compared with etcdctl; pass -Dcairn.etcd.bin=<directory>")
+@RequiresEtcd
 class LockQueueIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -15,6 +15,7 @@ import io.cairn.client.Txn;
 import io.cairn.common.Bytes;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.RealEtcd;
+import io.cairn.testkit.RequiresEtcd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,20 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Migrates between two real etcds. Both start empty, so the target is already a copy of the source.
  * scripts/dev/test/from-etcd.sh and etcd-snapshot.sh cover starting from a snapshot and migrating to Cairn.
  */
-@EnabledIfSystemProperty(
-        named = RealEtcd.BIN,
-        matches = ".+",
-        disabledReason = "SKIPPED: nothing followed an etcd; pass -Dcairn.etcd.bin=<directory>")
-@Tag("slow")
+@RequiresEtcd
 class MigrateIT {
     private static final int ROUNDS = 300;
     private static final int KEYS = 40;

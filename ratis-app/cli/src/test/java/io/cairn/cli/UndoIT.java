@@ -17,6 +17,7 @@ import io.cairn.common.Bytes;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Directories;
 import io.cairn.testkit.RealEtcd;
+import io.cairn.testkit.RequiresEtcd;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -38,14 +39,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** diff, undo and revert against a real etcd. scripts/dev/test/undo.sh runs them against Cairn, with times and backups. */
-@EnabledIfSystemProperty(
-        named = RealEtcd.BIN,
-        matches = ".+",
-        disabledReason = "SKIPPED: nothing was reverted in an etcd; pass -Dcairn.etcd.bin=<directory>")
+@RequiresEtcd
 class UndoIT {
     /** Less than the command puts into a transaction, so that it has to split them. */
     private static final int TXN_OPS = 64;

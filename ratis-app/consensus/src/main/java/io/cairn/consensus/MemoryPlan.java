@@ -99,7 +99,7 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
     }
 
     /** The size of a log file. Ratis keeps a few of them on the heap, where small entries take four times their size. */
-    public long logSegmentBytes() {
+    public long raftLogSegmentBytes() {
         return Long.highestOneBit(heapBytes / 40);
     }
 

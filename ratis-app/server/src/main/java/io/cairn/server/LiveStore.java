@@ -18,7 +18,7 @@ final class LiveStore implements ReplicatedState.Factory {
         this.options = options(memory);
     }
 
-    private static StoreOptions options(MemoryPlan memory) {
+    static StoreOptions options(MemoryPlan memory) {
         long cache = memory.storeCacheBytes();
         return new StoreOptions(cache, Math.min(cache, StoreOptions.DEFAULT_MEMTABLE_BYTES))
                 .withRangeCacheUpTo(memory.rangeCacheBytes());

@@ -9,6 +9,7 @@ import io.cairn.tls.endpoint.LiveCredentials;
 import io.cairn.tls.endpoint.TlsEndpoint;
 import io.cairn.tls.endpoint.TlsFiles;
 import java.io.IOException;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,8 @@ public record PortCredentials(
         if (credentials != null) {
             Gauge<Object> days = credentials::daysLeft;
             registry.register(MetricName.of("cairn_certificate_days_left", "port", port), days);
+            Gauge<Integer> due = () -> credentials.isDueForRenewal(Instant.now()) ? 1 : 0;
+            registry.register(MetricName.of("cairn_certificate_due", "port", port), due);
         }
     }
 

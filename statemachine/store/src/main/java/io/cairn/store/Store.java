@@ -10,7 +10,6 @@ import io.cairn.store.cluster.DedupTable;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Versions;
-import io.cairn.store.engine.Collector;
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.MetaRows;
 import io.cairn.store.engine.Overlay;
@@ -33,8 +32,6 @@ import io.cairn.store.offline.Inspection;
 import io.cairn.store.rocksdb.Generations;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.StoreOptions;
-import io.cairn.store.rocksdb.TableScrub;
-import io.cairn.store.row.Family;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.session.RecentRejections;
@@ -44,14 +41,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ReadOptions;
@@ -67,18 +61,6 @@ import org.slf4j.LoggerFactory;
  * throws a {@link io.cairn.store.model.FaultException}, the process must stop.
  */
 public final class Store implements ReplicatedState {
-    private static final Set<Family> ALL = EnumSet.allOf(Family.class);
-    private static final Set<Family> USER_DATA = EnumSet.of(Family.USER_DATA);
-
-    /** The families whose tables count against the quota. */
-    private static final Set<Family> QUOTA_TABLES = EnumSet.of(Family.HISTORY, Family.INDEX, Family.LEASE, Family.META);
-
-    /** Without the meta family: each entry overwrites the same few rows, and a flush drops the old ones. */
-    private static final Set<Family> QUOTA_MEMTABLES = EnumSet.of(Family.HISTORY, Family.INDEX, Family.LEASE);
-
-    private static final String TABLE_BYTES = "rocksdb.live-sst-files-size";
-    private static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
-
     private static final Logger LOG = LoggerFactory.getLogger(Store.class);
 
     private final StoreOptions options;
@@ -324,7 +306,7 @@ public final class Store implements ReplicatedState {
         return pinned();
     }
 
-    private PinnedView pinned() {
+    PinnedView pinned() {
         while (true) {
             Published now = current();
             if (now.pin().retain()) {
@@ -476,50 +458,9 @@ public final class Store implements ReplicatedState {
         }
     }
 
-    /**
-     * Deletes history rows that the published compaction made unreachable, resuming where the last call stopped, even
-     * after a crash. One caller at a time; may run concurrently with any other method.
-     *
-     * @param maxRows approximate limit on rows examined, excluding a key's older rows that are deleted with it
-     * @return the number of rows examined; 0 if there was nothing to do
-     */
-    public int collectGarbage(int maxRows) {
-        return collectGarbage(maxRows, () -> Long.MAX_VALUE);
-    }
-
-    /**
-     * Like {@link #collectGarbage(int)}, but does nothing while events of compacted revisions are still unread.
-     *
-     * @param delivered the revision up to which events have been read
-     * @return -1 if such events are still unread
-     */
-    public int collectGarbage(int maxRows, LongSupplier delivered) {
-        try (PinnedView view = pinned();
-                Collector collector = new Collector(view.database(), view.revision(), view.compactedRevision())) {
-            return delivered.getAsLong() < view.compactedRevision() ? -1 : collector.collect(maxRows);
-        }
-    }
-
-    /**
-     * What counts against the quota: the uncompacted keys, on disk and in memtables, and the live {@link #usage}. Excludes
-     * the latest family, which only speeds up reads and may hold second copies of values, so that a quota holds as much data as in etcd. Quick.
-     */
-    public long bytes() {
-        return quotaBytes(TABLE_BYTES);
-    }
-
-    /** Estimated size excluding deleted data; at most {@link #bytes}. */
-    public long bytesInUse() {
-        return Math.min(bytes(), quotaBytes("rocksdb.estimate-live-data-size"));
-    }
-
-    private long quotaBytes(String tableProperty) {
-        return sum(tableProperty, QUOTA_TABLES) + sum(MEMTABLE_BYTES, QUOTA_MEMTABLES) + usage().bytes();
-    }
-
-    /** All tables and memtables, with all copies and whatever is dead. */
-    public long bytesOnDisk() {
-        return sum(TABLE_BYTES, ALL) + sum(MEMTABLE_BYTES, ALL);
+    /** The size of the store on disk, and its upkeep. */
+    public Tables tables() {
+        return new Tables(this);
     }
 
     /** What the logs and the state machine hold in the newest published state. Costs one lookup. */
@@ -529,59 +470,9 @@ public final class Store implements ReplicatedState {
         }
     }
 
-    /** The part of {@link #bytesOnDisk} that holds the {@link #usage}, including what is trimmed or overwritten. */
-    public long userDataBytesOnDisk() {
-        return sum(TABLE_BYTES, USER_DATA) + sum(MEMTABLE_BYTES, USER_DATA);
-    }
-
-    private long sum(String property, Set<Family> families) {
-        try (PinnedView view = pinned()) {
-            return view.database().sum(property, families);
-        } catch (RocksDBException e) {
-            throw RocksFailures.reading(e);
-        }
-    }
-
     @Override
     public void verify() {
-        verify(bytes -> {});
-    }
-
-    /**
-     * Like {@link #verify()}. Reads past the block cache and, where the file system allows it, past the page cache. Keeps
-     * neither dead rows nor dead tables on the disk.
-     *
-     * @param throttle told the size of each table that was read; may block, or throw to give up
-     */
-    public void verify(LongConsumer throttle) {
-        Database verified;
-        try (PinnedView view = pinned()) {
-            verified = view.database();
-            verified.retain();
-        }
-        try {
-            TableScrub.run(verified.rocks(), throttle);
-        } catch (RocksDBException e) {
-            throw RocksFailures.reading(e);
-        } finally {
-            verified.release();
-        }
-    }
-
-    /** Reclaims the space of deleted data by rewriting all files. May run concurrently with any other method. */
-    public void defragment() {
-        compact(ALL);
-    }
-
-    /** Like {@link #defragment}, but only for the tables of the logs and the state machine. */
-    public void defragmentUserData() {
-        compact(USER_DATA);
-    }
-
-    private void compact(Set<Family> families) {
-        try (PinnedView view = pinned()) {
-            view.database().compact(families);
-        }
+        tables().verify(bytes -> {});
     }
 
     /** Makes {@link #close} lose what has not been flushed, as a crash does. */

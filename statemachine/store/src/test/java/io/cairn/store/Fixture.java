@@ -138,7 +138,9 @@ public final class Fixture implements AutoCloseable {
     public long compactedAndCollected(long revision) {
         applyOne(new Compact(revision));
         long looked = 0;
-        for (int rows = store.collectGarbage(3); rows > 0; rows = store.collectGarbage(3)) {
+        for (int rows = store.tables().collectGarbage(3);
+                rows > 0;
+                rows = store.tables().collectGarbage(3)) {
             looked += rows;
         }
         return looked;

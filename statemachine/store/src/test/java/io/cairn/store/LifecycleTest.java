@@ -203,8 +203,8 @@ class LifecycleTest {
                 assertEquals(1, ((Outcome.Range) old.range(past)).count());
                 assertEquals(new Outcome.Rejected(4, Outcome.Reason.COMPACTED), fixture.range(past));
             }
-            assertEquals(0, fixture.store.collectGarbage(10));
-            assertTrue(fixture.store.bytes() > 0);
+            assertEquals(0, fixture.store.tables().collectGarbage(10));
+            assertTrue(fixture.store.tables().bytes() > 0);
         }
     }
 
@@ -214,17 +214,19 @@ class LifecycleTest {
         int written = 4_000_000;
         try (Fixture fixture = new Fixture(directory.resolve("store"))) {
             fixture.apply(put("k", "v"));
-            assertTrue(fixture.store.bytes() < 32 << 10, "one key counts " + fixture.store.bytes());
+            assertTrue(
+                    fixture.store.tables().bytes() < 32 << 10,
+                    "one key counts " + fixture.store.tables().bytes());
             Random random = new Random(1);
             byte[] noise = new byte[7_500];
             for (int i = 0; i < 400; i++) {
                 random.nextBytes(noise);
                 fixture.apply(put("k" + i, Base64.getEncoder().encodeToString(noise)));
             }
-            assertEquals(written, fixture.store.bytes(), 0.1 * written, "in memory");
+            assertEquals(written, fixture.store.tables().bytes(), 0.1 * written, "in memory");
             fixture.store.writeCheckpoint(directory.resolve("flushed"));
-            assertEquals(written, fixture.store.bytes(), 0.1 * written, "in files");
-            assertEquals(written, fixture.store.bytesOnDisk(), 0.2 * written);
+            assertEquals(written, fixture.store.tables().bytes(), 0.1 * written, "in files");
+            assertEquals(written, fixture.store.tables().bytesOnDisk(), 0.2 * written);
         }
     }
 }

@@ -128,9 +128,11 @@ class UserDataTest {
         fixture.apply(new Retain("large", new Retention(5, 0, 0)));
         for (int i = 0; i < 100; i++) {
             fixture.apply(appendLarge(), new Submit(incompressible()));
-            assertTrue(fixture.store.bytes() < 7 * RECORD_BYTES, fixture.store.bytes() + " bytes");
+            assertTrue(
+                    fixture.store.tables().bytes() < 7 * RECORD_BYTES,
+                    fixture.store.tables().bytes() + " bytes");
         }
-        assertTrue(fixture.store.bytes() > 6 * RECORD_BYTES);
+        assertTrue(fixture.store.tables().bytes() > 6 * RECORD_BYTES);
     }
 
     @Test
@@ -139,7 +141,9 @@ class UserDataTest {
         for (int i = 1; i <= 200; i++) {
             fixture.apply(new SessionWrite(new RequestId(0, 7, i), submit("x".repeat(4000))));
         }
-        assertTrue(fixture.store.bytes() < RECORD_BYTES, fixture.store.bytes() + " bytes");
+        assertTrue(
+                fixture.store.tables().bytes() < RECORD_BYTES,
+                fixture.store.tables().bytes() + " bytes");
     }
 
     @Test
@@ -147,13 +151,13 @@ class UserDataTest {
         for (int i = 0; i < 50; i++) {
             fixture.apply(appendLarge());
         }
-        fixture.store.defragmentUserData();
-        assertTrue(fixture.store.userDataBytesOnDisk() > 50 * RECORD_BYTES);
+        fixture.store.tables().defragmentUserData();
+        assertTrue(fixture.store.tables().userDataBytesOnDisk() > 50 * RECORD_BYTES);
 
         fixture.apply(new Trim("large", 50));
-        fixture.store.defragmentUserData();
+        fixture.store.tables().defragmentUserData();
 
-        assertTrue(fixture.store.userDataBytesOnDisk() < 2 * RECORD_BYTES);
+        assertTrue(fixture.store.tables().userDataBytesOnDisk() < 2 * RECORD_BYTES);
         assertEquals(1, fixture.read("large", 50).size());
     }
 

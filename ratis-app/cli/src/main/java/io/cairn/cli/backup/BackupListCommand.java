@@ -31,7 +31,7 @@ final class BackupListCommand extends CliCommand {
             List<RestorableRange> ranges = RestorableRange.of(store, backups, this::warnOfDamage);
             output(() -> backups.stream().map(backup -> json(backup, ranges)).toList(), () -> {
                 printColumns(table(backups));
-                if (ranges.stream().anyMatch(RestorableRange::hasLog)) {
+                if (ranges.stream().anyMatch(RestorableRange::hasArchive)) {
                     console().line("");
                     printColumns(rangeTable(ranges));
                 }

@@ -281,9 +281,13 @@ record ClusterDiagnosis(
                 .forEach(finding -> findings.add(new Finding(status.name(), finding.problem(), finding.advice())));
     }
 
-    /** What all responding members find overdue, as the one reports it that knows of the latest. */
+    /**
+     * What all ready members find overdue, in the words of the one that knows of the most recent. A member that is not ready may
+     * not even know that there is a schedule.
+     */
     private List<Finding> overdue() {
-        List<PeerStatus> all = reportedStatuses();
+        List<PeerStatus> all =
+                reportedStatuses().stream().filter(PeerStatus::ready).toList();
         return all.stream()
                 .flatMap(status -> status.findings().stream())
                 .filter(finding -> finding.overdue().isPresent())

@@ -62,7 +62,7 @@ record DirectoryDiagnosis(RecoveryReport report) {
     }
 
     private String repair(DirectoryReport directory) {
-        if (!hasMajority() && !directory.logLost()) {
+        if (!hasMajority() && !directory.raftLogLost()) {
             return "check its disk, then start it: if it reads the damaged data it stops, and the next start"
                     + " rebuilds its store";
         }

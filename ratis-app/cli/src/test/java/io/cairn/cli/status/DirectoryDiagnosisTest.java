@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** The findings derived from a report. scripts/dev/test/secure.sh covers real directories. */
 class DirectoryDiagnosisTest {
-    private static Finding finding(String phase, boolean logLost, List<String> problems, long freeBytes) {
+    private static Finding finding(String phase, boolean raftLogLost, List<String> problems, long freeBytes) {
         DirectoryReport directory = new DirectoryReport(
                 Path.of("n1"),
                 new DirectoryReport.Peer("n1", 1, 2),
@@ -22,7 +22,7 @@ class DirectoryDiagnosisTest {
                 new DirectoryReport.Extent(1, 1, 1, 1, 0, 1),
                 0,
                 0,
-                logLost,
+                raftLogLost,
                 true,
                 problems);
         RecoveryReport report = new RecoveryReport(List.of(directory), Optional.empty(), 1, 3, List.of(), false, "");

@@ -167,7 +167,7 @@ public record PeerStatus(
      * @param rule the label of the metric {@code cairn_finding}
      * @param problem phrased to follow the peer's name, unless it concerns the cluster
      * @param overdue present if it concerns the cluster: the age of what is overdue. A peer that lags may not know better, so such a
-     *     finding counts only if all peers that respond have it, and the lowest age is right
+     *     finding counts only if all ready peers have it, and the lowest age is right
      */
     public record Finding(String rule, String problem, String advice, Optional<Duration> overdue) {
         private static Finding of(io.cairn.api.admin.Finding wire) {

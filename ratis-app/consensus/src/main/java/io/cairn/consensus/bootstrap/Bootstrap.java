@@ -63,11 +63,11 @@ public final class Bootstrap {
                 directory.identity().helloClient(calls, options.address().advertised());
         this.discovery = new MemberDiscovery(hello, clock);
         this.self = hello.self();
-        this.callers = new Callers(directory, options.address().advertised(), server.log(), failStop);
+        this.callers = new Callers(directory, options.address().advertised(), server.raft(), failStop);
     }
 
     public PeerService.Call hello() {
-        return new HelloService(directory, self, () -> adopted, restored, callers, server.log(), joiner.store());
+        return new HelloService(directory, self, () -> adopted, restored, callers, server.raft(), joiner.store());
     }
 
     /** A human-readable description of what bootstrap is waiting for; empty once it is done. Thread-safe. */
@@ -176,8 +176,8 @@ public final class Bootstrap {
 
     private void begin() throws IOException {
         Identity identity = directory.identity();
-        if (!server.log().isOpen()) {
-            server.createLog(identity.clusterId(), identity.initialConfiguration());
+        if (!server.raft().isOpen()) {
+            server.createRaftLog(identity.clusterId(), identity.initialConfiguration());
         }
         CrashPoint.LOG_FORMED.reached();
         directory.started();
@@ -210,7 +210,7 @@ public final class Bootstrap {
         waitingFor = "this peer to catch up as a replacement member";
         List<Participant> members = HelloService.participantsWith(cluster, self.getId(), self);
         directory.join(cluster.getClusterId(), members);
-        server.createLog(cluster.getClusterId(), new Configuration(members, List.of()));
+        server.createRaftLog(cluster.getClusterId(), new Configuration(members, List.of()));
         joiner.complete(self);
     }
 }

@@ -20,15 +20,15 @@ final class Callers {
 
     private final DataDirectory directory;
     private final HostPort address;
-    private final RaftState log;
+    private final RaftState raft;
     private final FailStop failStop;
     private final Map<String, String> addresses = new ConcurrentHashMap<>();
 
     /** @param address this peer's advertised one */
-    Callers(DataDirectory directory, HostPort address, RaftState log, FailStop failStop) {
+    Callers(DataDirectory directory, HostPort address, RaftState raft, FailStop failStop) {
         this.directory = directory;
         this.address = address;
-        this.log = log;
+        this.raft = raft;
         this.failStop = failStop;
     }
 
@@ -55,7 +55,7 @@ final class Callers {
     /** A cluster that was restored, or has grown, is one that an operator wanted. Its predecessor must not stop it. */
     private boolean hasFoundedAlone(Identity identity) {
         return identity.founders().size() == 1
-                && log.configuration().memberIds().equals(List.of(identity.id()))
+                && raft.configuration().memberIds().equals(List.of(identity.id()))
                 && !Files.exists(directory.founding());
     }
 

@@ -32,7 +32,7 @@ record HelloService(
         Supplier<List<InitialMember>> founders,
         RestoredFounding restored,
         Callers callers,
-        RaftState log,
+        RaftState raft,
         ReplicatedState store)
         implements PeerService.Call {
 
@@ -48,7 +48,7 @@ record HelloService(
         callers.calledBy(request.getHello());
         // The member list is empty while the log is opening; callers must not mistake that for the real list.
         boolean started = identity.phase() == Identity.Phase.STARTED
-                && !log.configuration().current().isEmpty();
+                && !raft.configuration().current().isEmpty();
         HelloResponse.Builder hello = HelloResponse.newBuilder()
                 .setMe(self)
                 .setClusterId(identity.clusterId())
@@ -84,7 +84,7 @@ record HelloService(
 
     private List<PeerMember> members(ClusterState applied) {
         Map<Long, String> names = applied.members().stream().collect(Collectors.toMap(Member::id, Member::name));
-        return log.configuration().current().stream()
+        return raft.configuration().current().stream()
                 .map(p -> member(p, names.getOrDefault(p.id(), "")))
                 .toList();
     }

@@ -38,15 +38,15 @@ public final class JoinService implements PeerService.Call {
     /** An old identity that responded within this many election timeouts is alive: a directory was mistyped. */
     private static final int SILENT_ELECTION_TIMEOUTS = 3;
 
-    private final MemberChanges log;
+    private final MemberChanges raft;
     private final OngoingChange change;
     private final ReplicatedState store;
     private final Proposals proposals;
     private final Duration electionTimeout;
 
-    public JoinService(MemberChanges log, ReplicatedState store, Proposals proposals, Duration electionTimeout) {
-        this.log = log;
-        this.change = new OngoingChange(log);
+    public JoinService(MemberChanges raft, ReplicatedState store, Proposals proposals, Duration electionTimeout) {
+        this.raft = raft;
+        this.change = new OngoingChange(raft);
         this.store = store;
         this.proposals = proposals;
         this.electionTimeout = electionTimeout;
@@ -55,7 +55,7 @@ public final class JoinService implements PeerService.Call {
     @Override
     public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
         JoinRequest join = request.getJoin();
-        if (!log.leadsReady()) {
+        if (!raft.leadsReady()) {
             throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "not the leader");
         }
         if (request.getSender() != join.getMe().getId()) {
@@ -68,7 +68,7 @@ public final class JoinService implements PeerService.Call {
         if (!PeerUrls.isAddress(join.getMe().getPeerUrl())) {
             throw new PeerRefusalException(Refusal.Reason.INVALID, "no host:port to reach the joiner at");
         }
-        Configuration now = log.configuration();
+        Configuration now = raft.configuration();
         if (!now.isStable()) {
             throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "another configuration change is in progress");
         }
@@ -117,7 +117,7 @@ public final class JoinService implements PeerService.Call {
     }
 
     private PeerResponse.Builder accepted(JoinResponse.Builder response) {
-        return PeerResponse.newBuilder().setJoin(response.setCommit(log.commit()));
+        return PeerResponse.newBuilder().setJoin(response.setCommit(raft.commit()));
     }
 
     private CompletableFuture<PeerResponse.Builder> claim(JoinRequest join) {
@@ -236,7 +236,7 @@ public final class JoinService implements PeerService.Call {
         long silentMillis = SILENT_ELECTION_TIMEOUTS * electionTimeout.toMillis();
         for (Participant p : now.current()) {
             // The leader gets no responses from itself, but is obviously alive.
-            long silent = p.id() == log.leader() ? 0 : log.silentMillis(p.id());
+            long silent = p.id() == raft.leader() ? 0 : raft.silentMillis(p.id());
             if (p.voter() && old.contains(p.id()) && silent < silentMillis) {
                 throw new PeerRefusalException(
                         Refusal.Reason.STILL_ALIVE,
@@ -254,11 +254,11 @@ public final class JoinService implements PeerService.Call {
 
         private record Requested(long term, Set<Participant> to, CompletableFuture<?> done) {}
 
-        private final MemberChanges log;
+        private final MemberChanges raft;
         private @Nullable Requested last;
 
-        OngoingChange(MemberChanges log) {
-            this.log = log;
+        OngoingChange(MemberChanges raft) {
+            this.raft = raft;
         }
 
         /**
@@ -267,7 +267,7 @@ public final class JoinService implements PeerService.Call {
          */
         synchronized CompletableFuture<?> reconfigure(Configuration from, List<Participant> to) {
             Requested before = last;
-            long term = log.term();
+            long term = raft.term();
             if (before != null
                     && before.term() == term
                     && before.to().equals(Set.copyOf(to))
@@ -275,7 +275,7 @@ public final class JoinService implements PeerService.Call {
                 return before.done();
             }
             LOG.info("changing the configuration from {} to {}", from.current(), to);
-            CompletableFuture<?> done = log.reconfigure(from, to).exceptionally(failure -> {
+            CompletableFuture<?> done = raft.reconfigure(from, to).exceptionally(failure -> {
                 throw retryable(failure);
             });
             last = new Requested(term, Set.copyOf(to), done);

@@ -138,8 +138,8 @@ record Joiner(
 
     /** The leader first, if known. While this peer catches up, its log may name only members that have left since. */
     private List<Participant> candidates(InitialMember self) {
-        long leader = server.log().leader();
-        return Stream.concat(server.log().configuration().current().stream(), directory.identity().founders().stream())
+        long leader = server.raft().leader();
+        return Stream.concat(server.raft().configuration().current().stream(), directory.identity().founders().stream())
                 .filter(p -> p.id() != self.getId())
                 .distinct()
                 .sorted(Comparator.comparing(p -> p.id() != leader))

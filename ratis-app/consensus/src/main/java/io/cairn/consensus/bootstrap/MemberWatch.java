@@ -23,7 +23,7 @@ public final class MemberWatch implements AutoCloseable {
     private static final int POLLS_PER_TIMEOUT = 4;
 
     private final HelloClient hello;
-    private final RatisLog log;
+    private final RatisLog raft;
     private final ReplicatedState store;
     private final Duration electionTimeout;
     private final Runnable removed;
@@ -37,13 +37,13 @@ public final class MemberWatch implements AutoCloseable {
     /** @param removed stops this peer; must not block */
     public MemberWatch(
             HelloClient hello,
-            RatisLog log,
+            RatisLog raft,
             ReplicatedState store,
             Duration electionTimeout,
             Runnable removed,
             Scheduler scheduler) {
         this.hello = hello;
-        this.log = log;
+        this.raft = raft;
         this.store = store;
         this.electionTimeout = electionTimeout;
         this.removed = removed;
@@ -57,11 +57,11 @@ public final class MemberWatch implements AutoCloseable {
     }
 
     private void poll() {
-        if (log.hearsLeader()) {
+        if (raft.hearsLeader()) {
             return;
         }
-        for (Participant member : log.configuration().current()) {
-            boolean silent = log.silentMillis(member.id()) > electionTimeout.toMillis();
+        for (Participant member : raft.configuration().current()) {
+            boolean silent = raft.silentMillis(member.id()) > electionTimeout.toMillis();
             if (silent && member.id() != hello.self().getId() && called.add(member.id())) {
                 hello.callMember(member.address(), name(member.id()))
                         .whenCompleteAsync((response, failure) -> responded(member.id(), response), scheduler);

@@ -61,13 +61,13 @@ public record OpenedState(ReplicatedState store, SnapshotStore snapshots, EntryI
         RaftLogFiles files = RatisLog.files(directory.raft(), identity.clusterId());
         repairHardState(directory, store, files);
         Snapshot newest = snapshots.newest();
-        requireLogIntact(directory, store, files, newest);
+        requireRaftLogIntact(directory, store, files, newest);
         SnapshotInstall install = new SnapshotInstall(directory, store, snapshots);
-        CheckedRaftLog log = install.checkLog();
+        CheckedRaftLog raftLog = install.checkRaftLog();
         if (!Files.exists(directory.damagedStore()) && store.lastEntry().index() >= snapshots.newestIndex()) {
-            return new OpenedState(store, snapshots, install.run(null, log));
+            return new OpenedState(store, snapshots, install.run(null, raftLog));
         }
-        EntryId from = install.run(repair.source(store, files), log);
+        EntryId from = install.run(repair.source(store, files), raftLog);
         repair.finish();
         return new OpenedState(store, snapshots, from);
     }
@@ -93,7 +93,7 @@ public record OpenedState(ReplicatedState store, SnapshotStore snapshots, EntryI
         }
     }
 
-    private static void requireLogIntact(
+    private static void requireRaftLogIntact(
             DataDirectory directory, ReplicatedState store, RaftLogFiles files, @Nullable Snapshot newest)
             throws IOException, StartRefusedException {
         Identity identity = directory.identity();

@@ -36,19 +36,19 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
     /** @param snapshot one of {@link #snapshots}; null to keep the store as it is */
     public EntryId of(@Nullable Snapshot snapshot) throws IOException {
         try {
-            return run(snapshot, checkLog());
+            return run(snapshot, checkRaftLog());
         } catch (StartRefusedException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    CheckedRaftLog checkLog() throws IOException, StartRefusedException {
+    CheckedRaftLog checkRaftLog() throws IOException, StartRefusedException {
         long covered = Math.max(store.lastEntry().index(), snapshots.newestIndex());
         return CheckedRaftLog.check(directory, files(), covered);
     }
 
     /** @throws StartRefusedException if the log lacks entries that no snapshot makes up for */
-    EntryId run(@Nullable Snapshot snapshot, CheckedRaftLog log) throws IOException, StartRefusedException {
+    EntryId run(@Nullable Snapshot snapshot, CheckedRaftLog raftLog) throws IOException, StartRefusedException {
         RaftLogFiles files = files();
         if (snapshot != null) {
             // The store must never be of a later term than the log.
@@ -57,8 +57,8 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
             CrashPoint.INSTALL_STORED.reached();
         }
         if (files.exists()) {
-            requireCommitted(files, log);
-            if (!log.leadsTo(store.lastEntry())) {
+            requireCommitted(files, raftLog);
+            if (!raftLog.leadsTo(store.lastEntry())) {
                 files.discard(store.lastEntry().index());
                 CrashPoint.INSTALL_LOG_CUT.reached();
             }
@@ -72,8 +72,9 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
         return RatisLog.files(directory.raft(), directory.identity().clusterId());
     }
 
-    private void requireCommitted(RaftLogFiles files, CheckedRaftLog log) throws IOException, StartRefusedException {
-        long last = Math.max(log.end(), store.lastEntry().index());
+    private void requireCommitted(RaftLogFiles files, CheckedRaftLog raftLog)
+            throws IOException, StartRefusedException {
+        long last = Math.max(raftLog.end(), store.lastEntry().index());
         if (files.commitIndex() > last) {
             throw new StartRefusedException("the Raft log ends at " + last + ", but entry " + files.commitIndex()
                     + " was committed here: this peer has lost entries that it acknowledged. " + directory.remedy());
@@ -83,18 +84,18 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
     /**
      * Ratis replays from the newest snapshot, and spins forever if its log starts later than that.
      *
-     * @param logStart 0 if the log is empty
+     * @param raftLogStart 0 if the log is empty
      */
-    private EntryId snapshotBefore(long logStart) throws IOException, StartRefusedException {
+    private EntryId snapshotBefore(long raftLogStart) throws IOException, StartRefusedException {
         Snapshot newest = snapshots.newest();
         EntryId from = newest == null ? EntryId.START : newest.lastIncluded();
-        long needed = logStart == 0 ? store.lastEntry().index() : logStart - 1;
+        long needed = raftLogStart == 0 ? store.lastEntry().index() : raftLogStart - 1;
         if (from.index() >= needed) {
             return from;
         }
         if (store.lastEntry().index() < needed) {
             throw new StartRefusedException(
-                    "the Raft log begins at " + logStart + " but neither a snapshot nor the store, which is at "
+                    "the Raft log begins at " + raftLogStart + " but neither a snapshot nor the store, which is at "
                             + store.lastEntry().index() + ", reaches it. " + directory.remedy());
         }
         return snapshotOfStore();

@@ -99,8 +99,8 @@ public record StoreRepair(
      * @throws StartRefusedException if no source has the required data
      */
     @Nullable
-    Snapshot source(ReplicatedState store, RaftLogFiles log) throws IOException, StartRefusedException {
-        long needed = needed(log);
+    Snapshot source(ReplicatedState store, RaftLogFiles raftLog) throws IOException, StartRefusedException {
+        long needed = needed(raftLog);
         Outvote outvote = directory.outvote();
         return outvote == null
                 ? fromAnywhere(store, needed)
@@ -141,10 +141,10 @@ public record StoreRepair(
      * The minimum snapshot index that the log can continue from. An empty log ends at its newest snapshot and must
      * not move back, because this peer has acknowledged everything up to there.
      */
-    private long needed(RaftLogFiles log) throws IOException, StartRefusedException {
-        long logStart = log.exists() ? log.firstIndex() : 0;
-        if (logStart > 0) {
-            return logStart - 1;
+    private long needed(RaftLogFiles raftLog) throws IOException, StartRefusedException {
+        long raftLogStart = raftLog.exists() ? raftLog.firstIndex() : 0;
+        if (raftLogStart > 0) {
+            return raftLogStart - 1;
         }
         long snapshotIndex = 0;
         for (String entry : DurableFiles.names(directory.snapshots())) {

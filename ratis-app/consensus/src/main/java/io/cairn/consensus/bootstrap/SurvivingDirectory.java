@@ -72,7 +72,7 @@ public final class SurvivingDirectory implements AutoCloseable {
         return identity;
     }
 
-    public RaftLogFiles log() {
+    public RaftLogFiles raftLog() {
         return RatisLog.files(path.resolve(DataDirectory.RAFT), identity.clusterId());
     }
 

@@ -46,7 +46,7 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
 
     private final long ownId;
 
-    private final MemberChanges log;
+    private final MemberChanges raft;
     private final PeerCalls calls;
     private final long silenceMaxMillis;
     private final Clock clock;
@@ -71,9 +71,9 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     private record Leader(long id, long sinceNanos) {}
 
     /** @param silenceMax a follower that is unresponsive for this long counts as not accepting entries */
-    public DiskPressure(long ownId, MemberChanges log, PeerCalls calls, Duration silenceMax, Clock clock) {
+    public DiskPressure(long ownId, MemberChanges raft, PeerCalls calls, Duration silenceMax, Clock clock) {
         this.ownId = ownId;
-        this.log = log;
+        this.raft = raft;
         this.calls = calls;
         this.silenceMaxMillis = silenceMax.toMillis();
         this.clock = clock;
@@ -121,8 +121,8 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     public void update(DiskSpace measured) {
         space = measured;
         long now = clock.nanoTime();
-        if (log.leader() != leader.id()) {
-            leader = new Leader(log.leader(), now);
+        if (raft.leader() != leader.id()) {
+            leader = new Leader(raft.leader(), now);
             nextReport = now;
         }
         if (!measured.isNearlyFull()) {
@@ -182,9 +182,9 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
         needed = !hasHealthyMajority();
         if (!needed && now - nextTransfer >= 0) {
             nextTransfer = now + TRANSFER_INTERVAL.toNanos();
-            log.configuration().current().stream()
+            raft.configuration().current().stream()
                     .filter(p -> p.voter() && p.id() != ownId && hasSpace(p.id()) && isResponsive(p.id()))
-                    .max(Comparator.comparingLong(p -> log.commitOf(p.id())))
+                    .max(Comparator.comparingLong(p -> raft.commitOf(p.id())))
                     .ifPresent(this::transferLeadership);
         }
     }
@@ -192,7 +192,7 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     private void transferLeadership(Participant successor) {
         String name = Long.toHexString(successor.id());
         LOG.warn("transferring leadership to {}: the local disk is nearly full", name);
-        log.transfer(successor.id(), TRANSFER_TIMEOUT).whenComplete((done, failure) -> {
+        raft.transfer(successor.id(), TRANSFER_TIMEOUT).whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.warn("could not transfer leadership to {}: {}", name, failure.toString());
             }
@@ -203,7 +203,7 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
      * Whether a majority has space without the nearly full peers, and a majority accepts entries without the full ones.
      */
     private boolean hasHealthyMajority() {
-        Configuration configuration = log.configuration();
+        Configuration configuration = raft.configuration();
         return hasHealthyMajority(configuration.current())
                 && (configuration.isStable() || hasHealthyMajority(configuration.previous()));
     }
@@ -230,6 +230,6 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     }
 
     private boolean isResponsive(long voter) {
-        return voter == ownId || log.silentMillis(voter) <= silenceMaxMillis;
+        return voter == ownId || raft.silentMillis(voter) <= silenceMaxMillis;
     }
 }

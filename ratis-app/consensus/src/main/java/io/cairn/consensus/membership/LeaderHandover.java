@@ -18,14 +18,14 @@ import org.slf4j.LoggerFactory;
  * @param hasSpace whether a peer has enough disk space; peers without it are tried last
  * @param electionTimeout timeout per attempt; followers silent for this long are skipped
  */
-public record LeaderHandover(long ownId, MemberChanges log, LongPredicate hasSpace, Duration electionTimeout) {
+public record LeaderHandover(long ownId, MemberChanges raft, LongPredicate hasSpace, Duration electionTimeout) {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderHandover.class);
 
     /** Blocks until another peer is the leader or no successor is left. Writes wait during a transfer. */
     public void run() {
         try {
             for (long successor : successors()) {
-                if (log.leader() != ownId || transfer(successor)) {
+                if (raft.leader() != ownId || transfer(successor)) {
                     return;
                 }
             }
@@ -36,19 +36,19 @@ public record LeaderHandover(long ownId, MemberChanges log, LongPredicate hasSpa
 
     /** Responsive voters, most up to date first: they catch up fastest, and a peer that just died lags behind. */
     private List<Long> successors() {
-        return log.configuration().current().stream()
+        return raft.configuration().current().stream()
                 .filter(p -> p.voter() && p.id() != ownId)
                 .map(Participant::id)
-                .filter(id -> log.silentMillis(id) < electionTimeout.toMillis())
+                .filter(id -> raft.silentMillis(id) < electionTimeout.toMillis())
                 .sorted(Comparator.<Long, Boolean>comparing(hasSpace::test)
-                        .thenComparing(log::commitOf)
+                        .thenComparing(raft::commitOf)
                         .reversed())
                 .toList();
     }
 
     private boolean transfer(long successor) throws InterruptedException {
         try {
-            log.transfer(successor, electionTimeout).get(electionTimeout.toMillis(), TimeUnit.MILLISECONDS);
+            raft.transfer(successor, electionTimeout).get(electionTimeout.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException | TimeoutException e) {
             LOG.info("could not transfer leadership to {}: {}", Long.toHexString(successor), e.toString());

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /** Executes membership changes on the leader, one at a time. Blocks, with timeouts. Single-threaded unless noted. */
 record LeaderMembers(
-        MemberChanges log,
+        MemberChanges raft,
         ReplicatedState store,
         Proposals proposals,
         PeerCalls calls,
@@ -63,10 +63,10 @@ record LeaderMembers(
      * @throws UnavailableException if the outcome is unknown
      */
     long execute(MemberChange change) {
-        if (!log.leadsReady()) {
+        if (!raft.leadsReady()) {
             throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "not the leader");
         }
-        if (!log.configuration().isStable()) {
+        if (!raft.configuration().isStable()) {
             throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "another configuration change is in progress");
         }
         if (change instanceof MemberChange.Add add) {
@@ -80,21 +80,21 @@ record LeaderMembers(
         } else if (change instanceof MemberChange.Update update) {
             update(update);
         }
-        return log.commit();
+        return raft.commit();
     }
 
     /** Thread-safe. */
     List<MemberProgress> progress() {
-        if (!log.leadsReady()) {
+        if (!raft.leadsReady()) {
             return List.of();
         }
-        long self = log.leader();
-        return log.configuration().current().stream()
+        long self = raft.leader();
+        return raft.configuration().current().stream()
                 .map(p -> new MemberProgress(
                         p.id(),
                         p.voter(),
-                        p.id() == self || log.silentMillis(p.id()) <= aliveMillis(),
-                        p.id() == self ? log.commit() : log.commitOf(p.id())))
+                        p.id() == self || raft.silentMillis(p.id()) <= aliveMillis(),
+                        p.id() == self ? raft.commit() : raft.commitOf(p.id())))
                 .toList();
     }
 
@@ -107,7 +107,7 @@ record LeaderMembers(
     }
 
     private QuorumRules rules() {
-        return new QuorumRules(log, members(), aliveMillis());
+        return new QuorumRules(raft, members(), aliveMillis());
     }
 
     private void add(MemberChange.Add add) {
@@ -119,9 +119,9 @@ record LeaderMembers(
     }
 
     private void remove(long id) {
-        Configuration now = log.configuration();
+        Configuration now = raft.configuration();
         if (!now.includes(id)) {
-            if (log.silentMillis(id) != Long.MAX_VALUE) {
+            if (raft.silentMillis(id) != Long.MAX_VALUE) {
                 // The leader is replicating to it: it was admitted and joins once it has caught up.
                 throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "the member is about to join");
             }
@@ -132,7 +132,7 @@ record LeaderMembers(
         if (leaving.voter()) {
             rules().checkRemove(id);
         }
-        if (id == log.leader()) {
+        if (id == raft.leader()) {
             transferLeadership(now);
         }
         drop(leaving);
@@ -148,11 +148,11 @@ record LeaderMembers(
     /** A leader that removed itself could not ensure that the others learn of the change. */
     private void transferLeadership(Configuration now) {
         Participant successor = now.current().stream()
-                .filter(p -> p.voter() && p.id() != log.leader() && log.silentMillis(p.id()) <= aliveMillis())
+                .filter(p -> p.voter() && p.id() != raft.leader() && raft.silentMillis(p.id()) <= aliveMillis())
                 .findFirst()
                 .orElseThrow(() -> new MemberChangeException(Reason.UNHEALTHY));
         LOG.info("transferring leadership to {} before leaving", hex(successor.id()));
-        await(log.transfer(successor.id(), STEP_TIMEOUT).exceptionally(failure -> {
+        await(raft.transfer(successor.id(), STEP_TIMEOUT).exceptionally(failure -> {
             throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, String.valueOf(failure));
         }));
         throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "no longer the leader");
@@ -169,7 +169,7 @@ record LeaderMembers(
      * down leaves first, and one that responds leaves last. So it needs no quorum check.
      */
     private void replace(long id, long by) {
-        Configuration now = log.configuration();
+        Configuration now = raft.configuration();
         boolean done =
                 !now.includes(id) && now.includes(by) && participant(now, by).voter();
         if (done) {
@@ -177,12 +177,12 @@ record LeaderMembers(
         }
         Participant leaving = participant(now, id);
         requireCaughtUp(by);
-        if (id == log.leader()) {
+        if (id == raft.leader()) {
             transferLeadership(now);
         }
         if (!leaving.voter()) {
             drop(leaving);
-        } else if (log.silentMillis(id) > aliveMillis()) {
+        } else if (raft.silentMillis(id) > aliveMillis()) {
             drop(leaving);
             finish(() -> makeVoter(by));
         } else {
@@ -202,14 +202,14 @@ record LeaderMembers(
     }
 
     private void drop(Participant leaving) {
-        Configuration now = log.configuration();
+        Configuration now = raft.configuration();
         reconfigure(
                 now, now.current().stream().filter(p -> p.id() != leaving.id()).toList());
         notifyRemoved(leaving);
     }
 
     private void makeVoter(long id) {
-        Configuration now = log.configuration();
+        Configuration now = raft.configuration();
         List<Participant> next = new ArrayList<>(now.current());
         next.replaceAll(p -> p.id() == id ? new Participant(id, p.address(), true) : p);
         reconfigure(now, next);
@@ -220,7 +220,7 @@ record LeaderMembers(
      * the moving peer must not be the leader or be needed for a quorum.
      */
     private void update(MemberChange.Update update) {
-        Configuration now = log.configuration();
+        Configuration now = raft.configuration();
         String address = PeerUrls.address(update.peerUrls());
         Participant moving = now.current().stream()
                 .filter(p ->
@@ -229,7 +229,7 @@ record LeaderMembers(
                 .orElse(null);
         if (moving != null && moving.voter()) {
             rules().checkMove(moving.id());
-            if (moving.id() == log.leader() && !isAlone(now)) {
+            if (moving.id() == raft.leader() && !isAlone(now)) {
                 transferLeadership(now);
             }
         }
@@ -250,7 +250,7 @@ record LeaderMembers(
                 .filter(m -> m.id() == id)
                 .findFirst()
                 .orElseThrow(() -> new MemberChangeException(Reason.NOT_FOUND));
-        Configuration now = log.configuration();
+        Configuration now = raft.configuration();
         if (!now.includes(id)) {
             throw new MemberChangeException(row.voter() ? Reason.NOT_A_LEARNER : Reason.NOT_IN_SYNC);
         }
@@ -258,7 +258,8 @@ record LeaderMembers(
         if (learner.voter()) {
             throw new MemberChangeException(Reason.NOT_A_LEARNER);
         }
-        boolean inSync = log.silentMillis(id) <= aliveMillis() && log.commitOf(id) >= IN_SYNC_FRACTION * log.commit();
+        boolean inSync =
+                raft.silentMillis(id) <= aliveMillis() && raft.commitOf(id) >= IN_SYNC_FRACTION * raft.commit();
         if (!inSync || row.name().isEmpty()) {
             throw new MemberChangeException(Reason.NOT_IN_SYNC);
         }
@@ -266,7 +267,7 @@ record LeaderMembers(
 
     private void reconfigure(Configuration now, List<Participant> next) {
         LOG.info("changing the configuration from {} to {}", now.current(), next);
-        await(log.reconfigure(now, next));
+        await(raft.reconfigure(now, next));
     }
 
     private void propose(ClusterCommand command) {

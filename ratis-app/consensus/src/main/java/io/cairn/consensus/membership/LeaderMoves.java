@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Transfers leadership and waits until the target is known to be the leader. */
-public record LeaderMoves(long ownId, MemberChanges log, Clock clock, Scheduler scheduler) implements LeaderTransfer {
+public record LeaderMoves(long ownId, MemberChanges raft, Clock clock, Scheduler scheduler) implements LeaderTransfer {
     /** Same as etcd's request timeout. */
     private static final Duration TIMEOUT = Duration.ofSeconds(7);
 
@@ -17,19 +17,19 @@ public record LeaderMoves(long ownId, MemberChanges log, Clock clock, Scheduler 
 
     @Override
     public CompletableFuture<Result> transfer(long member) {
-        if (log.leader() != ownId) {
+        if (raft.leader() != ownId) {
             return CompletableFuture.completedFuture(Result.NOT_LEADER);
         }
-        if (log.configuration().current().stream().noneMatch(p -> p.id() == member && p.voter())) {
+        if (raft.configuration().current().stream().noneMatch(p -> p.id() == member && p.voter())) {
             return CompletableFuture.completedFuture(Result.BAD_TRANSFEREE);
         }
         if (member == ownId) {
             return CompletableFuture.completedFuture(Result.DONE);
         }
         long deadline = clock.nanoTime() + TIMEOUT.toNanos();
-        return log.transfer(member, TIMEOUT)
+        return raft.transfer(member, TIMEOUT)
                 .handle((done, failure) -> failure == null)
-                .thenCompose(done -> done || log.leader() == member ? awaitLeader(member, deadline) : timedOut());
+                .thenCompose(done -> done || raft.leader() == member ? awaitLeader(member, deadline) : timedOut());
     }
 
     private static CompletableFuture<Result> timedOut() {
@@ -37,7 +37,7 @@ public record LeaderMoves(long ownId, MemberChanges log, Clock clock, Scheduler 
     }
 
     private CompletableFuture<Result> awaitLeader(long member, long deadline) {
-        if (log.leader() == member) {
+        if (raft.leader() == member) {
             return CompletableFuture.completedFuture(Result.DONE);
         }
         if (clock.nanoTime() - deadline > 0) {

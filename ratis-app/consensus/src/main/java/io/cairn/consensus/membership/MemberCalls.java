@@ -32,7 +32,7 @@ import java.util.concurrent.TimeoutException;
  */
 public record MemberCalls(
         long ownId,
-        RaftState log,
+        RaftState raft,
         MemberService local,
         PeerCalls calls,
         AppliedIndex applied,
@@ -91,7 +91,7 @@ public record MemberCalls(
     }
 
     private CompletableFuture<PeerResponse> send(MemberChange change) {
-        long leader = log.leader();
+        long leader = raft.leader();
         PeerRequest.Builder request = PeerRequest.newBuilder().setMemberChange(MemberService.write(change));
         if (leader == ownId) {
             try {
@@ -116,7 +116,7 @@ public record MemberCalls(
         if (cause instanceof MemberChangeException || cause instanceof UnavailableException) {
             return cause;
         }
-        boolean leaderless = cause instanceof PeerRefusalException && log.leader() == 0;
+        boolean leaderless = cause instanceof PeerRefusalException && raft.leader() == 0;
         boolean timedOut = cause instanceof TimeoutException || cause instanceof PeerRefusalException;
         return leaderless
                 ? new UnavailableException(UnavailableException.Reason.NO_LEADER)

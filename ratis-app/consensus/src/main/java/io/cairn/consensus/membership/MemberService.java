@@ -33,13 +33,13 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
 
     /** @param learnersMax how many learners there may be at once */
     public MemberService(
-            MemberChanges log,
+            MemberChanges raft,
             ReplicatedState store,
             Proposals proposals,
             PeerCalls calls,
             int learnersMax,
             Duration electionTimeout) {
-        this.leader = new LeaderMembers(log, store, proposals, calls, learnersMax, electionTimeout);
+        this.leader = new LeaderMembers(raft, store, proposals, calls, learnersMax, electionTimeout);
         this.thread = new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), DaemonThreads.named("members"));
     }

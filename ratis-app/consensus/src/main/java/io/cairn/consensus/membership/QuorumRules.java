@@ -15,7 +15,7 @@ import java.util.List;
  * @param members the member table, including invited members
  * @param aliveMillis peers silent for longer than this count as down
  */
-record QuorumRules(MemberChanges log, List<Member> members, long aliveMillis) {
+record QuorumRules(MemberChanges raft, List<Member> members, long aliveMillis) {
     void checkAdd() {
         checkStarted(started(0), voters(0) + 1);
         int voters = participants().size();
@@ -70,7 +70,9 @@ record QuorumRules(MemberChanges log, List<Member> members, long aliveMillis) {
     }
 
     private List<Participant> participants() {
-        return log.configuration().current().stream().filter(Participant::voter).toList();
+        return raft.configuration().current().stream()
+                .filter(Participant::voter)
+                .toList();
     }
 
     private int alive() {
@@ -78,6 +80,6 @@ record QuorumRules(MemberChanges log, List<Member> members, long aliveMillis) {
     }
 
     private boolean isAlive(long id) {
-        return id == log.leader() || log.silentMillis(id) <= aliveMillis;
+        return id == raft.leader() || raft.silentMillis(id) <= aliveMillis;
     }
 }

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 /** Passes the log's events to all registered listeners. Thread-safe. */
 final class ConsensusListeners implements Consensus.Listener {
     private final List<Consensus.Listener> all = new CopyOnWriteArrayList<>();
-    private final RaftState log;
+    private final RaftState raft;
     private final ConsensusMetrics metrics;
     private final StepLoop proposer;
     private final AtomicLong lastLeader = new AtomicLong();
 
-    ConsensusListeners(RaftState log, ConsensusMetrics metrics, StepLoop proposer) {
-        this.log = log;
+    ConsensusListeners(RaftState raft, ConsensusMetrics metrics, StepLoop proposer) {
+        this.raft = raft;
         this.metrics = metrics;
         this.proposer = proposer;
     }
@@ -42,7 +42,7 @@ final class ConsensusListeners implements Consensus.Listener {
 
     @Override
     public void leadershipChanged() {
-        long leader = log.leader();
+        long leader = raft.leader();
         if (leader != 0 && lastLeader.getAndSet(leader) != leader) {
             metrics.leaderChanged();
         }

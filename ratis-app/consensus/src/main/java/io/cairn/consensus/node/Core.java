@@ -38,7 +38,7 @@ record Core(
         OwnIdentity identity,
         OpenedState state,
         ApplyProgress progress,
-        RatisLog log,
+        RatisLog raft,
         PeerNetwork network,
         StepLoop proposerLoop,
         ConsensusMetrics metrics,
@@ -53,13 +53,13 @@ record Core(
 
         Clock clock = Clock.SYSTEM;
         Identity identity = directory.identity();
-        RatisLog log = new RatisLog();
+        RatisLog raft = new RatisLog();
         LongSupplier clusterId = () -> directory.identity().clusterId();
         PeerCalls calls = new PeerCalls(
                 transport::call,
                 identity.id(),
                 clusterId,
-                id -> log.configuration().address(id).orElse(null));
+                id -> raft.configuration().address(id).orElse(null));
         ConsensusMetrics metrics = new ConsensusMetrics(host.metrics());
         return new Core(
                 options,
@@ -68,8 +68,8 @@ record Core(
                 new OwnIdentity(identity.id(), identity.incarnation(), new SecureRandom().nextLong()),
                 state,
                 new ApplyProgress(state.store(), state.from(), new ApplyMeter(metrics, clock)),
-                log,
-                new PeerNetwork(identity.id(), log::configuration, calls, new PeerService(identity.id(), clusterId)),
+                raft,
+                new PeerNetwork(identity.id(), raft::configuration, calls, new PeerService(identity.id(), clusterId)),
                 transport.newStepLoop(),
                 metrics,
                 host.failStop());

@@ -62,7 +62,7 @@ record LocalReplica(
 
     @Override
     public RatisLog raft() {
-        return core.log();
+        return core.raft();
     }
 
     @Override
@@ -122,7 +122,7 @@ record LocalReplica(
                 new SnapshotControl.RaftLogExtent(
                         firstIndex(),
                         raft().lastIndex(),
-                        storage.snapshots().schedule().logBytes()),
+                        storage.snapshots().schedule().raftLogBytes()),
                 raft().clusterCommit(),
                 core.progress().delivered().index(),
                 storage.snapshots().control().list().stream().findFirst().orElse(null),

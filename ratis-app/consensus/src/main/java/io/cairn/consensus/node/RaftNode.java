@@ -131,18 +131,18 @@ public final class RaftNode implements Consensus, AutoCloseable {
         this.core = core;
         this.resources = resources;
         storage = Storage.open(core, resources);
-        features = new MemberFeatures(core.id(), core.log()::configuration, core.calls(), host.machine());
+        features = new MemberFeatures(core.id(), core.raft()::configuration, core.calls(), host.machine());
         core.serve(CallCase.FEATURES, features);
 
         SlowRequests slow = new SlowRequests(core.options().slowRequest(), core.clock());
         Lag lag = new Lag(
-                core.log()::clusterCommit, () -> core.progress().delivered().index(), storage::isCutOff, core.clock());
-        listeners = new ConsensusListeners(core.log(), core.metrics(), core.proposerLoop());
+                core.raft()::clusterCommit, () -> core.progress().delivered().index(), storage::isCutOff, core.clock());
+        listeners = new ConsensusListeners(core.raft(), core.metrics(), core.proposerLoop());
         clock = resources.push(new ClusterClock(
-                core.id(), core.log()::configuration, core.calls(), core.clock(), SharedScheduler.newScheduler()));
+                core.id(), core.raft()::configuration, core.calls(), core.clock(), SharedScheduler.newScheduler()));
         core.serve(CallCase.CLOCK, clock);
         proposer = resources.push(proposer(lag, slow));
-        readIndex = new ReadIndex(core.id(), core.log(), core.progress(), core.calls());
+        readIndex = new ReadIndex(core.id(), core.raft(), core.progress(), core.calls());
         reads = resources.push(reads(slow));
 
         gate = new VersionGate(this::clusterVersion, reads::linearizable, proposer);
@@ -164,7 +164,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 clock,
                 features.supported(),
                 bootstrap::waitingFor,
-                committedLog(core),
+                committedRaftLog(core),
                 core.directory().provenance());
     }
 
@@ -172,7 +172,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         MemoryPlan memory = core.options().memory();
         Scheduler timer = resources.push(new ThreadScheduler("proposer-timer"));
         GroupCommit groupCommit = new GroupCommit(
-                core.log(),
+                core.raft(),
                 clock::millis,
                 memory,
                 storage.snapshots().schedule()::writeDelayNanos,
@@ -183,7 +183,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
         return new Proposer(
                 core.identity(),
                 new Forwarder(core.id(), groupCommit, core.calls(), timer, core.proposerLoop()::wake),
-                new WriteAdmission(() -> joined, storage.snapshots().schedule()::isLogFull, lag::entries, core.clock()),
+                new WriteAdmission(
+                        () -> joined, storage.snapshots().schedule()::isRaftLogFull, lag::entries, core.clock()),
                 slow,
                 traces(),
                 memory,
@@ -199,7 +200,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         ReplicatedState store = core.store();
         LongSupplier now =
                 () -> Math.max(store.cluster().timeMillis(), clock.millis().orElse(0));
-        return new Ticker(core.log()::leads, store::nextDueMillis, now, proposer, new ThreadScheduler("ticker"));
+        return new Ticker(core.raft()::leads, store::nextDueMillis, now, proposer, new ThreadScheduler("ticker"));
     }
 
     private WriteTrace.Source traces() {
@@ -208,7 +209,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
     }
 
     private LinearizableReads reads(SlowRequests slow) {
-        new ReadIndexService(core.log(), readIndex).register(core.network().service());
+        new ReadIndexService(core.raft(), readIndex).register(core.network().service());
         return new LinearizableReads(
                 core.progress().appliedIndex(),
                 readIndex,
@@ -219,7 +220,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
     }
 
     private Applier applier() {
-        var notified = new Applier.Listeners(proposer, storage.snapshots().fetcher(), listeners, core.log()::commit);
+        var notified = new Applier.Listeners(proposer, storage.snapshots().fetcher(), listeners, core.raft()::commit);
         return new Applier(core.store(), core.identity(), core.progress(), notified, core.failStop());
     }
 
@@ -237,7 +238,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                         tls,
                         options.memory()),
                 new RatisServer.Connections(
-                        core.log(), applier, core.network().service(), storage.pressure()::rejectsEntries),
+                        core.raft(), applier, core.network().service(), storage.pressure()::rejectsEntries),
                 identity.clusterId(),
                 identity.initialConfiguration());
     }
@@ -245,13 +246,18 @@ public final class RaftNode implements Consensus, AutoCloseable {
     private MemberCalls memberCalls() {
         Duration silenceMax = core.options().electionTimeoutMax();
         MemberService service = resources.push(new MemberService(
-                core.log(), core.store(), proposer, core.calls(), core.options().maxLearners(), silenceMax));
+                core.raft(),
+                core.store(),
+                proposer,
+                core.calls(),
+                core.options().maxLearners(),
+                silenceMax));
         core.serve(CallCase.MEMBER_CHANGE, service);
-        core.serve(CallCase.JOIN, new JoinService(core.log(), core.store(), proposer, silenceMax));
+        core.serve(CallCase.JOIN, new JoinService(core.raft(), core.store(), proposer, silenceMax));
         core.serve(CallCase.REMOVED, new Removal(this::removed, SharedScheduler.newScheduler()));
         return new MemberCalls(
                 core.id(),
-                core.log(),
+                core.raft(),
                 service,
                 core.calls(),
                 core.progress().appliedIndex(),
@@ -271,7 +277,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 .helloClient(core.calls(), core.options().address().advertised());
         return new MemberWatch(
                 hello,
-                core.log(),
+                core.raft(),
                 core.store(),
                 core.options().electionTimeout(),
                 this::removed,
@@ -308,9 +314,9 @@ public final class RaftNode implements Consensus, AutoCloseable {
     /** Opens the peer port. Commands are queued until this peer has joined its cluster, or they time out. */
     public void start() throws IOException {
         ratis.start(replica.clusterId());
-        storedCommit = core.log().commit();
+        storedCommit = core.raft().commit();
         if (!core.options().address().open()
-                && core.log().configuration().current().size() > 1) {
+                && core.raft().configuration().current().size() > 1) {
             throw new IOException("the other members of this peer's cluster must reach it; set listen-peer-urls");
         }
         proposer.start();
@@ -341,7 +347,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
     }
 
     private boolean awaitBarrier() throws InterruptedException {
-        QuorumProbe probe = new QuorumProbe(core.id(), core.log(), core.calls());
+        QuorumProbe probe = new QuorumProbe(core.id(), core.raft(), core.calls());
         return new StartBarrier(
                         readIndex::fromLeader, probe::reachesMajority, replica.appliedIndex()::get, core.clock())
                 .await(storedCommit);
@@ -391,7 +397,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
 
     @Override
     public LeaderTransfer leadership() {
-        return new LeaderMoves(core.id(), core.log(), core.clock(), SharedScheduler.newScheduler());
+        return new LeaderMoves(core.id(), core.raft(), core.clock(), SharedScheduler.newScheduler());
     }
 
     @Override
@@ -400,10 +406,10 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 () -> reads.linearizable().thenApply(index -> core.store().cluster()), features::query, proposer);
     }
 
-    private static AppliedRaftLog committedLog(Core core) {
+    private static AppliedRaftLog committedRaftLog(Core core) {
         ApplyProgress progress = core.progress();
         return new SegmentReader(
-                core.log()::files,
+                core.raft()::files,
                 () -> progress.reported().index(),
                 () -> progress.delivered().index());
     }
@@ -444,7 +450,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         if (graceful) {
             new LeaderHandover(
                             core.id(),
-                            core.log(),
+                            core.raft(),
                             storage.pressure()::hasSpace,
                             core.options().electionTimeout())
                     .run();

@@ -30,13 +30,13 @@ record Storage(Snapshotting snapshots, DiskWatch disk, DiskPressure pressure) {
                 options,
                 state,
                 core.directory().incoming(),
-                core.log(),
+                core.raft(),
                 core.network(),
                 core.metrics(),
                 core.failStop(),
                 clock));
         DiskPressure pressure =
-                new DiskPressure(core.id(), core.log(), core.calls(), options.electionTimeoutMax(), clock);
+                new DiskPressure(core.id(), core.raft(), core.calls(), options.electionTimeoutMax(), clock);
         DiskWatch disk = resources.push(new DiskWatch(
                 options.disk(),
                 options.dataDir(),

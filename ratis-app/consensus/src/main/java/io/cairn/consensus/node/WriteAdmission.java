@@ -20,7 +20,7 @@ final class WriteAdmission implements Admission {
     static final long WAIT_NANOS = ProposalLimits.REQUEST_TIMEOUT.toNanos();
 
     private final BooleanSupplier hasJoined;
-    private final BooleanSupplier logFull;
+    private final BooleanSupplier raftLogFull;
     private final LongSupplier lag;
     private final Clock clock;
 
@@ -29,12 +29,12 @@ final class WriteAdmission implements Admission {
 
     /**
      * @param hasJoined the peer is in a cluster, and has caught up if it had to
-     * @param logFull the log could outgrow its bound
+     * @param raftLogFull the log could outgrow its bound
      * @param lag entries that this peer has yet to apply, see {@link Lag}
      */
-    WriteAdmission(BooleanSupplier hasJoined, BooleanSupplier logFull, LongSupplier lag, Clock clock) {
+    WriteAdmission(BooleanSupplier hasJoined, BooleanSupplier raftLogFull, LongSupplier lag, Clock clock) {
         this.hasJoined = hasJoined;
-        this.logFull = logFull;
+        this.raftLogFull = raftLogFull;
         this.lag = lag;
         this.clock = clock;
     }
@@ -63,7 +63,7 @@ final class WriteAdmission implements Admission {
 
     /** How long the log has been full; negative if it is not. */
     private long fullNanos() {
-        if (!logFull.getAsBoolean()) {
+        if (!raftLogFull.getAsBoolean()) {
             fullSince = null;
             return -1;
         }

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Sends copies of a batch to the leader, local or remote. Called on the proposer thread. */
 public final class Forwarder {
     private final long ownId;
-    private final ProposalTarget log;
+    private final ProposalTarget raft;
     private final PeerCalls calls;
     private final Scheduler timer;
     private final Runnable wake;
@@ -29,21 +29,21 @@ public final class Forwarder {
     private volatile long reportedRoundTripNanos;
 
     /** @param wake wakes the proposer, shortly after a copy was rejected or lost */
-    public Forwarder(long ownId, ProposalTarget log, PeerCalls calls, Scheduler timer, Runnable wake) {
+    public Forwarder(long ownId, ProposalTarget raft, PeerCalls calls, Scheduler timer, Runnable wake) {
         this.timer = timer;
         this.wake = wake;
         this.ownId = ownId;
-        this.log = log;
+        this.raft = raft;
         this.calls = calls;
     }
 
     boolean knowsLeader() {
-        return log.leader() != 0;
+        return raft.leader() != 0;
     }
 
     /** The network's part in the latency of this peer's writes, as the last leader reported it; 0 if none did. */
     long roundTripNanos() {
-        return log.leader() == ownId ? log.roundTripNanos(ownId) : reportedRoundTripNanos;
+        return raft.leader() == ownId ? raft.roundTripNanos(ownId) : reportedRoundTripNanos;
     }
 
     /**
@@ -53,15 +53,15 @@ public final class Forwarder {
      * @return nanoseconds until the next check
      */
     long send(InFlight batch, long after) {
-        long term = log.term();
-        long leader = log.leader();
+        long term = raft.term();
+        long leader = raft.leader();
         if (leader == 0 || !batch.needsCopyFor(term)) {
             return ProposalLimits.POLL_INTERVAL.toNanos();
         }
         int copy = batch.sending(term);
         Proposed proposed = new Proposed(term, after, batch.batch(), batch.bytes());
         if (leader == ownId) {
-            log.append(proposed).whenComplete((done, rejected) -> {
+            raft.append(proposed).whenComplete((done, rejected) -> {
                 if (rejected == null) {
                     batch.appended(copy);
                 } else {
@@ -108,6 +108,6 @@ public final class Forwarder {
 
     /** Other peers' batches may wait for this thread to append them. */
     void pump() {
-        log.pump();
+        raft.pump();
     }
 }

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  * so the next one fills until the {@link BatchPolicy} lets it go. Thread-safe; one thread appends at a time, outside the lock.
  */
 public final class GroupCommit implements ProposalTarget {
-    private final LeaderRaftLog log;
+    private final LeaderRaftLog raftLog;
     private final Supplier<OptionalLong> clusterMillis;
     private final LongUnaryOperator holdNanos;
     private final Clock clock;
@@ -47,14 +47,14 @@ public final class GroupCommit implements ProposalTarget {
      * @param pumper wakes a thread to call {@link #pump}; the apply thread completes entries but must not append
      */
     public GroupCommit(
-            LeaderRaftLog log,
+            LeaderRaftLog raftLog,
             Supplier<OptionalLong> clusterMillis,
             MemoryPlan memory,
             LongUnaryOperator holdNanos,
             Clock clock,
             Scheduler timer,
             Runnable pumper) {
-        this.log = log;
+        this.raftLog = raftLog;
         this.clusterMillis = clusterMillis;
         this.holdNanos = holdNanos;
         this.clock = clock;
@@ -67,17 +67,17 @@ public final class GroupCommit implements ProposalTarget {
 
     @Override
     public long term() {
-        return log.term();
+        return raftLog.term();
     }
 
     @Override
     public long leader() {
-        return log.leader();
+        return raftLog.leader();
     }
 
     @Override
     public long roundTripNanos(long origin) {
-        return log.roundTripNanos(origin);
+        return raftLog.roundTripNanos(origin);
     }
 
     @Override
@@ -113,7 +113,7 @@ public final class GroupCommit implements ProposalTarget {
         if (appending || queue.isEmpty()) {
             return List.of();
         }
-        long term = log.term();
+        long term = raftLog.term();
         long now = clock.nanoTime();
         if (term != windowTerm) {
             windowTerm = term;
@@ -135,7 +135,7 @@ public final class GroupCommit implements ProposalTarget {
     }
 
     private long remaining(long now) {
-        return policy.remaining(log.roundTripNanos(log.leader()), queue.commands(), queue.bytes(), now);
+        return policy.remaining(raftLog.roundTripNanos(raftLog.leader()), queue.commands(), queue.bytes(), now);
     }
 
     private void pumpAfter(long wait, long now) {
@@ -161,7 +161,7 @@ public final class GroupCommit implements ProposalTarget {
         Entry entry = new Entry(timeMillis, batches);
         byte[] bytes = EntryCodec.encode(entry.timeMillis(), encoded);
         CrashPoint.ENTRY_MADE.reached();
-        CompletableFuture<?> settled = log.append(term, entry, bytes);
+        CompletableFuture<?> settled = raftLog.append(term, entry, bytes);
         CrashPoint.ENTRY_APPENDED.reached();
         int size = bytes.length;
         int commands =

@@ -16,10 +16,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** Appends other peers' batches while this peer is the leader. Undecodable batches never reach the log. */
 public final class ProposeService implements PeerService.Call {
-    private final ProposalTarget log;
+    private final ProposalTarget raft;
 
-    public ProposeService(ProposalTarget log) {
-        this.log = log;
+    public ProposeService(ProposalTarget raft) {
+        this.raft = raft;
     }
 
     @Override
@@ -27,7 +27,7 @@ public final class ProposeService implements PeerService.Call {
         long term = request.getPropose().getTerm();
         byte[] bytes = request.getPropose().getBatch().toByteArray();
         Proposed proposed = new Proposed(term, request.getPropose().getAfter(), decode(bytes), bytes);
-        return log.append(proposed).handle((done, failure) -> {
+        return raft.append(proposed).handle((done, failure) -> {
             if (failure instanceof RefusedException rejected) {
                 throw new PeerRefusalException(reason(rejected.reason()), String.valueOf(rejected.getMessage()));
             }
@@ -35,7 +35,7 @@ public final class ProposeService implements PeerService.Call {
             return PeerResponse.newBuilder()
                     .setPropose(ProposeResponse.newBuilder()
                             .setTerm(term)
-                            .setRoundTripNanos(log.roundTripNanos(request.getSender())));
+                            .setRoundTripNanos(raft.roundTripNanos(request.getSender())));
         });
     }
 

@@ -30,7 +30,7 @@ final class RaftSettings {
         RaftServerConfigKeys.setStorageDir(p, List.of(options.directory().toFile()));
         p.set(RaftConfigKeys.Rpc.TYPE_KEY, RaftRpcType.class.getName());
         elections(p, options.electionTimeout());
-        log(p, Math.min(SEGMENT_BYTES, options.memory().logSegmentBytes()));
+        log(p, Math.min(SEGMENT_BYTES, options.memory().raftLogSegmentBytes()));
         replication(p);
         snapshots(p);
         return p;

@@ -77,14 +77,14 @@ public final class RatisServer implements AutoCloseable {
     /**
      * What Ratis is connected to.
      *
-     * @param log shows Ratis' state once there is a cluster
+     * @param raft shows Ratis' state once there is a cluster
      * @param handler serves the calls on the peer port that are not Raft's
      * @param paused whether a peer, this one included, accepts no entries for lack of disk space; called for every message
      */
-    public record Connections(RatisLog log, CommitListener consumer, PeerHandler handler, LongPredicate paused) {}
+    public record Connections(RatisLog raft, CommitListener consumer, PeerHandler handler, LongPredicate paused) {}
 
     private final Options options;
-    private final RatisLog log;
+    private final RatisLog raft;
     private final RaftServer server;
     private final TermDurability durability;
     private final CommitListener consumer;
@@ -110,15 +110,15 @@ public final class RatisServer implements AutoCloseable {
             Options options, Connections connections, long clusterId, Configuration members, TermDurability durability)
             throws IOException {
         this.options = options;
-        this.log = connections.log();
+        this.raft = connections.raft();
         this.durability = durability;
         this.pause = new EntryPause(connections.paused());
         this.consumer = connections.consumer();
-        CandidateOrder order = new CandidateOrder(log::term, options.electionTimeout());
+        CandidateOrder order = new CandidateOrder(raft::term, options.electionTimeout());
         InstallRequests install = new InstallRequests(consumer, this::install);
         GrantedVotes votes = new GrantedVotes();
         traffic = new PeerTraffic(options.id());
-        guard = new RaftCallGuard(log::division, durability, install, order, () -> pause.isPaused(options.id()));
+        guard = new RaftCallGuard(raft::division, durability, install, order, () -> pause.isPaused(options.id()));
         replicators = new Replicators(pause, Clock.SYSTEM);
         rpc = new RaftRpc(
                 options.listen(),
@@ -136,7 +136,7 @@ public final class RatisServer implements AutoCloseable {
                 .setProperties(RaftSettings.properties(options))
                 .setParameters(RaftRpcType.parameters(rpc))
                 .setOption(RaftStorage.StartupOption.RECOVER)
-                .setStateMachineRegistry(gid -> new RatisStateMachine(consumer, log, durability, votes, install));
+                .setStateMachineRegistry(gid -> new RatisStateMachine(consumer, raft, durability, votes, install));
         if (clusterId != 0) {
             durability.watch(RatisLog.directory(options.directory(), clusterId));
             builder.setGroup(RaftGroups.group(clusterId, members));
@@ -147,7 +147,7 @@ public final class RatisServer implements AutoCloseable {
     /**
      * Prepares the log.
      *
-     * @param clusterId 0 if this peer has no cluster yet; {@link #createLog} supplies it later
+     * @param clusterId 0 if this peer has no cluster yet; {@link #createRaftLog} supplies it later
      * @param members the initial configuration, if there is a cluster
      */
     public static RatisServer open(Options options, Connections connections, long clusterId, Configuration members)
@@ -156,20 +156,20 @@ public final class RatisServer implements AutoCloseable {
                 options, connections, clusterId, members, new TermDurability(connections.consumer()::failed));
     }
 
-    public RatisLog log() {
-        return log;
+    public RatisLog raft() {
+        return raft;
     }
 
     /** Opens the peer port and, when there is a cluster, the log. Raft calls are rejected until {@link #acceptRaftCalls}. */
     public void start(long clusterId) throws IOException {
         server.start();
         if (clusterId != 0) {
-            openLog(RaftIds.groupId(clusterId));
+            openRaftLog(RaftIds.groupId(clusterId));
         }
     }
 
     /** Creates the log for this peer's new cluster. Blocks. Raft calls are rejected until {@link #acceptRaftCalls}. */
-    public void createLog(long clusterId, Configuration members) throws IOException {
+    public void createRaftLog(long clusterId, Configuration members) throws IOException {
         durability.watch(RatisLog.directory(options.directory(), clusterId));
         addGroup(RaftGroups.group(clusterId, members));
     }
@@ -177,7 +177,7 @@ public final class RatisServer implements AutoCloseable {
     private void addGroup(RaftGroup group) throws IOException {
         await(server.groupManagementAsync(
                 GroupManagementRequest.newAdd(ClientId.randomId(), server.getId(), 1, group, false)));
-        openLog(group.getGroupId());
+        openRaftLog(group.getGroupId());
     }
 
     /** Starts accepting Raft calls. Everything written so far must already be crash-safe. */
@@ -202,15 +202,16 @@ public final class RatisServer implements AutoCloseable {
     }
 
     /** Adds the repairs that need a running division, and opens the log to the rest of the peer. */
-    private void openLog(RaftGroupId group) throws IOException {
+    private void openRaftLog(RaftGroupId group) throws IOException {
         Division division = server.getDivision(group);
         Duration timeout = options.electionTimeout();
         ApplySignal.install(division);
         VoterRole.start(division);
-        FollowerMonitor followers = new FollowerMonitor(division, pause, successor -> log.transfer(successor, timeout));
+        FollowerMonitor followers =
+                new FollowerMonitor(division, pause, successor -> raft.transfer(successor, timeout));
         RatisLog.Running running = new RatisLog.Running(division, replicators, followers, new CompletableFuture<>());
-        log.open(running);
-        division.getRaftLog().updateCommitIndex(machine(division).storedCommit() - 1, log.term(), false);
+        raft.open(running);
+        division.getRaftLog().updateCommitIndex(machine(division).storedCommit() - 1, raft.term(), false);
         Scheduler timers = new ThreadScheduler("raft-timers");
         new QuorumWatchdog(followers, timeout, Clock.SYSTEM).start(timers);
         ElectionTimer timer = new ElectionTimer(division, guard::betweenAppends, timeout, Clock.SYSTEM);
@@ -234,7 +235,7 @@ public final class RatisServer implements AutoCloseable {
         if (closed) {
             throw new IOException("this peer is stopping");
         }
-        Division division = Objects.requireNonNull(log.division());
+        Division division = Objects.requireNonNull(raft.division());
 
         durability.close();
         try {
@@ -273,7 +274,7 @@ public final class RatisServer implements AutoCloseable {
     private final class Followed implements DeadLeader.Followed {
         @Override
         public @Nullable String addressOf(RaftPeerId peer) {
-            Division current = log.division();
+            Division current = raft.division();
             if (current == null || !peer.equals(current.getInfo().getLeaderId())) {
                 return null;
             }

@@ -55,10 +55,10 @@ final class RatisStateMachine extends BaseStateMachine {
     private static final Duration COMMIT_SYNC_INTERVAL = Duration.ofSeconds(1);
 
     private final CommitListener consumer;
-    private final RaftState log;
+    private final RaftState raft;
     private final TermDurability durability;
     private final GrantedVotes votes;
-    private final RaftLogDurability logFiles;
+    private final RaftLogDurability raftLogFiles;
     private final InstallRequests install;
     private final Scheduler commitSync = new ThreadScheduler("commit-sync");
     private volatile @Nullable CommitIndexFile commitIndex;
@@ -66,15 +66,15 @@ final class RatisStateMachine extends BaseStateMachine {
 
     RatisStateMachine(
             CommitListener consumer,
-            RaftState log,
+            RaftState raft,
             TermDurability durability,
             GrantedVotes votes,
             InstallRequests install) {
         this.consumer = consumer;
-        this.log = log;
+        this.raft = raft;
         this.durability = durability;
         this.votes = votes;
-        this.logFiles = new RaftLogDurability(durability.sync());
+        this.raftLogFiles = new RaftLogDurability(durability.sync());
         this.install = install;
     }
 
@@ -97,7 +97,7 @@ final class RatisStateMachine extends BaseStateMachine {
         Path current = storage.getStorageDir().getCurrentDir().toPath();
         commitIndex = CommitIndexFile.open(current);
         commitSync.every(COMMIT_SYNC_INTERVAL, this::syncCommitIndex);
-        logFiles.watch(current);
+        raftLogFiles.watch(current);
         getLifeCycle().startAndTransition(() -> {});
     }
 
@@ -125,7 +125,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private EntryId committed(long term, long raftIndex) throws IOException {
         EntryId entryId = RaftIds.entryId(term, raftIndex);
         if (entryId.index() > storedCommit()) {
-            commitIndex().raise(Math.max(entryId.index(), log.commit()));
+            commitIndex().raise(Math.max(entryId.index(), raft.commit()));
         }
         return entryId;
     }
@@ -146,7 +146,7 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Void> flush(long index) {
         try {
-            logFiles.ensure();
+            raftLogFiles.ensure();
             return FLUSHED;
         } catch (IOException failure) {
             return CompletableFuture.failedFuture(failure);
@@ -155,7 +155,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Void> truncate(long index) {
-        return logFiles.truncation();
+        return raftLogFiles.truncation();
     }
 
     @Override
@@ -189,7 +189,7 @@ final class RatisStateMachine extends BaseStateMachine {
     /** Runs under the server's monitor, so the current term is the term that the entry gets. */
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
-        if (transaction.getStateMachineContext() instanceof Proposal proposal && proposal.term() != log.term()) {
+        if (transaction.getStateMachineContext() instanceof Proposal proposal && proposal.term() != raft.term()) {
             throw new StateMachineException(
                     "made for term " + proposal.term(),
                     new RefusedException(RefusedException.Reason.WRONG_TERM),
@@ -244,9 +244,9 @@ final class RatisStateMachine extends BaseStateMachine {
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
         if (member.getPeerId().equals(leader)) {
             requireElected(member);
-            durability.ensureOwn(log.term());
+            durability.ensureOwn(raft.term());
         }
-        install.leaderChanged(log.term());
+        install.leaderChanged(raft.term());
         consumer.leadershipChanged();
     }
 

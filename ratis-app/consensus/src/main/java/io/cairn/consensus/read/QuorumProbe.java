@@ -10,12 +10,12 @@ import java.util.concurrent.CompletableFuture;
 /** Checks whether a majority is reachable from this peer, regardless of who the leader is. Thread-safe. */
 public final class QuorumProbe {
     private final long self;
-    private final RaftState log;
+    private final RaftState raft;
     private final PeerCalls calls;
 
-    public QuorumProbe(long self, RaftState log, PeerCalls calls) {
+    public QuorumProbe(long self, RaftState raft, PeerCalls calls) {
         this.self = self;
-        this.log = log;
+        this.raft = raft;
         this.calls = calls;
     }
 
@@ -23,7 +23,7 @@ public final class QuorumProbe {
      * Whether a majority responded, counting this peer if it votes. Completes within {@link ReadLimits#TERM_TIMEOUT}.
      */
     public CompletableFuture<Boolean> reachesMajority() {
-        TermTally tally = new TermTally(log.configuration(), self);
+        TermTally tally = new TermTally(raft.configuration(), self);
         List<CompletableFuture<Void>> responses = tally.others(self).stream()
                 .map(peer -> responds(peer).thenAccept(responded -> {
                     synchronized (tally) {

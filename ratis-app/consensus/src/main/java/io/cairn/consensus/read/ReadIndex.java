@@ -24,28 +24,28 @@ public final class ReadIndex {
     private record Commit(long own, long early) {}
 
     private final long self;
-    private final RaftState log;
+    private final RaftState raft;
     private final ApplyProgress progress;
     private final PeerCalls calls;
     private final Rounds<CompletableFuture<Long>> rounds = new Rounds<>(this::run);
     private final AtomicLong roundIds = new AtomicLong();
 
-    public ReadIndex(long self, RaftState log, ApplyProgress progress, PeerCalls calls) {
+    public ReadIndex(long self, RaftState raft, ApplyProgress progress, PeerCalls calls) {
         this.self = self;
-        this.log = log;
+        this.raft = raft;
         this.progress = progress;
         this.calls = calls;
     }
 
     long term() {
-        return log.term();
+        return raft.term();
     }
 
     /** An index that covers every write acknowledged before the call, on any peer. Fails if no leader confirms it. */
     public CompletableFuture<Long> fromLeader() {
         // Sending the term lets the leader respond at once.
-        long term = log.term();
-        long leader = log.leader();
+        long term = raft.term();
+        long leader = raft.leader();
         if (leader == 0) {
             return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_LEADER));
         }
@@ -71,14 +71,14 @@ public final class ReadIndex {
      * needs no further round trip. Thread-safe.
      */
     CompletableFuture<Long> index(long sender, long senderTerm) {
-        long term = log.term();
-        if (senderTerm != term || !log.leadsReady()) {
+        long term = raft.term();
+        if (senderTerm != term || !raft.leadsReady()) {
             return index();
         }
         Commit commit = commit();
-        TermTally tally = new TermTally(log.configuration(), self);
+        TermTally tally = new TermTally(raft.configuration(), self);
         tally.record(sender, true);
-        if (!tally.won() || log.term() != term) {
+        if (!tally.won() || raft.term() != term) {
             return index();
         }
         CompletableFuture<Long> index = new CompletableFuture<>();
@@ -87,7 +87,7 @@ public final class ReadIndex {
     }
 
     private Commit commit() {
-        return new Commit(log.commit(), log.earlyCommit());
+        return new Commit(raft.commit(), raft.earlyCommit());
     }
 
     private void whenApplied(Commit commit, LongConsumer then) {
@@ -97,13 +97,13 @@ public final class ReadIndex {
     }
 
     private void run(List<CompletableFuture<Long>> joined) {
-        long term = log.term();
-        if (!log.leadsReady()) {
+        long term = raft.term();
+        if (!raft.leadsReady()) {
             finish(joined, term, new Commit(0, 0), UnavailableException.Reason.NO_LEADER);
             return;
         }
         Commit commit = commit();
-        TermTally tally = new TermTally(log.configuration(), self);
+        TermTally tally = new TermTally(raft.configuration(), self);
         List<Long> others = tally.others(self);
         if (others.isEmpty()) {
             finish(joined, term, commit, tally.won() ? null : UnavailableException.Reason.NO_LEADER);
@@ -147,7 +147,7 @@ public final class ReadIndex {
             Commit commit,
             UnavailableException.@Nullable Reason failure) {
         rounds.finished();
-        if (failure != null || log.term() != term) {
+        if (failure != null || raft.term() != term) {
             UnavailableException.Reason reason = failure == null ? UnavailableException.Reason.LEADER_CHANGED : failure;
             joined.forEach(j -> j.completeExceptionally(new UnavailableException(reason)));
         } else {

@@ -15,11 +15,11 @@ import java.util.concurrent.CompletionException;
 
 /** Serves other peers' read barriers: reports this peer's term and, on the leader, a read index. */
 public final class ReadIndexService {
-    private final RaftState log;
+    private final RaftState raft;
     private final ReadIndex readIndex;
 
-    public ReadIndexService(RaftState log, ReadIndex readIndex) {
-        this.log = log;
+    public ReadIndexService(RaftState raft, ReadIndex readIndex) {
+        this.raft = raft;
         this.readIndex = readIndex;
     }
 
@@ -32,7 +32,7 @@ public final class ReadIndexService {
         return CompletableFuture.completedFuture(PeerResponse.newBuilder()
                 .setTerm(TermResponse.newBuilder()
                         .setRound(request.getTerm().getRound())
-                        .setTerm(log.term())));
+                        .setTerm(raft.term())));
     }
 
     private CompletableFuture<PeerResponse.Builder> barrier(PeerRequest request) {
@@ -40,7 +40,7 @@ public final class ReadIndexService {
                 .index(request.getSender(), request.getBarrier().getTerm())
                 .thenApply(index -> {
                     // The requesting peer has to apply up to this index, so send it the commit now.
-                    log.expediteCommit(request.getSender(), index);
+                    raft.expediteCommit(request.getSender(), index);
                     return PeerResponse.newBuilder()
                             .setBarrier(BarrierResponse.newBuilder().setIndex(index));
                 })

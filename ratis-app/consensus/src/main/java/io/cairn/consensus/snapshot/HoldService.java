@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param firstIndex reads where the log on disk begins; 0 if there is no log
  */
-record HoldService(RaftState log, Blocking.Call<Long> firstIndex, OutgoingTransfers outgoing)
+record HoldService(RaftState raft, Blocking.Call<Long> firstIndex, OutgoingTransfers outgoing)
         implements PeerService.Call {
 
     @Override
@@ -38,10 +38,10 @@ record HoldService(RaftState log, Blocking.Call<Long> firstIndex, OutgoingTransf
 
     /** Rejects a snapshot that is not in this leader's history or that its log does not continue from. */
     private void checkContinues(EntryId lastIncluded) {
-        if (!log.leadsReady()) {
+        if (!raft.leadsReady()) {
             throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "not the leader");
         }
-        if (lastIncluded.term() > log.term() || lastIncluded.index() > log.commit()) {
+        if (lastIncluded.term() > raft.term() || lastIncluded.index() > raft.commit()) {
             throw new PeerRefusalException(Refusal.Reason.WRONG_TERM, lastIncluded + " is not known to be committed");
         }
         long first = readFirstIndex();

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /** Serves requests for a snapshot outside the schedule, and reports on the snapshots and the log. */
 record SnapshotAdmin(
-        LocalState state, PurgeableRaftLog log, SnapshotSchedule schedule, Snapshotter snapshotter, Clock clock)
+        LocalState state, PurgeableRaftLog raftLog, SnapshotSchedule schedule, Snapshotter snapshotter, Clock clock)
         implements SnapshotControl {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotAdmin.class);
 
@@ -47,9 +47,9 @@ record SnapshotAdmin(
     }
 
     private SnapshotResult snapshotAndPurge() throws IOException {
-        RaftLogExtent before = log.extent();
+        RaftLogExtent before = raftLog.extent();
         Snapshotter.Taken taken = take();
-        schedule.logMeasured(log.files().bytes());
+        schedule.raftLogMeasured(raftLog.files().bytes());
         EntryId target = schedule.forcedPurgeTarget();
         if (target != null) {
             try {
@@ -60,7 +60,8 @@ record SnapshotAdmin(
                 LOG.warn("{}", e.getMessage());
             }
         }
-        return new SnapshotResult(metadata(taken.snapshot()), taken.tookMicros(), taken.gaps(), before, log.extent());
+        return new SnapshotResult(
+                metadata(taken.snapshot()), taken.tookMicros(), taken.gaps(), before, raftLog.extent());
     }
 
     /** Ratis deletes segments on a thread of its own. */
@@ -72,7 +73,7 @@ record SnapshotAdmin(
     }
 
     private boolean hasClosedSegmentUpTo(long index) throws IOException {
-        return log.files().segments(log.lastIndex()).stream()
+        return raftLog.files().segments(raftLog.lastIndex()).stream()
                 .anyMatch(s -> !s.open() && s.extent().lastIndex() <= index);
     }
 
@@ -108,7 +109,7 @@ record SnapshotAdmin(
         RaftLogReasons reasons = schedule.reasons(
                 state.snapshots().newestIndex(), state.progress().reported().index());
         try {
-            return log.files().segments(log.lastIndex()).stream()
+            return raftLog.files().segments(raftLog.lastIndex()).stream()
                     .map(reasons::explain)
                     .toList();
         } catch (IOException e) {

@@ -55,7 +55,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     record Receiver(
             long id,
             String name,
-            RaftState log,
+            RaftState raft,
             Path directory,
             LongSupplier freeBytes,
             SnapshotReceiver.BlockCheck blocks) {}
@@ -80,7 +80,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
                 state.snapshots(),
                 state.provenance(),
                 self.blocks(),
-                self.log()::term,
+                self.raft()::term,
                 clock);
         this.sources = new SnapshotSources(self.id());
         this.space = new SpaceCheck(self.freeBytes(), clock);

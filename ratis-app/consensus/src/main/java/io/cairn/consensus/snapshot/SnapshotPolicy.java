@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param raftLogMaxBytes maximum log size on disk, including preallocation
  * @param segmentBytes size of one log file, the unit in which the log grows and is purged
- * @param logEntriesMax entries that the log should not exceed, since each takes heap; overrides {@code everyEntries}
+ * @param raftLogEntriesMax entries that the log should not exceed, since each takes heap; overrides {@code everyEntries}
  * @param everyBytes batch bytes applied since the last snapshot
  * @param everyEntries entries applied since the last snapshot
  * @param maxAge time since the last snapshot, if anything changed
@@ -15,7 +15,7 @@ import java.time.Duration;
 public record SnapshotPolicy(
         long raftLogMaxBytes,
         long segmentBytes,
-        long logEntriesMax,
+        long raftLogEntriesMax,
         long everyBytes,
         long everyEntries,
         Duration maxAge) {
@@ -39,26 +39,26 @@ public record SnapshotPolicy(
      * Whether a due snapshot can wait for its turn. If not, it is taken immediately: writers may fill the other half
      * of the log while it is written, and must not be blocked.
      */
-    boolean canWait(long logBytes) {
-        return logBytes < raftLogMaxBytes * WAIT_UNTIL;
+    boolean canWait(long raftLogBytes) {
+        return raftLogBytes < raftLogMaxBytes * WAIT_UNTIL;
     }
 
     /** Whether the log is too full to keep anything that a snapshot covers. */
-    boolean isUrgent(long logBytes) {
-        return logBytes >= raftLogMaxBytes * RETAIN_UNTIL;
+    boolean isUrgent(long raftLogBytes) {
+        return raftLogBytes >= raftLogMaxBytes * RETAIN_UNTIL;
     }
 
     /** Whether another segment could exceed the limit, so writes must stop until a snapshot frees space. */
-    boolean isFull(long logBytes) {
-        return logBytes >= raftLogMaxBytes - SEGMENTS_AHEAD * segmentBytes;
+    boolean isFull(long raftLogBytes) {
+        return raftLogBytes >= raftLogMaxBytes - SEGMENTS_AHEAD * segmentBytes;
     }
 
     /**
      * Whether the log is too full to be retained for a peer that is receiving a snapshot. Triggers early enough to
      * purge before writes would have to stop.
      */
-    boolean overridesHolds(long logBytes) {
-        return logBytes >= holdLimitBytes();
+    boolean overridesHolds(long raftLogBytes) {
+        return raftLogBytes >= holdLimitBytes();
     }
 
     /** The log size at which holds are ignored. */
@@ -67,8 +67,8 @@ public record SnapshotPolicy(
     }
 
     /** How much the log may grow before holds are ignored, allowing for the next segment. */
-    long headroomBytes(long logBytes) {
-        return holdLimitBytes() - segmentBytes - logBytes;
+    long headroomBytes(long raftLogBytes) {
+        return holdLimitBytes() - segmentBytes - raftLogBytes;
     }
 
     /** Log bytes to keep behind the reported snapshot, for followers that lag. */
@@ -78,6 +78,6 @@ public record SnapshotPolicy(
 
     /** The same in entries. The other half of the log is for entries that no snapshot covers yet. */
     long retainEntries() {
-        return logEntriesMax / 2;
+        return raftLogEntriesMax / 2;
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * blocks; {@link Snapshotter} carries out its decisions, in this order every {@link #POLL_INTERVAL}:
  *
  * <ol>
- *   <li>{@link #logMeasured}
+ *   <li>{@link #raftLogMeasured}
  *   <li>if {@link #isDue}: take a snapshot, then {@link #taken} or {@link #notTaken}
  *   <li>if there is a {@link #purgeTarget}: purge the log, then {@link #purged}
  * </ol>
@@ -57,7 +57,7 @@ public final class SnapshotSchedule {
     /** The snapshots that the log has not been purged to yet, newest first. */
     private final Deque<ApplyPoint> unpurged = new ArrayDeque<>();
 
-    private volatile long logBytes;
+    private volatile long raftLogBytes;
     private ApplyPoint last;
     private long lastNanos;
     private long indexAtLastPoll;
@@ -75,26 +75,26 @@ public final class SnapshotSchedule {
 
     /** Whether this poll can be left out. Measuring the log is most of what an idle peer would do. */
     public boolean skipsPoll(ApplyPoint applied) {
-        idlePolls = applied.index() == indexAtLastPoll && policy.canWait(logBytes) ? idlePolls + 1 : 0;
+        idlePolls = applied.index() == indexAtLastPoll && policy.canWait(raftLogBytes) ? idlePolls + 1 : 0;
         indexAtLastPoll = applied.index();
         return idlePolls > IDLE_SLOWDOWN && idlePolls % IDLE_SLOWDOWN != 0;
     }
 
     /** Records the log's size on disk. */
-    public void logMeasured(long bytes) {
-        logBytes = bytes;
+    public void raftLogMeasured(long bytes) {
+        raftLogBytes = bytes;
         throttle.update(policy.headroomBytes(bytes), holds.outrunNeedMillis());
     }
 
     /** Whether the policy calls for a snapshot and it is this peer's turn, or the log is too full to wait. */
     public boolean isDue(ApplyPoint applied) {
-        if (policy.isUrgent(logBytes) && isBehind(applied)) {
+        if (policy.isUrgent(raftLogBytes) && isBehind(applied)) {
             // A new snapshot frees nothing while a hold pins the log at or before the last one.
             return purgeLimit() > last.index();
         }
         Duration age = Duration.ofNanos(clock.nanoTime() - lastNanos);
         return policy.isDue(applied.bytes() - last.bytes(), applied.index() - last.index(), age)
-                && (!policy.canWait(logBytes) || turns.tryAcquire());
+                && (!policy.canWait(raftLogBytes) || turns.tryAcquire());
     }
 
     /** Whether anything was applied since the last snapshot. */
@@ -125,7 +125,7 @@ public final class SnapshotSchedule {
      * briefly down can catch up from the log.
      */
     public @Nullable EntryId purgeTarget(ApplyPoint applied) {
-        return newestPurgeable(snapshot -> policy.isUrgent(logBytes)
+        return newestPurgeable(snapshot -> policy.isUrgent(raftLogBytes)
                 || applied.bytes() - snapshot.bytes() >= policy.retainBytes()
                 || applied.index() - snapshot.index() >= policy.retainEntries());
     }
@@ -151,7 +151,7 @@ public final class SnapshotSchedule {
         for (RaftLogHolds.Hold hold : holds.holds()) {
             limit = Math.min(limit, hold.index());
         }
-        return policy.overridesHolds(logBytes) ? Long.MAX_VALUE : limit;
+        return policy.overridesHolds(raftLogBytes) ? Long.MAX_VALUE : limit;
     }
 
     /** Records a successful purge. Until then its target is returned again, so that a failed purge is retried. */
@@ -160,13 +160,13 @@ public final class SnapshotSchedule {
     }
 
     /** The log's size on disk when it was last measured. Thread-safe. */
-    public long logBytes() {
-        return logBytes;
+    public long raftLogBytes() {
+        return raftLogBytes;
     }
 
     /** Whether writes must wait until a purge has freed space. Thread-safe. */
-    public boolean isLogFull() {
-        return policy.isFull(logBytes);
+    public boolean isRaftLogFull() {
+        return policy.isFull(raftLogBytes);
     }
 
     /** How long to delay the next log entry after one of this size; see {@link WriteThrottle}. Thread-safe. */

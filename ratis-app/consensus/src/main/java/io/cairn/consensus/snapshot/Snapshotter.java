@@ -44,7 +44,7 @@ final class Snapshotter implements SnapshotService.Listener {
     record Taken(Snapshot snapshot, long tookMicros, ApplyGaps gaps) {}
 
     private final LocalState state;
-    private final PurgeableRaftLog log;
+    private final PurgeableRaftLog raftLog;
     private final SnapshotSchedule schedule;
     private final LongConsumer longestGapMicros;
     private final FailStop failStop;
@@ -62,14 +62,14 @@ final class Snapshotter implements SnapshotService.Listener {
      */
     Snapshotter(
             LocalState state,
-            PurgeableRaftLog log,
+            PurgeableRaftLog raftLog,
             SnapshotSchedule schedule,
             LongConsumer longestGapMicros,
             FailStop failStop,
             Clock clock,
             Scheduler scheduler) {
         this.state = state;
-        this.log = log;
+        this.raftLog = raftLog;
         this.schedule = schedule;
         this.longestGapMicros = longestGapMicros;
         this.failStop = failStop;
@@ -87,13 +87,13 @@ final class Snapshotter implements SnapshotService.Listener {
             return;
         }
         try {
-            if (log.files().exists()) {
+            if (raftLog.files().exists()) {
                 snapshotAndPurge();
             } else {
                 // A peer without its log must not vote, and Ratis would notice only at its next segment.
                 failStop.stop(
                         "the Raft log was deleted under the running peer",
-                        new NoSuchFileException(log.files().directory().toString()));
+                        new NoSuchFileException(raftLog.files().directory().toString()));
             }
             failures = 0;
         } catch (IOException | RuntimeException | Error e) {
@@ -105,7 +105,7 @@ final class Snapshotter implements SnapshotService.Listener {
     }
 
     private void snapshotAndPurge() throws IOException {
-        schedule.logMeasured(log.files().bytes());
+        schedule.raftLogMeasured(raftLog.files().bytes());
         try {
             if (schedule.isDue(state.applied())) {
                 take();
@@ -172,7 +172,7 @@ final class Snapshotter implements SnapshotService.Listener {
     void purge(EntryId target) throws IOException {
         state.progress().allowPurge(target);
         CrashPoint.PURGE_ALLOWED.reached();
-        Blocking.get(log.purge(PURGE_TIMEOUT), PURGE_TIMEOUT, "Raft log purge failed for snapshot " + target);
+        Blocking.get(raftLog.purge(PURGE_TIMEOUT), PURGE_TIMEOUT, "Raft log purge failed for snapshot " + target);
         CrashPoint.PURGED.reached();
         schedule.purged(target);
     }

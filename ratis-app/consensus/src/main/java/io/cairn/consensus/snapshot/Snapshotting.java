@@ -38,38 +38,38 @@ public final class Snapshotting implements AutoCloseable {
             ConsensusOptions options,
             LocalState state,
             Path incoming,
-            RatisLog log,
+            RatisLog raft,
             PeerNetwork network,
             ConsensusMetrics metrics,
             FailStop failStop,
             Clock clock) {
-        outgoing = new OutgoingTransfers(state.snapshots()::newestIndex, log::commitOf, log::leads, clock);
+        outgoing = new OutgoingTransfers(state.snapshots()::newestIndex, raft::commitOf, raft::leads, clock);
         TurnService turns = new TurnService(
-                network.ownId(), new TurnCluster(log, options.electionTimeoutMax()), network.calls(), clock);
+                network.ownId(), new TurnCluster(raft, options.electionTimeoutMax()), network.calls(), clock);
         schedule = new SnapshotSchedule(policy(options), state.progress().lastIncluded(), turns, outgoing, clock);
         snapshotter = new Snapshotter(
-                state, log, schedule, metrics::snapshotTaken, failStop, clock, new ThreadScheduler("snapshotter"));
-        control = new SnapshotAdmin(state, log, schedule, snapshotter, clock);
+                state, raft, schedule, metrics::snapshotTaken, failStop, clock, new ThreadScheduler("snapshotter"));
+        control = new SnapshotAdmin(state, raft, schedule, snapshotter, clock);
 
         var source = new SnapshotService.Source(
                 options.name(),
                 state.snapshots(),
-                log::term,
+                raft::term,
                 options.snapshots().transferMaxRate(),
                 state.provenance()::sources,
                 // During a dispute, the operator chooses whose data is copied by choosing the leader.
-                () -> !log.leads() && state.store().cluster().alarms().contains(CheckStatus.DISPUTE));
+                () -> !raft.leads() && state.store().cluster().alarms().contains(CheckStatus.DISPUTE));
         sender = new SnapshotService(source, outgoing, snapshotter, clock, new ThreadScheduler("snapshot-sender"));
         TransferSpace space = TransferSpace.of(options.disk(), options.dataDir());
         var receiver = new SnapshotFetcher.Receiver(
-                network.ownId(), options.name(), log, incoming, space::bytes, Inspection::verify);
+                network.ownId(), options.name(), raft, incoming, space::bytes, Inspection::verify);
         fetcher = new SnapshotFetcher(
                 receiver, state, network.calls(), snapshotter, clock, new ThreadScheduler("snapshot-fetcher"));
 
         sender.register(network.service());
         turns.register(network.service());
         network.service()
-                .serve(CallCase.HOLD, new HoldService(log, () -> log.files().firstIndex(), outgoing));
+                .serve(CallCase.HOLD, new HoldService(raft, () -> raft.files().firstIndex(), outgoing));
         metrics.counter("cairn_transfer_fetched_bytes_total", fetcher::fetchedBytes);
         metrics.counter("cairn_transfer_reused_bytes_total", fetcher::reusedBytes);
         metrics.counter("cairn_transfer_sent_bytes_total", outgoing::sentBytes);
@@ -121,25 +121,25 @@ public final class Snapshotting implements AutoCloseable {
     }
 
     /** @param silenceMax how long a follower may be unresponsive before it is no longer waited for */
-    private record TurnCluster(RatisLog log, Duration silenceMax) implements TurnService.Cluster {
+    private record TurnCluster(RatisLog raft, Duration silenceMax) implements TurnService.Cluster {
         @Override
         public boolean leads() {
-            return log.leads();
+            return raft.leads();
         }
 
         @Override
         public long leader() {
-            return log.leader();
+            return raft.leader();
         }
 
         @Override
         public List<Participant> participants() {
-            return log.configuration().current();
+            return raft.configuration().current();
         }
 
         @Override
         public boolean isResponsive(long peer) {
-            return log.silentMillis(peer) <= silenceMax.toMillis();
+            return raft.silentMillis(peer) <= silenceMax.toMillis();
         }
     }
 }

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.InitialMember;
 import io.cairn.protocol.JoinRequest;
 import io.cairn.protocol.JoinRequest.Step;
@@ -50,7 +50,7 @@ class JoinServiceTest {
     @TempDir
     Path directory;
 
-    private final ScriptedLog log = new ScriptedLog();
+    private final ScriptedRaft raft = new ScriptedRaft();
     private long sequence = 1;
     private AppliedEntries entries;
     private JoinService service;
@@ -61,10 +61,10 @@ class JoinServiceTest {
         entries.configuration(List.of(N1, N2, N3));
         List<PublishMember> names = List.of(named(1, "n1"), named(2, "n2"), named(3, "n3"));
         entries.applier().apply(entries.next(), new Entry(0, List.of(new Batch(2, 1, 1, 1, List.copyOf(names)))), 1);
-        log.ready = true;
-        log.leader = 1;
-        log.configuration = new Configuration(List.of(N1, N2, N3), List.of());
-        service = new JoinService(log, entries.store(), this::apply, Duration.ofSeconds(1));
+        raft.ready = true;
+        raft.leader = 1;
+        raft.configuration = new Configuration(List.of(N1, N2, N3), List.of());
+        service = new JoinService(raft, entries.store(), this::apply, Duration.ofSeconds(1));
     }
 
     /** Applies the command as the leader's proposer would, but immediately. */
@@ -107,7 +107,7 @@ class JoinServiceTest {
     private Refusal.Reason refusal(PeerRequest request) {
         Refusal.Reason reason = assertThrows(PeerRefusalException.class, () -> service.handle(request))
                 .reason();
-        assertEquals(List.of(), log.reconfigured);
+        assertEquals(List.of(), raft.reconfigured);
         return reason;
     }
 
@@ -117,12 +117,12 @@ class JoinServiceTest {
         older.getJoinBuilder().setClusterVersion(ClusterVersion.OLDEST - 1);
 
         assertEquals(Refusal.Reason.NOT_FOUND, refusal(older.build()));
-        assertEquals(0, log.reconfigured.size());
+        assertEquals(0, raft.reconfigured.size());
     }
 
     private void changedTo(Participant... members) {
-        assertEquals(1, log.reconfigured.size());
-        assertEquals(Set.of(members), Set.copyOf(log.reconfigured.get(0)));
+        assertEquals(1, raft.reconfigured.size());
+        assertEquals(Set.of(members), Set.copyOf(raft.reconfigured.get(0)));
     }
 
     private static Participant joiner(boolean voter) {
@@ -147,8 +147,8 @@ class JoinServiceTest {
         service.handle(invited(7, "n4", Step.CLAIM)).join();
         service.handle(invited(7, "n4", Step.LISTEN)).join();
         changedTo(N1, N2, N3, new Participant(PLACE, "h:4", false));
-        log.reconfigured.clear();
-        log.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
+        raft.reconfigured.clear();
+        raft.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
         assertFalse(service.handle(invited(7, "n4", Step.VOTE)).join().getJoin().getLearner());
         changedTo(N1, N2, N3, new Participant(PLACE, "h:4", true));
     }
@@ -157,24 +157,24 @@ class JoinServiceTest {
     void shouldKeepALearnerALearner() {
         invite(true);
         service.handle(invited(7, "n4", Step.CLAIM)).join();
-        log.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
+        raft.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
         assertTrue(service.handle(invited(7, "n4", Step.VOTE)).join().getJoin().getLearner());
-        assertEquals(List.of(), log.reconfigured);
+        assertEquals(List.of(), raft.reconfigured);
     }
 
     @Test
     void shouldKeepALostLearnerALearner() {
         Participant lost = new Participant(PLACE, "h:3", false);
-        log.configuration = new Configuration(List.of(N1, N2, lost), List.of());
+        raft.configuration = new Configuration(List.of(N1, N2, lost), List.of());
         join(Step.LISTEN);
         changedTo(N1, N2, joiner(false));
-        log.configuration = new Configuration(List.of(N1, N2, joiner(false)), List.of());
-        log.reconfigured.clear();
+        raft.configuration = new Configuration(List.of(N1, N2, joiner(false)), List.of());
+        raft.reconfigured.clear();
         assertTrue(service.handle(request("n3", NEW, "h:3", Step.VOTE))
                 .join()
                 .getJoin()
                 .getLearner());
-        assertEquals(List.of(), log.reconfigured);
+        assertEquals(List.of(), raft.reconfigured);
     }
 
     @Test
@@ -203,7 +203,7 @@ class JoinServiceTest {
     /** It was removed after it had been admitted, so no peer would recognize it as a member. */
     @Test
     void shouldRemoveAListenerWhoseInvitationWasWithdrawn() {
-        log.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
+        raft.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
         CompletionException refused = assertThrows(
                 CompletionException.class,
                 () -> service.handle(invited(7, "n4", Step.VOTE)).join());
@@ -219,14 +219,14 @@ class JoinServiceTest {
 
     @Test
     void shouldRemoveTheLostVoterBeforeItPromotesTheJoiner() {
-        log.configuration = new Configuration(List.of(N1, N2, N3, joiner(false)), List.of());
+        raft.configuration = new Configuration(List.of(N1, N2, N3, joiner(false)), List.of());
         assertReplacesTheLostVoter();
     }
 
     private void assertReplacesTheLostVoter() {
-        log.reconfigures = true;
+        raft.reconfigures = true;
         join(Step.VOTE);
-        assertEquals(List.of(List.of(N1, N2, joiner(false)), List.of(N1, N2, joiner(true))), log.reconfigured);
+        assertEquals(List.of(List.of(N1, N2, joiner(false)), List.of(N1, N2, joiner(true))), raft.reconfigured);
     }
 
     /** The leader failed between the two changes. */
@@ -236,8 +236,8 @@ class JoinServiceTest {
                 .join()
                 .getJoin()
                 .getReplacesVoter();
-        log.reconfigured.clear();
-        log.configuration = new Configuration(List.of(N1, N2, joiner(false)), List.of());
+        raft.reconfigured.clear();
+        raft.configuration = new Configuration(List.of(N1, N2, joiner(false)), List.of());
         PeerRequest.Builder vote = request("n3", NEW, "h:3", Step.VOTE).toBuilder();
         vote.getJoinBuilder().setReplacesVoter(told);
         service.handle(vote.build()).join();
@@ -246,29 +246,29 @@ class JoinServiceTest {
 
     @Test
     void shouldDoNothingTwice() {
-        log.configuration = new Configuration(List.of(N1, N2, N3, joiner(false)), List.of());
+        raft.configuration = new Configuration(List.of(N1, N2, N3, joiner(false)), List.of());
         join(Step.LISTEN);
-        log.configuration = new Configuration(List.of(N1, N2, joiner(true)), List.of());
+        raft.configuration = new Configuration(List.of(N1, N2, joiner(true)), List.of());
         join(Step.VOTE);
         join(Step.LISTEN);
-        assertEquals(List.of(), log.reconfigured);
+        assertEquals(List.of(), raft.reconfigured);
     }
 
     @Test
     void shouldTakeStaleJoinersOutInTheSameStep() {
         Participant stale = new Participant(32, "h:3", false);
-        log.configuration = new Configuration(List.of(N1, N2, N3, stale), List.of());
+        raft.configuration = new Configuration(List.of(N1, N2, N3, stale), List.of());
         join(Step.LISTEN);
         changedTo(N1, N2, N3, joiner(false));
     }
 
     @Test
     void shouldNotReplaceAMemberThatStillResponds() {
-        log.silentMillis.put(3L, 2999L);
+        raft.silentMillis.put(3L, 2999L);
         assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n3", NEW, "h:3", Step.LISTEN)));
-        log.configuration = new Configuration(List.of(N1, N2, N3, joiner(false)), List.of());
+        raft.configuration = new Configuration(List.of(N1, N2, N3, joiner(false)), List.of());
         assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n3", NEW, "h:3", Step.VOTE)));
-        log.silentMillis.put(3L, 3000L);
+        raft.silentMillis.put(3L, 3000L);
         assertReplacesTheLostVoter();
     }
 
@@ -311,10 +311,10 @@ class JoinServiceTest {
 
     @Test
     void shouldDecideOnlyWhileItLeadsAndNothingElseChanges() {
-        log.ready = false;
+        raft.ready = false;
         assertEquals(Refusal.Reason.NOT_LEADER, refusal(request("n3", NEW, "h:3", Step.LISTEN)));
-        log.ready = true;
-        log.configuration = new Configuration(List.of(N1, N2), List.of(N1, N2, N3));
+        raft.ready = true;
+        raft.configuration = new Configuration(List.of(N1, N2), List.of(N1, N2, N3));
         assertEquals(Refusal.Reason.TOO_BUSY, refusal(request("n3", NEW, "h:3", Step.LISTEN)));
     }
 
@@ -322,26 +322,26 @@ class JoinServiceTest {
     @Test
     void shouldWaitForTheSameChangeOnARetry() {
         CompletableFuture<Object> change = new CompletableFuture<>();
-        log.reconfiguration = change;
+        raft.reconfiguration = change;
         PeerRequest request = request("n3", NEW, "h:3", Step.LISTEN);
         CompletableFuture<?> first = service.handle(request);
         CompletableFuture<?> again = service.handle(request);
         changedTo(N1, N2, N3, joiner(false));
         assertFalse(first.isDone() || again.isDone());
 
-        log.term++;
+        raft.term++;
         service.handle(request);
-        assertEquals(2, log.reconfigured.size(), "a leader of a later term knows nothing of it");
+        assertEquals(2, raft.reconfigured.size(), "a leader of a later term knows nothing of it");
         change.complete(null);
         first.join();
         again.join();
         service.handle(request).join();
-        assertEquals(3, log.reconfigured.size(), "it is over");
+        assertEquals(3, raft.reconfigured.size(), "it is over");
     }
 
     @Test
     void shouldReportAFailedChangeToTheJoiner() {
-        log.reconfiguration = CompletableFuture.failedFuture(new IOException("already in progress"));
+        raft.reconfiguration = CompletableFuture.failedFuture(new IOException("already in progress"));
         CompletionException failure = assertThrows(CompletionException.class, () -> join(Step.LISTEN));
         PeerRefusalException refusal = assertInstanceOf(PeerRefusalException.class, failure.getCause());
         assertEquals(Refusal.Reason.TOO_BUSY, refusal.reason());

@@ -104,12 +104,12 @@ class OpenedStateTest {
     }
 
     private void log(long first, long last, long term) throws IOException {
-        WrittenRaftLog log =
+        WrittenRaftLog raftLog =
                 new WrittenRaftLog(directory.raft(), CLUSTER).from(first).term(term);
         for (long index = first; index <= last; index++) {
-            log.other(1);
+            raftLog.other(1);
         }
-        log.open(10);
+        raftLog.open(10);
     }
 
     private OpenedState open() throws StartRefusedException {

@@ -33,10 +33,10 @@ class UnsyncedRaftLogIT {
         try (DataDirectory directory = DataDirectory.open(disk.directory().resolve("n1"), "n1", "t")) {
             directory.adopt(CLUSTER, List.of(new Participant(1, "1", true)));
             files = RatisLog.files(directory.raft(), CLUSTER);
-            WrittenRaftLog log = new WrittenRaftLog(directory.raft(), CLUSTER).term(1);
+            WrittenRaftLog raftLog = new WrittenRaftLog(directory.raft(), CLUSTER).term(1);
             open(directory);
             disk.sync();
-            log.put(1, 1, "a").put(1, 2, "b").open(0);
+            raftLog.put(1, 1, "a").put(1, 2, "b").open(0);
             open(directory);
             disk.cut();
         }

@@ -9,7 +9,7 @@ import io.cairn.consensus.DiskSpace;
 import io.cairn.consensus.DiskSpace.Level;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerService;
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
@@ -31,7 +31,7 @@ class DiskPressureTest {
 
     private final class Member {
         private final long id;
-        private final ScriptedLog log = new ScriptedLog();
+        private final ScriptedRaft raft = new ScriptedRaft();
         private final DiskPressure pressure;
         private final PeerService service;
         private Level level = Level.OK;
@@ -44,7 +44,7 @@ class DiskPressureTest {
                     id,
                     () -> CLUSTER,
                     Long::toString);
-            pressure = new DiskPressure(id, log, calls, SILENCE_MAX, clock);
+            pressure = new DiskPressure(id, raft, calls, SILENCE_MAX, clock);
             service = new PeerService(id, () -> CLUSTER);
             service.serve(CallCase.DISK, pressure);
         }
@@ -70,15 +70,15 @@ class DiskPressureTest {
         members = new ArrayList<>();
         all.forEach(p -> members.add(new Member(p.id())));
         members.forEach(m -> {
-            m.log.configuration = new Configuration(all, List.of());
-            all.forEach(p -> m.log.silentMillis.put(p.id(), 0L));
+            m.raft.configuration = new Configuration(all, List.of());
+            all.forEach(p -> m.raft.silentMillis.put(p.id(), 0L));
         });
         led(1);
         pass(Duration.ofSeconds(10));
     }
 
     private void led(long leader) {
-        members.forEach(m -> m.log.leader = leader);
+        members.forEach(m -> m.raft.leader = leader);
     }
 
     private void pass(Duration time) {
@@ -103,18 +103,18 @@ class DiskPressureTest {
         cluster(5, 1);
         disk(5, Level.REFUSING);
         for (long peer = 2; peer <= 6; peer++) {
-            member(1).log.commits.put(peer, peer);
+            member(1).raft.commits.put(peer, peer);
         }
-        member(1).log.silentMillis.put(4L, SILENCE_MAX.toMillis() + 1);
+        member(1).raft.silentMillis.put(4L, SILENCE_MAX.toMillis() + 1);
         pass(Duration.ofSeconds(2));
         disk(1, Level.REFUSING);
         pass(Duration.ofSeconds(1));
-        assertEquals(List.of(3L), member(1).log.transferred, "2 has less, 4 is away, 5 is as full, 6 is a learner");
+        assertEquals(List.of(3L), member(1).raft.transferred, "2 has less, 4 is away, 5 is as full, 6 is a learner");
         assertEquals(List.of(), rejectingWrites());
         pass(Duration.ofSeconds(8));
-        assertEquals(1, member(1).log.transferred.size(), "clients wait while it is tried");
+        assertEquals(1, member(1).raft.transferred.size(), "clients wait while it is tried");
         pass(Duration.ofSeconds(2));
-        assertEquals(List.of(3L, 3L), member(1).log.transferred);
+        assertEquals(List.of(3L, 3L), member(1).raft.transferred);
     }
 
     /** A new leader does not yet know which other peers are low on space. */
@@ -129,9 +129,9 @@ class DiskPressureTest {
         pass(Duration.ofSeconds(5));
         led(1);
         pass(Duration.ofSeconds(2));
-        assertEquals(List.of(), member(1).log.transferred);
+        assertEquals(List.of(), member(1).raft.transferred);
         pass(Duration.ofSeconds(2));
-        assertEquals(1, member(1).log.transferred.size());
+        assertEquals(1, member(1).raft.transferred.size());
     }
 
     @Test
@@ -145,7 +145,7 @@ class DiskPressureTest {
         disk(1, Level.REFUSING);
         pass(Duration.ofSeconds(2));
         assertEquals(List.of(1L, 2L, 3L), rejectingWrites());
-        assertEquals(List.of(), member(1).log.transferred, "no peer has more space");
+        assertEquals(List.of(), member(1).raft.transferred, "no peer has more space");
         disk(1, Level.OK);
         disk(2, Level.PURGING);
         pass(Duration.ofSeconds(5));
@@ -163,13 +163,13 @@ class DiskPressureTest {
         assertTrue(member(1).pressure.rejectsEntries(3), "the leader knows at once");
         assertFalse(member(1).pressure.rejectsEntries(2));
 
-        member(1).log.silentMillis.put(2L, SILENCE_MAX.toMillis() + 1);
+        member(1).raft.silentMillis.put(2L, SILENCE_MAX.toMillis() + 1);
         pass(Duration.ofSeconds(2));
         assertFalse(member(3).pressure.rejectsEntries(), "nothing can be committed without it");
         assertFalse(member(1).pressure.rejectsEntries(3));
         assertEquals(List.of(3L), rejectingWrites(), "its remaining space is not for writes that grow the store");
 
-        member(1).log.silentMillis.put(2L, 0L);
+        member(1).raft.silentMillis.put(2L, 0L);
         pass(Duration.ofSeconds(2));
         assertTrue(member(3).pressure.rejectsEntries());
         assertEquals(List.of(), rejectingWrites());

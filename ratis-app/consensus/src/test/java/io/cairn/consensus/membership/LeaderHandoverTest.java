@@ -2,7 +2,7 @@ package io.cairn.consensus.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import java.time.Duration;
@@ -15,58 +15,58 @@ import org.junit.jupiter.api.Test;
 class LeaderHandoverTest {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
-    private final ScriptedLog log = new ScriptedLog();
+    private final ScriptedRaft raft = new ScriptedRaft();
     private long full;
-    private final LeaderHandover handOver = new LeaderHandover(1, log, peer -> peer != full, ELECTION_TIMEOUT);
+    private final LeaderHandover handOver = new LeaderHandover(1, raft, peer -> peer != full, ELECTION_TIMEOUT);
 
     @BeforeEach
     void lead() {
-        log.leader = 1;
-        log.configuration = new Configuration(
+        raft.leader = 1;
+        raft.configuration = new Configuration(
                 List.of(
                         new Participant(1, "h:1", true),
                         new Participant(2, "h:2", true),
                         new Participant(3, "h:3", true),
                         new Participant(4, "h:4", false)),
                 List.of());
-        log.silentMillis.putAll(Map.of(2L, 10L, 3L, 500L, 4L, 10L));
-        log.commits.putAll(Map.of(2L, 90L, 3L, 100L, 4L, 100L));
+        raft.silentMillis.putAll(Map.of(2L, 10L, 3L, 500L, 4L, 10L));
+        raft.commits.putAll(Map.of(2L, 90L, 3L, 100L, 4L, 100L));
     }
 
     @Test
     void shouldChooseTheMostUpToDateVoter() {
         handOver.run();
-        assertEquals(List.of(3L), log.transferred);
+        assertEquals(List.of(3L), raft.transferred);
     }
 
     /** Writes block during a transfer to an unresponsive peer. */
     @Test
     void shouldSkipSilentFollowers() {
-        log.silentMillis.put(3L, ELECTION_TIMEOUT.toMillis());
+        raft.silentMillis.put(3L, ELECTION_TIMEOUT.toMillis());
         handOver.run();
-        assertEquals(List.of(2L), log.transferred);
+        assertEquals(List.of(2L), raft.transferred);
     }
 
     @Test
     void shouldTryTheNextVoterWhenATransferFails() {
-        log.transfer = CompletableFuture.failedFuture(new IllegalStateException("no"));
+        raft.transfer = CompletableFuture.failedFuture(new IllegalStateException("no"));
         handOver.run();
-        assertEquals(List.of(3L, 2L), log.transferred);
+        assertEquals(List.of(3L, 2L), raft.transferred);
     }
 
     /** It would soon have to hand over again. */
     @Test
     void shouldTryPeersWithNearlyFullDisksLast() {
         full = 3;
-        log.transfer = CompletableFuture.failedFuture(new IllegalStateException("no"));
+        raft.transfer = CompletableFuture.failedFuture(new IllegalStateException("no"));
         handOver.run();
-        assertEquals(List.of(2L, 3L), log.transferred);
+        assertEquals(List.of(2L, 3L), raft.transferred);
     }
 
     @Test
     void shouldNotTransferWhenNotTheLeader() {
-        log.leader = 2;
+        raft.leader = 2;
         handOver.run();
-        assertEquals(List.of(), log.transferred);
+        assertEquals(List.of(), raft.transferred);
     }
 }

@@ -14,7 +14,7 @@ import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.raft.RefusedException;
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
@@ -52,7 +52,7 @@ class LeaderMembersTest {
     @TempDir
     Path directory;
 
-    private final ScriptedLog log = new ScriptedLog();
+    private final ScriptedRaft raft = new ScriptedRaft();
     private final List<String> notified = new ArrayList<>();
     private AppliedEntries entries;
     private LeaderMembers leader;
@@ -62,15 +62,15 @@ class LeaderMembersTest {
     @BeforeEach
     void lead() throws IOException {
         entries = new AppliedEntries(directory);
-        log.ready = true;
-        log.leader = 1;
-        log.commit = 100;
+        raft.ready = true;
+        raft.leader = 1;
+        raft.commit = 100;
         have(N1, N2, N3);
         for (long id = 1; id <= 3; id++) {
             publish(id);
         }
         PeerCalls calls = new PeerCalls(this::transport, 1, () -> 0, id -> null);
-        leader = new LeaderMembers(log, entries.store(), this::apply, calls, 1, Duration.ofSeconds(1));
+        leader = new LeaderMembers(raft, entries.store(), this::apply, calls, 1, Duration.ofSeconds(1));
     }
 
     @AfterEach
@@ -93,11 +93,11 @@ class LeaderMembersTest {
     }
 
     private void have(Participant... participants) {
-        log.configuration = new Configuration(List.of(participants), List.of());
-        entries.store().applyConfiguration(entries.next(), log.configuration);
+        raft.configuration = new Configuration(List.of(participants), List.of());
+        entries.store().applyConfiguration(entries.next(), raft.configuration);
         for (Participant p : participants) {
-            log.silentMillis.put(p.id(), 0L);
-            log.commits.put(p.id(), log.commit);
+            raft.silentMillis.put(p.id(), 0L);
+            raft.commits.put(p.id(), raft.commit);
         }
     }
 
@@ -125,12 +125,12 @@ class LeaderMembersTest {
                 reason,
                 assertThrows(MemberChangeException.class, () -> leader.execute(change))
                         .reason());
-        assertEquals(List.of(), log.reconfigured);
+        assertEquals(List.of(), raft.reconfigured);
     }
 
     private void configured(Participant... participants) {
-        assertEquals(1, log.reconfigured.size());
-        assertEquals(Set.of(participants), Set.copyOf(log.reconfigured.get(0)));
+        assertEquals(1, raft.reconfigured.size());
+        assertEquals(Set.of(participants), Set.copyOf(raft.reconfigured.get(0)));
     }
 
     private List<Member> members() {
@@ -142,7 +142,7 @@ class LeaderMembersTest {
     @Test
     void shouldAddAMemberWithoutChangingTheConfiguration() {
         assertEquals(100, leader.execute(add(NEW, false)));
-        assertEquals(List.of(), log.reconfigured);
+        assertEquals(List.of(), raft.reconfigured);
         assertTrue(members().contains(new Member(NEW, "", List.of("http://h:44"), List.of(), true)));
         assertRejected(Reason.ID_EXISTS, new MemberChange.Add(NEW, List.of("http://x:1"), false));
         assertRejected(Reason.URL_EXISTS, new MemberChange.Add(45, List.of("http://h:44"), false));
@@ -165,7 +165,7 @@ class LeaderMembersTest {
 
     @Test
     void shouldAddOnlyLearnersWhileAVoterIsDown() {
-        log.silentMillis.put(3L, 2001L);
+        raft.silentMillis.put(3L, 2001L);
         assertRejected(Reason.UNHEALTHY, add(NEW, false));
         leader.execute(add(NEW, true));
     }
@@ -188,11 +188,11 @@ class LeaderMembersTest {
     /** A deposed leader's change may survive in the next leader's log. */
     @Test
     void shouldReportATimeoutWhenTheOutcomeIsUnknown() {
-        log.reconfiguration = CompletableFuture.failedFuture(new IOException("not leader any more"));
+        raft.reconfiguration = CompletableFuture.failedFuture(new IOException("not leader any more"));
         UnavailableException unknown =
                 assertThrows(UnavailableException.class, () -> leader.execute(new MemberChange.Remove(2)));
         assertEquals(UnavailableException.Reason.TIMED_OUT, unknown.reason());
-        log.reconfiguration = CompletableFuture.failedFuture(new RefusedException(RefusedException.Reason.TOO_BUSY));
+        raft.reconfiguration = CompletableFuture.failedFuture(new RefusedException(RefusedException.Reason.TOO_BUSY));
         PeerRefusalException refused =
                 assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(2)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
@@ -211,7 +211,7 @@ class LeaderMembersTest {
 
     @Test
     void shouldReportNoEffectWhenTheLeadershipTransferFails() {
-        log.transfer = CompletableFuture.failedFuture(new IOException("no"));
+        raft.transfer = CompletableFuture.failedFuture(new IOException("no"));
         PeerRefusalException refused =
                 assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(1)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
@@ -221,7 +221,7 @@ class LeaderMembersTest {
     @Test
     void shouldNotRemoveAMemberThatIsJoining() {
         leader.execute(add(NEW, false));
-        log.silentMillis.put(NEW, 0L);
+        raft.silentMillis.put(NEW, 0L);
         PeerRefusalException refused =
                 assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(NEW)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
@@ -239,7 +239,7 @@ class LeaderMembersTest {
 
     @Test
     void shouldRemoveAFailedMemberButNotOneNeededForQuorum() {
-        log.silentMillis.put(3L, Long.MAX_VALUE);
+        raft.silentMillis.put(3L, Long.MAX_VALUE);
         assertRejected(Reason.UNHEALTHY, new MemberChange.Remove(2));
         leader.execute(new MemberChange.Remove(3));
         configured(N1, N2);
@@ -250,8 +250,8 @@ class LeaderMembersTest {
         PeerRefusalException refusal =
                 assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(1)));
         assertEquals(Refusal.Reason.NOT_LEADER, refusal.reason());
-        assertEquals(List.of(2L), log.transferred);
-        assertEquals(List.of(), log.reconfigured);
+        assertEquals(List.of(2L), raft.transferred);
+        assertEquals(List.of(), raft.reconfigured);
     }
 
     @Test
@@ -261,12 +261,12 @@ class LeaderMembersTest {
         have(N1, N2, N3, LEARNER);
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
         publish(NEW);
-        log.commits.put(NEW, 89L);
+        raft.commits.put(NEW, 89L);
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
-        log.commits.put(NEW, 90L);
-        log.silentMillis.put(NEW, 2001L);
+        raft.commits.put(NEW, 90L);
+        raft.silentMillis.put(NEW, 2001L);
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
-        log.silentMillis.put(NEW, 0L);
+        raft.silentMillis.put(NEW, 0L);
         leader.execute(new MemberChange.Promote(NEW));
         configured(N1, N2, N3, new Participant(NEW, "h:4", true));
     }
@@ -285,17 +285,17 @@ class LeaderMembersTest {
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Replace(3, NEW));
         have(N1, N2, N3, LEARNER);
         publish(NEW);
-        log.silentMillis.put(3L, Long.MAX_VALUE);
-        log.commits.put(NEW, 89L);
+        raft.silentMillis.put(3L, Long.MAX_VALUE);
+        raft.commits.put(NEW, 89L);
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Replace(3, NEW));
-        log.commits.put(NEW, 90L);
+        raft.commits.put(NEW, 90L);
         assertRejected(Reason.NOT_FOUND, new MemberChange.Replace(7, NEW));
         assertRejected(Reason.NOT_A_LEARNER, new MemberChange.Replace(3, 2));
-        log.reconfigures = true;
+        raft.reconfigures = true;
         leader.execute(new MemberChange.Replace(3, NEW));
         assertEquals(
                 List.of(List.of(N1, N2, LEARNER), List.of(N1, N2, new Participant(NEW, "h:4", true))),
-                log.reconfigured);
+                raft.reconfigured);
         assertEquals(List.of("h:3 3 REMOVED"), notified);
     }
 
@@ -304,18 +304,18 @@ class LeaderMembersTest {
         leader.execute(add(NEW, true));
         have(N1, N2, N3, LEARNER);
         publish(NEW);
-        log.commits.put(NEW, 100L);
-        log.reconfigures = true;
+        raft.commits.put(NEW, 100L);
+        raft.reconfigures = true;
         leader.execute(new MemberChange.Replace(3, NEW));
         Participant promoted = new Participant(NEW, "h:4", true);
-        assertEquals(List.of(List.of(N1, N2, N3, promoted), List.of(N1, N2, promoted)), log.reconfigured);
+        assertEquals(List.of(List.of(N1, N2, N3, promoted), List.of(N1, N2, promoted)), raft.reconfigured);
     }
 
     @Test
     void shouldTreatARepeatedReplacementAsDone() {
         have(N1, N2, new Participant(NEW, "h:4", true));
         leader.execute(new MemberChange.Replace(3, NEW));
-        assertEquals(List.of(), log.reconfigured);
+        assertEquals(List.of(), raft.reconfigured);
     }
 
     @Test
@@ -324,15 +324,15 @@ class LeaderMembersTest {
         have(N1, N2, N3, LEARNER);
         publish(NEW);
         assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Replace(1, NEW)));
-        assertEquals(List.of(2L), log.transferred);
-        assertEquals(List.of(), log.reconfigured);
+        assertEquals(List.of(2L), raft.transferred);
+        assertEquals(List.of(), raft.reconfigured);
     }
 
     @Test
     void shouldReportMemberProgressOnlyAsLeader() {
         have(N1, N2, N3, LEARNER);
-        log.silentMillis.put(2L, 2001L);
-        log.commits.put(NEW, 7L);
+        raft.silentMillis.put(2L, 2001L);
+        raft.commits.put(NEW, 7L);
         assertEquals(
                 List.of(
                         new MemberProgress(1, true, true, 100),
@@ -340,7 +340,7 @@ class LeaderMembersTest {
                         new MemberProgress(3, true, true, 100),
                         new MemberProgress(NEW, false, true, 7)),
                 leader.progress());
-        log.ready = false;
+        raft.ready = false;
         assertEquals(List.of(), leader.progress());
     }
 
@@ -350,20 +350,20 @@ class LeaderMembersTest {
         assertRejected(Reason.URL_EXISTS, new MemberChange.Update(2, List.of("http://h:3")));
         leader.execute(new MemberChange.Update(2, List.of("garbage")));
         leader.execute(new MemberChange.Update(2, List.of("http://h:2", "http://y:2")));
-        assertEquals(List.of(), log.reconfigured, "an address that is none, and the one it has");
+        assertEquals(List.of(), raft.reconfigured, "an address that is none, and the one it has");
         leader.execute(new MemberChange.Update(2, List.of("http://x:1")));
         assertEquals(List.of("http://x:1"), members().get(1).peerUrls());
-        assertEquals(List.of(List.of(N1, new Participant(2, "x:1", true), N3)), log.reconfigured);
+        assertEquals(List.of(List.of(N1, new Participant(2, "x:1", true), N3)), raft.reconfigured);
     }
 
     @Test
     void shouldNotMoveAMemberNeededForQuorum() {
-        log.silentMillis.put(3L, Long.MAX_VALUE);
+        raft.silentMillis.put(3L, Long.MAX_VALUE);
         assertRejected(Reason.UNHEALTHY, new MemberChange.Update(2, List.of("http://x:1")));
         assertRejected(Reason.UNHEALTHY, new MemberChange.Update(1, List.of("http://x:1")));
         assertEquals(List.of("http://h:2"), members().get(1).peerUrls(), "not half done");
         leader.execute(new MemberChange.Update(3, List.of("http://x:1")));
-        assertEquals(1, log.reconfigured.size(), "one that is down anyway may be moved");
+        assertEquals(1, raft.reconfigured.size(), "one that is down anyway may be moved");
     }
 
     @Test
@@ -371,25 +371,25 @@ class LeaderMembersTest {
         PeerRefusalException refused = assertThrows(
                 PeerRefusalException.class, () -> leader.execute(new MemberChange.Update(1, List.of("http://x:1"))));
         assertEquals(Refusal.Reason.NOT_LEADER, refused.reason(), "the next leader does it");
-        assertEquals(List.of(2L), log.transferred);
-        assertEquals(List.of(), log.reconfigured);
+        assertEquals(List.of(2L), raft.transferred);
+        assertEquals(List.of(), raft.reconfigured);
     }
 
     @Test
     void shouldMoveTheOnlyVoter() {
         have(N1);
         leader.execute(new MemberChange.Update(1, List.of("http://x:1")));
-        assertEquals(List.of(List.of(new Participant(1, "x:1", true))), log.reconfigured);
+        assertEquals(List.of(List.of(new Participant(1, "x:1", true))), raft.reconfigured);
     }
 
     @Test
     void shouldRejectChangesUnlessLeaderOfAStableConfiguration() {
-        log.configuration = new Configuration(List.of(N1, N2), List.of(N1, N2, N3));
+        raft.configuration = new Configuration(List.of(N1, N2), List.of(N1, N2, N3));
         assertEquals(
                 Refusal.Reason.TOO_BUSY,
                 assertThrows(PeerRefusalException.class, () -> leader.execute(add(NEW, true)))
                         .reason());
-        log.ready = false;
+        raft.ready = false;
         assertEquals(
                 Refusal.Reason.NOT_LEADER,
                 assertThrows(PeerRefusalException.class, () -> leader.execute(add(NEW, true)))

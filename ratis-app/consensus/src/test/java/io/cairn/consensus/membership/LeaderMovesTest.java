@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.LeaderTransfer.Result;
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import java.time.Duration;
@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 
 class LeaderMovesTest {
     private final SimulatedTime time = new SimulatedTime();
-    private final ScriptedLog log = new ScriptedLog();
-    private final LeaderMoves moves = new LeaderMoves(1, log, time, time.newScheduler());
+    private final ScriptedRaft raft = new ScriptedRaft();
+    private final LeaderMoves moves = new LeaderMoves(1, raft, time, time.newScheduler());
 
     @BeforeEach
     void lead() {
-        log.leader = 1;
-        log.configuration = new Configuration(
+        raft.leader = 1;
+        raft.configuration = new Configuration(
                 List.of(
                         new Participant(1, "h:1", true),
                         new Participant(2, "h:2", true),
@@ -31,10 +31,10 @@ class LeaderMovesTest {
 
     @Test
     void shouldRejectATransferWhenNotTheLeader() {
-        log.leader = 2;
+        raft.leader = 2;
         assertEquals(Result.NOT_LEADER, moves.transfer(2).join());
         assertEquals(Result.NOT_LEADER, moves.transfer(99).join());
-        assertEquals(List.of(), log.transferred);
+        assertEquals(List.of(), raft.transferred);
     }
 
     @Test
@@ -42,16 +42,16 @@ class LeaderMovesTest {
         assertEquals(Result.BAD_TRANSFEREE, moves.transfer(3).join());
         assertEquals(Result.BAD_TRANSFEREE, moves.transfer(99).join());
         assertEquals(Result.DONE, moves.transfer(1).join());
-        assertEquals(List.of(), log.transferred);
+        assertEquals(List.of(), raft.transferred);
     }
 
     @Test
     void shouldWaitUntilTheTargetIsKnownToLead() throws Exception {
         CompletableFuture<Result> moved = moves.transfer(2);
         time.advance(Duration.ofSeconds(1));
-        assertEquals(List.of(2L), log.transferred);
+        assertEquals(List.of(2L), raft.transferred);
         assertEquals(false, moved.isDone());
-        log.leader = 2;
+        raft.leader = 2;
         time.advance(Duration.ofSeconds(1));
         assertEquals(Result.DONE, moved.getNow(null));
     }
@@ -65,7 +65,7 @@ class LeaderMovesTest {
 
     @Test
     void shouldReportATimeoutWhenTheTransferFails() {
-        log.transfer = CompletableFuture.failedFuture(new IllegalStateException("no"));
+        raft.transfer = CompletableFuture.failedFuture(new IllegalStateException("no"));
         assertEquals(Result.TIMED_OUT, moves.transfer(2).join());
     }
 }

@@ -12,7 +12,7 @@ import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.peer.PeerCalls;
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.MemberChangeResponse;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
@@ -42,7 +42,7 @@ class MemberCallsTest {
     Path directory;
 
     private final SimulatedTime time = new SimulatedTime();
-    private final ScriptedLog log = new ScriptedLog();
+    private final ScriptedRaft raft = new ScriptedRaft();
     private final Queue<CompletableFuture<PeerResponse.Builder>> responses = new ArrayDeque<>();
     private final Queue<MemberChange> requests = new ConcurrentLinkedQueue<>();
     private AppliedEntries entries;
@@ -53,17 +53,17 @@ class MemberCallsTest {
     void follow() throws IOException {
         entries = new AppliedEntries(directory);
         entries.configuration(List.of(new Participant(1, "h:1", true), new Participant(2, "h:2", true)));
-        log.leader = 2;
+        raft.leader = 2;
         PeerCalls calls = new PeerCalls(this::transport, 1, () -> 0, id -> id == 0 ? null : "h:" + id);
         own = new MemberService(
-                log,
+                raft,
                 entries.store(),
                 (command, requester) -> new CompletableFuture<>(),
                 calls,
                 1,
                 Duration.ofSeconds(1));
         members = new MemberCalls(
-                1, log, own, calls, entries.progress().appliedIndex(), entries.store(), time, time.newScheduler());
+                1, raft, own, calls, entries.progress().appliedIndex(), entries.store(), time, time.newScheduler());
     }
 
     @AfterEach
@@ -170,7 +170,7 @@ class MemberCallsTest {
 
     @Test
     void shouldFailWithNoLeaderAfterRetrying() {
-        log.leader = 0;
+        raft.leader = 0;
         assertEquals(
                 UnavailableException.Reason.NO_LEADER,
                 ((UnavailableException) failure(members.change(REMOVE))).reason());

@@ -10,12 +10,12 @@ public final class SimulatedAdmission {
     private SimulatedAdmission() {}
 
     public static Proposer.Admission of(
-            BooleanSupplier logFull,
+            BooleanSupplier raftLogFull,
             LongSupplier clusterCommit,
             LongSupplier applied,
             BooleanSupplier installing,
             Clock clock) {
         return new WriteAdmission(
-                () -> true, logFull, new Lag(clusterCommit, applied, installing, clock)::entries, clock);
+                () -> true, raftLogFull, new Lag(clusterCommit, applied, installing, clock)::entries, clock);
     }
 }

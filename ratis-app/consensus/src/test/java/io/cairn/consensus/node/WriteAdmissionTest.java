@@ -18,13 +18,13 @@ class WriteAdmissionTest {
     private static final Put PUT = Put.of(Bytes.utf8("k"), Bytes.utf8("v"));
 
     private boolean hasJoined = true;
-    private boolean logFull;
+    private boolean raftLogFull;
     private boolean installing;
     private long committed = 10;
     private long applied = 10;
     private final SimulatedTime time = new SimulatedTime();
     private final Lag lag = new Lag(() -> committed, () -> applied, () -> installing, time);
-    private final WriteAdmission gate = new WriteAdmission(() -> hasJoined, () -> logFull, lag::entries, time);
+    private final WriteAdmission gate = new WriteAdmission(() -> hasJoined, () -> raftLogFull, lag::entries, time);
 
     private void assertLag(long expected) {
         // Long enough for the last sample to go stale.
@@ -44,7 +44,7 @@ class WriteAdmissionTest {
 
     @Test
     void shouldHoldWritesWhileTheLogIsFullAndRefuseThemWhenThatLastsTooLong() {
-        logFull = true;
+        raftLogFull = true;
         assertNull(gate.rejection(PUT), "a snapshot may be under way");
         assertEquals(Reason.NO_SPACE, gate.hold());
         time.advance(Duration.ofNanos(WriteAdmission.WAIT_NANOS - 1));
@@ -52,10 +52,10 @@ class WriteAdmissionTest {
         time.advance(Duration.ofNanos(1));
         assertEquals(Reason.NO_SPACE, gate.rejection(PUT));
         assertEquals(Reason.NO_SPACE, gate.hold(), "what was taken waits on");
-        logFull = false;
+        raftLogFull = false;
         assertNull(gate.rejection(PUT), "there is room again");
         assertNull(gate.hold());
-        logFull = true;
+        raftLogFull = true;
         assertNull(gate.rejection(PUT), "and time again");
     }
 

@@ -8,7 +8,7 @@ import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.peer.ScriptedTransport;
 import io.cairn.consensus.peer.ScriptedTransport.Sent;
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
 import io.cairn.store.command.Batch;
@@ -31,16 +31,16 @@ class ForwarderTest {
 
     private final SimulatedProposer peer = new SimulatedProposer();
     private final SimulatedTime time = peer.time;
-    private final ScriptedLog log = peer.log;
+    private final ScriptedRaft raft = peer.raft;
     private final ScriptedTransport transport = peer.transport;
     private final CompletableFuture<Long> woken = new CompletableFuture<>();
     private final Forwarder forwarder =
-            new Forwarder(SELF, log, transport.calls(), time.newScheduler(), () -> woken.complete(time.nanoTime()));
+            new Forwarder(SELF, raft, transport.calls(), time.newScheduler(), () -> woken.complete(time.nanoTime()));
 
     @BeforeEach
     void haveAnotherLead() {
-        log.term = TERM;
-        log.leader = 2;
+        raft.term = TERM;
+        raft.leader = 2;
     }
 
     private static void refuse(Sent copy, Refusal.Reason reason) {

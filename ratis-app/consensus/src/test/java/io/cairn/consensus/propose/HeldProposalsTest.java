@@ -11,7 +11,7 @@ import io.cairn.common.Bytes;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.propose.Proposer.Admission;
 import io.cairn.consensus.raft.Proposed;
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Operation.Put;
 import io.cairn.store.command.Outcome;
@@ -33,7 +33,7 @@ class HeldProposalsTest {
     private static final Duration TIMEOUT = ProposalLimits.REQUEST_TIMEOUT.plus(ProposalLimits.POLL_INTERVAL);
 
     private final SimulatedProposer peer = new SimulatedProposer();
-    private final ScriptedLog log = peer.log;
+    private final ScriptedRaft raft = peer.raft;
     private UnavailableException.Reason hold = UnavailableException.Reason.NO_SPACE;
 
     private final Admission admission = new Admission() {
@@ -52,8 +52,8 @@ class HeldProposalsTest {
 
     @BeforeEach
     void lead() {
-        log.term = 5;
-        log.leader = SELF;
+        raft.term = 5;
+        raft.leader = SELF;
     }
 
     @AfterEach
@@ -77,11 +77,11 @@ class HeldProposalsTest {
         CompletableFuture<Outcome> first = put("a");
         CompletableFuture<Outcome> second = put("b");
         peer.time.advance(Duration.ofSeconds(1));
-        assertTrue(log.appended.isEmpty(), "nothing is sent");
+        assertTrue(raft.appended.isEmpty(), "nothing is sent");
         assertFalse(first.isDone() || second.isDone(), "nor refused");
         hold = null;
         peer.time.advance(ProposalLimits.POLL_INTERVAL);
-        Proposed sent = log.appended.poll();
+        Proposed sent = raft.appended.poll();
         assertNotNull(sent, "sent when there is room");
         assertEquals(2, sent.batch().commands().size(), "all that waited, in one batch");
     }
@@ -96,7 +96,7 @@ class HeldProposalsTest {
 
         assertEquals(reason, failure(outcome));
         assertEquals(0, proposer.waiting());
-        assertTrue(log.appended.isEmpty(), "what was refused was not sent");
+        assertTrue(raft.appended.isEmpty(), "what was refused was not sent");
     }
 
     /** Its client has got, or will get, a timeout, and may have written something newer since. */
@@ -108,7 +108,7 @@ class HeldProposalsTest {
         proposer.start();
         peer.time.advance(Duration.ZERO);
         assertEquals(UnavailableException.Reason.TIMED_OUT, failure(early));
-        assertTrue(log.appended.isEmpty(), "it was not sent");
+        assertTrue(raft.appended.isEmpty(), "it was not sent");
     }
 
     @Test

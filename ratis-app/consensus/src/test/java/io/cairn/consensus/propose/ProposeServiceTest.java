@@ -9,7 +9,7 @@ import io.cairn.common.Bytes;
 import io.cairn.consensus.peer.PeerService;
 import io.cairn.consensus.raft.Proposed;
 import io.cairn.consensus.raft.RefusedException;
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.protocol.PeerResponse;
@@ -27,12 +27,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ProposeServiceTest {
-    private final ScriptedLog log = new ScriptedLog();
+    private final ScriptedRaft raft = new ScriptedRaft();
     private final PeerService service = new PeerService(1, () -> 9);
 
     @BeforeEach
     void serve() {
-        service.serve(CallCase.PROPOSE, new ProposeService(log));
+        service.serve(CallCase.PROPOSE, new ProposeService(raft));
     }
 
     private PeerResponse propose(byte[] batch) throws Exception {
@@ -52,7 +52,7 @@ class ProposeServiceTest {
     void shouldAppendExactlyTheBytesThatCame() throws Exception {
         byte[] bytes = good();
         assertEquals(5, propose(bytes).getPropose().getTerm());
-        Proposed appended = log.appended.remove();
+        Proposed appended = raft.appended.remove();
         assertArrayEquals(bytes, appended.bytes());
         assertEquals(5, appended.term());
         assertEquals(BatchCodec.decode(bytes), appended.batch());
@@ -83,7 +83,7 @@ class ProposeServiceTest {
         PeerResponse answer = propose(bytes);
         assertTrue(answer.hasRefusal());
         assertEquals(Refusal.Reason.INVALID, answer.getRefusal().getReason());
-        assertTrue(log.appended.isEmpty(), "it got near the log");
+        assertTrue(raft.appended.isEmpty(), "it got near the log");
     }
 
     @ParameterizedTest
@@ -95,7 +95,7 @@ class ProposeServiceTest {
         "TOO_LARGE, INVALID"
     })
     void shouldSayWhyTheLogDidNotTakeIt(RefusedException.Reason why, Refusal.Reason told) throws Exception {
-        log.refusal = why;
+        raft.refusal = why;
         assertEquals(told, propose(good()).getRefusal().getReason());
     }
 }

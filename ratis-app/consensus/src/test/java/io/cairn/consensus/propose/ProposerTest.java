@@ -15,7 +15,7 @@ import io.cairn.consensus.peer.ScriptedTransport;
 import io.cairn.consensus.peer.ScriptedTransport.Sent;
 import io.cairn.consensus.raft.Proposed;
 import io.cairn.consensus.raft.RefusedException;
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.consensus.transport.PeerTransport;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.ProposeResponse;
@@ -53,7 +53,7 @@ class ProposerTest {
 
     private final SimulatedProposer peer = new SimulatedProposer();
     private final SimulatedTime time = peer.time;
-    private final ScriptedLog log = peer.log;
+    private final ScriptedRaft raft = peer.raft;
     private final ScriptedTransport transport = peer.transport;
     private UnavailableException.Reason refusal;
     private final Proposer proposer = peer.create(Admissions.unless(() -> refusal));
@@ -68,15 +68,15 @@ class ProposerTest {
     }
 
     private void lead(long term, long leader) {
-        log.term = term;
-        log.leader = leader;
+        raft.term = term;
+        raft.leader = leader;
         peer.loop.wake();
     }
 
     /** The batch that is appended without any time passing. */
     private Proposed appended() {
         time.advance(Duration.ZERO);
-        Proposed next = log.appended.poll();
+        Proposed next = raft.appended.poll();
         assertNotNull(next, "nothing was appended");
         return next;
     }
@@ -153,7 +153,7 @@ class ProposerTest {
         for (int i = 0; i < 7; i++) {
             put("again " + i);
         }
-        assertNull(after(ROUND_TRIP, log.appended), "eight of ten are too few to go");
+        assertNull(after(ROUND_TRIP, raft.appended), "eight of ten are too few to go");
         put("again 7");
         assertEquals(9, appended().batch().commands().size());
     }
@@ -166,10 +166,10 @@ class ProposerTest {
         Proposed nine = appended();
         time.advance(ROUND_TRIP);
         // The proposer has only this one wake-up, which ends the batch and must also serve the group commit.
-        int before = Collections.frequency(log.asked, "pump");
+        int before = Collections.frequency(raft.asked, "pump");
         proposer.applied(nine.batch(), new BatchResult.Executed(Collections.nCopies(9, new Outcome.Put(3, null))));
         time.advance(Duration.ZERO);
-        assertTrue(Collections.frequency(log.asked, "pump") > before);
+        assertTrue(Collections.frequency(raft.asked, "pump") > before);
     }
 
     @Test
@@ -263,12 +263,12 @@ class ProposerTest {
 
     @Test
     void shouldTryAgainWhenItsOwnLogRefuses() throws Exception {
-        log.refusal = RefusedException.Reason.NOT_READY;
+        raft.refusal = RefusedException.Reason.NOT_READY;
         lead(5, SELF);
         proposer.start();
         put("a");
         time.advance(QUIET);
-        log.refusal = null;
+        raft.refusal = null;
         time.advance(ProposalLimits.RETRY_AFTER);
         assertEquals(1, appended().batch().sequence());
     }
@@ -281,7 +281,7 @@ class ProposerTest {
         Proposed first = appended();
         put("b");
         put("c");
-        assertNull(after(QUIET, log.appended));
+        assertNull(after(QUIET, raft.appended));
         proposer.applied(first.batch(), executed(2));
         Proposed second = appended();
         assertEquals(2, second.batch().sequence());
@@ -372,7 +372,7 @@ class ProposerTest {
 
     /** Has a first batch of that many commands applied after {@link #ROUND_TRIP}. */
     private void respondNearby(int commands) throws Exception {
-        log.roundTripNanos = TimeUnit.MICROSECONDS.toNanos(100);
+        raft.roundTripNanos = TimeUnit.MICROSECONDS.toNanos(100);
         lead(5, SELF);
         proposer.start();
         IntStream.range(0, commands).forEach(i -> put("k" + i));
@@ -386,15 +386,15 @@ class ProposerTest {
     void shouldSendANearbyLeaderTheReturningClientsAtOnceAndOthersAtIntervals() throws Exception {
         respondNearby(2);
         put("a");
-        assertNull(after(Duration.ZERO, log.appended), "one of two is back");
+        assertNull(after(Duration.ZERO, raft.appended), "one of two is back");
         put("b");
         Proposed returning = appended();
         assertEquals(2, returning.batch().commands().size());
 
         put("c");
         put("d");
-        assertNull(after(INTERVAL.minusNanos(1), log.appended));
-        Proposed overlapping = after(Duration.ofNanos(1), log.appended);
+        assertNull(after(INTERVAL.minusNanos(1), raft.appended));
+        Proposed overlapping = after(Duration.ofNanos(1), raft.appended);
         assertEquals(2, overlapping.batch().commands().size());
         assertEquals(returning.batch().sequence(), overlapping.after());
     }
@@ -404,7 +404,7 @@ class ProposerTest {
         respondNearby(8);
         put("a");
 
-        assertEquals(1, after(INTERVAL, log.appended).batch().commands().size());
+        assertEquals(1, after(INTERVAL, raft.appended).batch().commands().size());
     }
 
     @Test
@@ -414,7 +414,7 @@ class ProposerTest {
         appended();
         put("a");
 
-        assertNull(after(QUIET, log.appended));
+        assertNull(after(QUIET, raft.appended));
     }
 
     /** Once a batch is sent, a client timeout must not be reported as "not applied" or free its sequence number. */

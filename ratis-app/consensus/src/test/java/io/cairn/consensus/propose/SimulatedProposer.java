@@ -7,7 +7,7 @@ import io.cairn.consensus.MemoryPlan;
 import io.cairn.consensus.apply.OwnIdentity;
 import io.cairn.consensus.metrics.SlowRequests;
 import io.cairn.consensus.peer.ScriptedTransport;
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ final class SimulatedProposer {
     static final OwnIdentity IDENTITY = new OwnIdentity(1, 7, 99);
 
     final SimulatedTime time = new SimulatedTime();
-    final ScriptedLog log = new ScriptedLog();
+    final ScriptedRaft raft = new ScriptedRaft();
     final ScriptedTransport transport = new ScriptedTransport();
     final List<String> slowLines = new ArrayList<>();
     private final Scheduler timer = time.newScheduler();
@@ -30,7 +30,7 @@ final class SimulatedProposer {
     Proposer create(Proposer.Admission admission, StepLoop on) {
         return new Proposer(
                 IDENTITY,
-                new Forwarder(IDENTITY.id(), log, transport.calls(), timer, on::wake),
+                new Forwarder(IDENTITY.id(), raft, transport.calls(), timer, on::wake),
                 admission,
                 new SlowRequests(Duration.ZERO, time, slowLines::add),
                 () -> null,

@@ -38,7 +38,7 @@ class CacheEvictionIT {
         int port = Ports.free();
         var options = new RatisServer.Options(directory, OWN, "127.0.0.1", port, Duration.ofHours(1));
         var alone = new Configuration(List.of(new Participant(OWN, "127.0.0.1:" + port, true)), List.of());
-        try (RatisServer server = consumer.log(options, CLUSTER, alone)) {
+        try (RatisServer server = consumer.raft(options, CLUSTER, alone)) {
             server.start(CLUSTER);
             assertTrue(evictionRuns());
         }

@@ -42,14 +42,14 @@ class DeadLeaderIT {
                         new Participant(LEADER, "127.0.0.1:" + Ports.free(), true)),
                 List.of());
         Delivered delivered = new Delivered();
-        RatisServer server = delivered.log(
+        RatisServer server = delivered.raft(
                 new RatisServer.Options(directory, FOLLOWER, "127.0.0.1", port, ELECTION_TIMEOUT), CLUSTER, both);
         try (server) {
             server.start(CLUSTER);
             server.acceptRaftCalls();
             leadAndDisconnect();
             Await.until(
-                    "it drops its leader", ELECTION_TIMEOUT, () -> server.log().leader() == 0);
+                    "it drops its leader", ELECTION_TIMEOUT, () -> server.raft().leader() == 0);
         }
     }
 

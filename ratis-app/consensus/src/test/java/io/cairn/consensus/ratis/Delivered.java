@@ -29,7 +29,7 @@ public class Delivered implements CommitListener {
     volatile EntryId last = EntryId.START;
 
     /** One that delivers here, and is not started yet. */
-    public final RatisServer log(RatisServer.Options options, long cluster, Configuration members) throws IOException {
+    public final RatisServer raft(RatisServer.Options options, long cluster, Configuration members) throws IOException {
         return new RatisServer(options, connections(), cluster, members, new TermDurability(this::failed));
     }
 

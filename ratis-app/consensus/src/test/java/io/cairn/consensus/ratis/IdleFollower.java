@@ -23,7 +23,7 @@ public final class IdleFollower implements AutoCloseable {
         Participant self = new Participant(1, "127.0.0.1:" + port, true);
         Participant leader = new Participant(2, "127.0.0.1:1", true);
         server = new Delivered()
-                .log(
+                .raft(
                         new RatisServer.Options(directory, self.id(), "127.0.0.1", port, Duration.ofHours(1)),
                         CLUSTER,
                         new Configuration(List.of(self, leader), List.of()));
@@ -33,7 +33,7 @@ public final class IdleFollower implements AutoCloseable {
     }
 
     public Division division() {
-        return Objects.requireNonNull(server.log().division());
+        return Objects.requireNonNull(server.raft().division());
     }
 
     @Override

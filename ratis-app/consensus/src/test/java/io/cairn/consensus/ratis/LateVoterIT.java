@@ -57,7 +57,7 @@ class LateVoterIT {
                             new Participant(1, "127.0.0.1:" + port, true),
                             new Participant(2, "127.0.0.1:" + voter.getLocalPort(), true)),
                     List.of());
-            try (RatisServer server = log(port, both, Duration.ofMillis(200))) {
+            try (RatisServer server = raft(port, both, Duration.ofMillis(200))) {
                 server.start(CLUSTER);
                 server.acceptRaftCalls();
                 assertTimeoutPreemptively(Duration.ofSeconds(50), () -> {
@@ -119,10 +119,10 @@ class LateVoterIT {
                 .open(0);
         RatisLog.files(directory, CLUSTER).startFrom(both, 1);
         try (voter;
-                RatisServer server = log(port, both, Duration.ofMillis(200))) {
+                RatisServer server = raft(port, both, Duration.ofMillis(200))) {
             server.start(CLUSTER);
             server.acceptRaftCalls();
-            Await.until("it is elected", server.log()::leads);
+            Await.until("it is elected", server.raft()::leads);
         }
     }
 
@@ -136,7 +136,7 @@ class LateVoterIT {
         Configuration both = new Configuration(
                 List.of(new Participant(1, "127.0.0.1:" + port, true), new Participant(2, voter.listen(), true)),
                 List.of());
-        try (RatisServer server = log(port, both, electionTimeout)) {
+        try (RatisServer server = raft(port, both, electionTimeout)) {
             server.start(CLUSTER);
             trial.run(server);
         } finally {
@@ -152,8 +152,8 @@ class LateVoterIT {
         }
     }
 
-    private RatisServer log(int port, Configuration members, Duration electionTimeout) throws IOException {
-        return delivered.log(
+    private RatisServer raft(int port, Configuration members, Duration electionTimeout) throws IOException {
+        return delivered.raft(
                 new RatisServer.Options(directory, 1, "127.0.0.1", port, electionTimeout), CLUSTER, members);
     }
 }

@@ -81,7 +81,7 @@ class LiveInstallIT {
         directory = StartedDirectory.open(own, CLUSTER);
         store = Store.open(directory.store(), StoreOptions.DEFAULTS);
         snapshots = SnapshotStore.open(directory.snapshots(), 2);
-        server = consumer.log(
+        server = consumer.raft(
                 new RatisServer.Options(directory.raft(), 1, "127.0.0.1", port, Duration.ofHours(1)),
                 CLUSTER,
                 voters(3));
@@ -111,14 +111,14 @@ class LiveInstallIT {
         append(SNAPSHOT, 2, 6);
         assertNotEquals(
                 TermIndex.valueOf(1, 5),
-                Objects.requireNonNull(server.log().division()).getRaftLog().getTermIndex(5));
+                Objects.requireNonNull(server.raft().division()).getRaftLog().getTermIndex(5));
     }
 
     @Test
     void shouldKeepTheMembersOfTheSnapshotAfterTheNextAppend() throws Exception {
         install();
         append(SNAPSHOT, 2, 10);
-        assertEquals(5, server.log().configuration().current().size());
+        assertEquals(5, server.raft().configuration().current().size());
     }
 
     private Snapshot snapshotOfFive() throws IOException {

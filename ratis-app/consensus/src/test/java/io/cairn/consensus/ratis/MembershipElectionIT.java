@@ -55,7 +55,7 @@ class MembershipElectionIT {
     }
 
     private void open(long... members) throws IOException {
-        server = delivered.log(
+        server = delivered.raft(
                 new RatisServer.Options(directory, OWN, "127.0.0.1", port, Duration.ofHours(1)),
                 CLUSTER,
                 new Configuration(participants(members), List.of()));
@@ -114,15 +114,15 @@ class MembershipElectionIT {
         assertFalse(grants(request(STRANGER, TERM, FIRST).setPreVote(true)));
         restart();
         assertTrue(grants(request(STRANGER, TERM, FIRST).setPreVote(true)));
-        assertEquals(TERM, server.log().term());
+        assertEquals(TERM, server.raft().term());
     }
 
     @Test
     void shouldMakeALearnerAVoterWithTheJointConfiguration() throws Exception {
         start(-OWN, 2, 3);
-        assertEquals(Role.LISTENER, server.log().role());
+        assertEquals(Role.LISTENER, server.raft().role());
         append(FIRST, entry(TERM, 1, new long[] {OWN, 2, 3}, new long[] {-OWN, 2, 3}));
-        assertEquals(Role.FOLLOWER, server.log().role());
+        assertEquals(Role.FOLLOWER, server.raft().role());
         restart();
         assertTrue(campaigns(TermIndex.valueOf(TERM, 1)));
     }
@@ -132,7 +132,7 @@ class MembershipElectionIT {
         start(-OWN, 2, 3);
         append(FIRST, entry(TERM, 1, new long[] {OWN, 2, 3}, new long[] {-OWN, 2, 3}));
         append(FIRST, entry(TERM + 1, 1, new long[] {-OWN, 2, 3}, new long[0]));
-        assertEquals(Role.LISTENER, server.log().role());
+        assertEquals(Role.LISTENER, server.raft().role());
     }
 
     /** Ratis would shut it down at its first campaign, and the old majority may need it. */
@@ -150,7 +150,7 @@ class MembershipElectionIT {
         start(OWN, 2, 3);
         append(FIRST, entry(TERM, 1, new long[] {OWN, 2, 3}, new long[0]));
         append(FIRST, entry(TERM + 1, 1, new long[] {OWN, 2, 3, 4}, new long[0]));
-        assertEquals(4, server.log().configuration().current().size());
+        assertEquals(4, server.raft().configuration().current().size());
     }
 
     /** A leader sends less than the follower has if a reply was lost, or if the entries do not fit in one request. */
@@ -161,7 +161,7 @@ class MembershipElectionIT {
         append(FIRST, resent);
         append(TermIndex.valueOf(TERM, 1), entry(TERM, 2, new long[] {OWN, 2, 3, 4}, new long[0]));
         append(FIRST, resent);
-        assertEquals(4, server.log().configuration().current().size());
+        assertEquals(4, server.raft().configuration().current().size());
     }
 
     private boolean campaigns(TermIndex last) throws IOException {

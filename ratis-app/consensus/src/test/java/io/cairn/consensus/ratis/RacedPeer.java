@@ -63,7 +63,7 @@ final class RacedPeer {
         this.history = history;
         RatisServer.Options options =
                 new RatisServer.Options(directory, ID, null, ELECTION_TIMEOUT, null, MemoryPlan.DEFAULT);
-        server = new Consumer().log(options, CLUSTER, new Configuration(VOTERS, List.of()));
+        server = new Consumer().raft(options, CLUSTER, new Configuration(VOTERS, List.of()));
         guard = server.connect(new RaceNetwork(answers, this::sent));
     }
 

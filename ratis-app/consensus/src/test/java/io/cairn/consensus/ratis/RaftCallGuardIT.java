@@ -138,7 +138,7 @@ class RaftCallGuardIT {
         send(RpcMethod.CALL);
         server.acceptRaftCalls();
         assertRefused("another identity", method, 3, TERM);
-        assertEquals(0, server.log().term());
+        assertEquals(0, server.raft().term());
         send(method);
     }
 
@@ -157,7 +157,7 @@ class RaftCallGuardIT {
         send(RpcMethod.HEARTBEAT);
         delivered.paused = LEADER;
         send(RpcMethod.APPEND_ENTRIES);
-        assertEquals(1, server.log().lastIndex());
+        assertEquals(1, server.raft().lastIndex());
     }
 
     @ParameterizedTest
@@ -208,10 +208,10 @@ class RaftCallGuardIT {
         server.acceptRaftCalls();
         CompletableFuture<byte[]> append;
         CompletableFuture<byte[]> vote;
-        AutoCloseableLock log = ((RaftLogBase) server.log().division().getRaftLog()).writeLock();
+        AutoCloseableLock log = ((RaftLogBase) server.raft().division().getRaftLog()).writeLock();
         try (log) {
             append = sendAsync(RpcMethod.APPEND_ENTRIES, TERM);
-            Await.until("the append has passed its check", () -> server.log().term() == TERM);
+            Await.until("the append has passed its check", () -> server.raft().term() == TERM);
             CompletableFuture<byte[]> asked = sendAsync(RpcMethod.REQUEST_VOTE, TERM + 1);
             Await.until("the vote is decided or waits", () -> asked.isDone() || isWaitingForTheAppend());
             vote = asked;
@@ -231,10 +231,10 @@ class RaftCallGuardIT {
         server.acceptRaftCalls();
         CompletableFuture<byte[]> append;
         CompletableFuture<byte[]> transfer;
-        AutoCloseableLock log = ((RaftLogBase) server.log().division().getRaftLog()).writeLock();
+        AutoCloseableLock log = ((RaftLogBase) server.raft().division().getRaftLog()).writeLock();
         try (log) {
             append = sendAsync(RpcMethod.APPEND_ENTRIES, TERM);
-            Await.until("the append has passed its check", () -> server.log().term() == TERM);
+            Await.until("the append has passed its check", () -> server.raft().term() == TERM);
             CompletableFuture<byte[]> asked = sendAsync(RpcMethod.START_ELECTION, TERM);
             Await.until("the request is decided or waits", () -> asked.isDone() || isWaitingForTheAppend());
             assertFalse(asked.isDone(), "decided by a log that lacks the entry");
@@ -262,13 +262,13 @@ class RaftCallGuardIT {
 
         CompletableFuture<?> append = sendToSlowDisk(RpcMethod.APPEND_ENTRIES, replacing);
         ScriptedPeer.send(port, RpcMethod.HEARTBEAT, heartbeat);
-        assertEquals(0, server.log().commit());
+        assertEquals(0, server.raft().commit());
         assertRefused("still replacing", RpcMethod.START_ELECTION, OWN, TERM + 1);
 
         disk.complete(null);
         append.join();
         ScriptedPeer.send(port, RpcMethod.HEARTBEAT, heartbeat);
-        assertEquals(2, server.log().commit());
+        assertEquals(2, server.raft().commit());
     }
 
     private CompletableFuture<byte[]> sendAsync(RpcMethod method, long term) {
@@ -289,7 +289,7 @@ class RaftCallGuardIT {
         server.acceptRaftCalls();
         assertTrue(sendConfigurations(2, configuration(0, OWN, LEADER), configuration(1, OWN, LEADER, 3)));
         sendConfigurations(1, configuration(0, OWN, LEADER));
-        assertEquals(3, server.log().configuration().current().size(), "after a late append");
+        assertEquals(3, server.raft().configuration().current().size(), "after a late append");
     }
 
     @Test
@@ -297,7 +297,7 @@ class RaftCallGuardIT {
         server.acceptRaftCalls();
         assertTrue(sendConfigurations(1000, configuration(0, OWN, LEADER)));
         ScriptedPeer.send(port, RpcMethod.INSTALL_SNAPSHOT, request(RpcMethod.INSTALL_SNAPSHOT, OWN, TERM + 1));
-        assertEquals(TERM + 1, server.log().term());
+        assertEquals(TERM + 1, server.raft().term());
     }
 
     private boolean sendConfigurations(long callId, LogEntryProto... entries) throws Exception {

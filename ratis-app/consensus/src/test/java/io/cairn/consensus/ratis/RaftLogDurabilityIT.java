@@ -90,7 +90,7 @@ class RaftLogDurabilityIT {
             append.setPreviousLog(TermIndexProto.newBuilder().setTerm(before).setIndex(index - 1));
         }
         assertTrue(ForgedHeartbeat.isTaken(append.build(), port));
-        assertEquals(names(server.log().files().directory()), durable);
+        assertEquals(names(server.raft().files().directory()), durable);
     }
 
     /** The term is synced as well, before the follower names it, which it does from the second answer on. */

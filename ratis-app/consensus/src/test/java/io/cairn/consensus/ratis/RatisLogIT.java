@@ -58,7 +58,7 @@ class RatisLogIT {
                 alone);
         server.start(CLUSTER);
         server.acceptRaftCalls();
-        Await.until("a ready leader", server.log()::leadsReady);
+        Await.until("a ready leader", server.raft()::leadsReady);
     }
 
     @AfterEach
@@ -72,15 +72,16 @@ class RatisLogIT {
 
     private RefusedException.Reason refusal(long term, byte[] bytes) {
         return assertThrows(
-                        RefusedException.class, () -> server.log().append(term, new Entry(0, List.of(batch(1))), bytes))
+                        RefusedException.class,
+                        () -> server.raft().append(term, new Entry(0, List.of(batch(1))), bytes))
                 .reason();
     }
 
     private void append(long sequence) throws Exception {
         Batch batch = batch(sequence);
-        server.log()
+        server.raft()
                 .append(
-                        server.log().term(),
+                        server.raft().term(),
                         new Entry(0, List.of(batch)),
                         EntryCodec.encode(0, List.of(BatchCodec.encode(batch))));
         assertEquals(batch, delivered.batches.poll(60, TimeUnit.SECONDS));
@@ -90,8 +91,8 @@ class RatisLogIT {
     void shouldDeliverWhatItAppended() throws Exception {
         append(1);
         append(2);
-        assertEquals(server.log().term(), delivered.last.term());
-        assertEquals(server.log().commit(), delivered.last.index());
+        assertEquals(server.raft().term(), delivered.last.term());
+        assertEquals(server.raft().commit(), delivered.last.index());
     }
 
     /** Another peer may ask too early, and what it sent must not be the end of the thread that looks at it. */
@@ -100,7 +101,7 @@ class RatisLogIT {
         RatisServer.Options options = new RatisServer.Options(other, 2, "127.0.0.1", Ports.free(), ELECTION_TIMEOUT);
         try (RatisServer early = RatisServer.open(options, delivered.connections(), 0, Configuration.EMPTY)) {
             RefusedException refused = assertThrows(
-                    RefusedException.class, () -> early.log().append(0, new Entry(0, List.of(batch(1))), new byte[1]));
+                    RefusedException.class, () -> early.raft().append(0, new Entry(0, List.of(batch(1))), new byte[1]));
             assertEquals(RefusedException.Reason.NOT_LEADER, refused.reason());
         }
     }
@@ -108,22 +109,22 @@ class RatisLogIT {
     /** A proposal for another term must neither get into the log nor cost this peer its leadership. */
     @Test
     void shouldRefuseAProposalForAnotherTermAndGoOnLeading() throws Exception {
-        long term = server.log().term();
-        long end = server.log().lastIndex();
+        long term = server.raft().term();
+        long end = server.raft().lastIndex();
         byte[] bytes = BatchCodec.encode(batch(1));
         assertEquals(RefusedException.Reason.WRONG_TERM, refusal(term - 1, bytes));
         assertEquals(RefusedException.Reason.WRONG_TERM, refusal(term + 1, bytes));
-        assertEquals(end, server.log().lastIndex());
+        assertEquals(end, server.raft().lastIndex());
         append(1);
-        assertEquals(term, server.log().term(), "it stepped down");
+        assertEquals(term, server.raft().term(), "it stepped down");
     }
 
     @Test
     void shouldRefuseABatchThatIsTooLargeAndGoOnLeading() throws Exception {
-        long term = server.log().term();
+        long term = server.raft().term();
         assertEquals(RefusedException.Reason.TOO_LARGE, refusal(term, new byte[RatisLog.ENTRY_BYTES_MAX + 1]));
         append(1);
-        assertEquals(term, server.log().term());
+        assertEquals(term, server.raft().term());
     }
 
     /** Whoever hears this asks again, so nothing of it may come later. */
@@ -131,26 +132,26 @@ class RatisLogIT {
     void shouldRefuseToChangeAConfigurationThatItDoesNotHave() {
         Configuration other = new Configuration(
                 List.of(new Participant(1, "127.0.0.1:1", true), new Participant(7, "127.0.0.1:7", true)), List.of());
-        Configuration now = server.log().configuration();
+        Configuration now = server.raft().configuration();
         ExecutionException failure = assertThrows(
                 ExecutionException.class,
-                () -> server.log().reconfigure(other, now.current()).get(WITHIN.toSeconds(), TimeUnit.SECONDS));
+                () -> server.raft().reconfigure(other, now.current()).get(WITHIN.toSeconds(), TimeUnit.SECONDS));
         RefusedException refused = assertInstanceOf(RefusedException.class, failure.getCause());
         assertEquals(RefusedException.Reason.TOO_BUSY, refused.reason());
-        assertEquals(now, server.log().configuration());
+        assertEquals(now, server.raft().configuration());
     }
 
     @Test
     void shouldRefuseToChangeTwoVotersAtOnce() {
-        Configuration now = server.log().configuration();
+        Configuration now = server.raft().configuration();
         List<Participant> swapped = List.of(new Participant(7, "127.0.0.1:7", true));
-        assertThrows(IllegalArgumentException.class, () -> server.log().reconfigure(now, swapped));
+        assertThrows(IllegalArgumentException.class, () -> server.raft().reconfigure(now, swapped));
     }
 
     @Test
     void shouldKnowOfAllCommitsWhenItIsAlone() throws Exception {
         append(1);
-        assertEquals(server.log().commit(), server.log().clusterCommit());
+        assertEquals(server.raft().commit(), server.raft().clusterCommit());
     }
 
     /** With either of the flushes that answer first Ratis has a thread more, which flushes meanwhile. */
@@ -170,14 +171,15 @@ class RatisLogIT {
     void shouldReportAFailedLogWrite() throws Exception {
         append(1);
         // Ratis finds no such file, and then cannot make it: the directory that the link leads to is not there.
-        Path files = server.log().files().directory();
-        for (long index = server.log().lastIndex(); index < server.log().lastIndex() + BLOCKED; index++) {
+        Path files = server.raft().files().directory();
+        for (long index = server.raft().lastIndex(); index < server.raft().lastIndex() + BLOCKED; index++) {
             Files.createSymbolicLink(files.resolve("log_inprogress_" + index), directory.resolve("nowhere/file"));
         }
         int appended = 0;
         try {
             for (; delivered.failures.isEmpty() && appended < BLOCKED; appended++) {
-                server.log().append(server.log().term(), new Entry(0, List.of(batch(2 + appended))), new byte[1 << 20]);
+                server.raft()
+                        .append(server.raft().term(), new Entry(0, List.of(batch(2 + appended))), new byte[1 << 20]);
             }
         } catch (RefusedException noticed) {
             assertNotEquals(RefusedException.Reason.TOO_LARGE, noticed.reason());
@@ -189,8 +191,8 @@ class RatisLogIT {
     /** What the vote guard counts on: Ratis writes the term where it is looked for. */
     @Test
     void shouldReadTheTermThatRatisPersisted() throws Exception {
-        assertEquals(server.log().term(), server.log().files().term());
-        assertTrue(server.log().files().exists());
-        assertEquals(1, server.log().extent().firstIndex());
+        assertEquals(server.raft().term(), server.raft().files().term());
+        assertTrue(server.raft().files().exists());
+        assertEquals(1, server.raft().extent().firstIndex());
     }
 }

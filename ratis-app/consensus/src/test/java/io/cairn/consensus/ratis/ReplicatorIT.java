@@ -80,7 +80,7 @@ class ReplicatorIT {
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
         int port = Ports.free();
-        server = delivered.log(
+        server = delivered.raft(
                 new RatisServer.Options(directory, 1, "127.0.0.1", port, Duration.ofSeconds(2)),
                 CLUSTER,
                 new Configuration(
@@ -92,7 +92,7 @@ class ReplicatorIT {
         losses.set(1);
         server.start(CLUSTER);
         server.acceptRaftCalls();
-        Await.until("it leads", server.log()::leadsReady);
+        Await.until("it leads", server.raft()::leadsReady);
         appends.clear();
     }
 
@@ -106,9 +106,9 @@ class ReplicatorIT {
 
     private void append(int valueBytes) throws RefusedException {
         Batch batch = new Batch(1, 1, 1, 1, List.of(Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[valueBytes]))));
-        server.log()
+        server.raft()
                 .append(
-                        server.log().term(),
+                        server.raft().term(),
                         new Entry(0, List.of(batch)),
                         EntryCodec.encode(0, List.of(BatchCodec.encode(batch))));
     }
@@ -116,7 +116,7 @@ class ReplicatorIT {
     private void awaitFollowerCommit() {
         Await.until(
                 "the follower knows of the commit",
-                () -> commit.get() == server.log().lastIndex() - 1);
+                () -> commit.get() == server.raft().lastIndex() - 1);
     }
 
     /** A distant follower learns of a commit before the leader has its reply. */
@@ -124,7 +124,7 @@ class ReplicatorIT {
         awaitFollowerCommit();
         Await.until(
                 "the leader has committed",
-                () -> server.log().commit() == server.log().lastIndex());
+                () -> server.raft().commit() == server.raft().lastIndex());
     }
 
     private void awaitHeartbeats() {
@@ -199,17 +199,17 @@ class ReplicatorIT {
     @Test
     void shouldSendEntriesAndTheirCommitToADistantFollowerWithoutWaitingForReplies() throws Exception {
         holdReplies();
-        long before = server.log().commit();
+        long before = server.raft().commit();
 
         for (int sent = 1; sent <= 3; sent++) {
             append(1);
-            server.log().expediteCommit(FOLLOWER, server.log().lastIndex());
+            server.raft().expediteCommit(FOLLOWER, server.raft().lastIndex());
             awaitFollowerCommit();
         }
         Await.until("the follower has the entries", () -> appends.size() == 3);
 
-        assertEquals(before, server.log().commit());
-        assertEquals(before + 3, server.log().earlyCommit());
+        assertEquals(before, server.raft().commit());
+        assertEquals(before + 3, server.raft().earlyCommit());
     }
 
     /** Ratis rejects entries that it has committed, so they can never be acknowledged again. */
@@ -218,23 +218,23 @@ class ReplicatorIT {
         losses.set(Integer.MAX_VALUE);
         append(1);
 
-        reply = honest -> honest.setFollowerCommit(server.log().lastIndex() - 1);
+        reply = honest -> honest.setFollowerCommit(server.raft().lastIndex() - 1);
 
         Await.until(
-                "it is committed", () -> server.log().commit() == server.log().lastIndex());
+                "it is committed", () -> server.raft().commit() == server.raft().lastIndex());
     }
 
     /** Ratis logs a configuration before it adopts it. Until then, the leader cannot tell which voters are leaving. */
     @Test
     void shouldNotSendAConfigurationThatTheLeaderHasNotAdoptedYet() {
-        Division leader = server.log().division();
+        Division leader = server.raft().division();
         List<RaftPeer> both = List.copyOf(leader.getRaftConf().getCurrentPeers());
-        RaftLog log = leader.getRaftLog();
+        RaftLog raftLog = leader.getRaftLog();
 
-        log.append(
-                server.log().term(),
+        raftLog.append(
+                server.raft().term(),
                 ServerImplUtils.newRaftConfiguration(
-                        List.of(leader.getPeer()), List.of(), log.getNextIndex(), both, List.of()));
+                        List.of(leader.getPeer()), List.of(), raftLog.getNextIndex(), both, List.of()));
         awaitHeartbeats();
 
         assertEquals(List.of(), List.copyOf(appends));
@@ -243,16 +243,16 @@ class ReplicatorIT {
     /** Ratis reads the commit index for a reply after it has checked the term, so it may be that of a later leader. */
     @Test
     void shouldNotCountAFollowersCommitAsAnAcknowledgement() throws Exception {
-        long before = server.log().commit();
+        long before = server.raft().commit();
         delivered.paused = FOLLOWER;
         append(1);
         // Such a follower accepts no request after this one.
         AtomicBoolean accepts = new AtomicBoolean(true);
-        reply = honest -> honest.setFollowerCommit(server.log().lastIndex() - 1)
+        reply = honest -> honest.setFollowerCommit(server.raft().lastIndex() - 1)
                 .setResult(accepts.getAndSet(false) ? AppendResult.SUCCESS : AppendResult.INCONSISTENCY);
         awaitHeartbeats();
         awaitHeartbeats();
-        assertEquals(before, server.log().commit());
+        assertEquals(before, server.raft().commit());
     }
 
     @Test
@@ -272,7 +272,7 @@ class ReplicatorIT {
     @Test
     void shouldAdoptAHigherTerm() {
         reply = honest -> honest.setResult(AppendResult.NOT_LEADER).setTerm(1000);
-        Await.until("it steps down", () -> server.log().term() >= 1000);
+        Await.until("it steps down", () -> server.raft().term() >= 1000);
     }
 
     /** Purges the first segment, and has the follower claim an empty log until it is told to fetch a snapshot. */
@@ -281,10 +281,10 @@ class ReplicatorIT {
         append(5 << 20);
         Await.until("both are applied", () -> delivered.batches.size() == 2);
         delivered.purgeable = true;
-        server.log().purge(Await.LONG).join();
+        server.raft().purge(Await.LONG).join();
         Await.until(
                 "the log is purged",
-                () -> assertDoesNotThrow(server.log()::extent).firstIndex() > 1);
+                () -> assertDoesNotThrow(server.raft()::extent).firstIndex() > 1);
         reply = honest ->
                 honest.setResult(AppendResult.INCONSISTENCY).setMatchIndex(-1).setFollowerCommit(-1);
         Await.until("it is told to fetch", () -> installs.get() > 0);
@@ -306,7 +306,7 @@ class ReplicatorIT {
     @Test
     void shouldFinishAnInstallThatTurnsOutToBeUnnecessary() throws Exception {
         beginInstall();
-        reply = honest -> honest.setFollowerCommit(server.log().lastIndex() - 1);
+        reply = honest -> honest.setFollowerCommit(server.raft().lastIndex() - 1);
         awaitHeartbeats();
         int before = installs.get();
         Await.until("it keeps asking", () -> installs.get() > before + 1);

@@ -47,7 +47,7 @@ class RivalCandidateIT {
                         new Participant(CANDIDATE, "127.0.0.1:" + port, true),
                         new Participant(RIVAL, rival.listen(), true)),
                 List.of());
-        RatisServer server = delivered.log(
+        RatisServer server = delivered.raft(
                 new RatisServer.Options(directory, CANDIDATE, "127.0.0.1", port, ELECTION_TIMEOUT), CLUSTER, both);
         try (server) {
             server.start(CLUSTER);
@@ -103,7 +103,7 @@ class RivalCandidateIT {
             long later = first.getCandidateTerm() + 1;
             CompletableFuture<RequestVoteReplyProto> vote = CompletableFuture.supplyAsync(() -> stand(
                     first.toBuilder().setPreVote(false).setCandidateTerm(later).build()));
-            Await.until("it knows of the later one", () -> server.log().term() == later);
+            Await.until("it knows of the later one", () -> server.raft().term() == later);
             long before = rival.askedBefore(later);
             rival.answer.complete(null);
             assertTrue(vote.get(60, TimeUnit.SECONDS).getServerReply().getSuccess());

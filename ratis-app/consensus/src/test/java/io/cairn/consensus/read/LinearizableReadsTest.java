@@ -14,7 +14,7 @@ import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.metrics.SlowRequests;
 import io.cairn.consensus.peer.ScriptedTransport;
 import io.cairn.consensus.peer.ScriptedTransport.Sent;
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.BarrierResponse;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
@@ -43,7 +43,7 @@ class LinearizableReadsTest {
     @TempDir
     Path directory;
 
-    private final ScriptedLog log = new ScriptedLog();
+    private final ScriptedRaft raft = new ScriptedRaft();
     private final ScriptedTransport transport = new ScriptedTransport();
     private AppliedEntries applied;
     private LinearizableReads reads;
@@ -56,14 +56,14 @@ class LinearizableReadsTest {
     void follow() throws IOException {
         applied = new AppliedEntries(directory);
         applied.configuration(List.of(new Participant(1, "1", true), new Participant(2, "2", true)));
-        log.leader = 2;
+        raft.leader = 2;
         reads = reads(time);
     }
 
     private LinearizableReads reads(Clock clock) {
         return new LinearizableReads(
                 applied.progress().appliedIndex(),
-                new ReadIndex(1, log, applied.progress(), transport.calls()),
+                new ReadIndex(1, raft, applied.progress(), transport.calls()),
                 () -> cutOff,
                 new SlowRequests(Duration.ZERO, time, explained::add),
                 clock,
@@ -110,13 +110,13 @@ class LinearizableReadsTest {
     /** The leader may count the term as this peer's confirmation, so it must be as recent as the request. */
     @Test
     void shouldSendItsCurrentTermWithEveryRound() throws Exception {
-        log.term = 7;
+        raft.term = 7;
         CompletableFuture<Long> first = reads.linearizable();
         Sent alone = transport.next();
         assertEquals(7, alone.request().getBarrier().getTerm());
         CompletableFuture<Long> second = reads.linearizable();
         reads.linearizable();
-        log.term = 8;
+        raft.term = 8;
         answer(alone, applied.last());
         first.get(60, TimeUnit.SECONDS);
         Sent together = transport.next();
@@ -132,7 +132,7 @@ class LinearizableReadsTest {
         time.advance(ReadLimits.POLL_INTERVAL);
         assertTrue(transport.sent.isEmpty());
 
-        log.term++;
+        raft.term++;
         time.advance(ReadLimits.POLL_INTERVAL);
         answer(transport.next(), applied.last());
 
@@ -148,9 +148,9 @@ class LinearizableReadsTest {
                 .next()
                 .answer(PeerResponse.newBuilder()
                         .setRefusal(Refusal.newBuilder().setReason(Refusal.Reason.NOT_LEADER)));
-        log.leader = 0;
+        raft.leader = 0;
         time.advance(Duration.ofMillis(60));
-        log.leader = 3;
+        raft.leader = 3;
         time.advance(ReadLimits.RETRY_AFTER);
         Sent third = transport.next();
         assertEquals(3, third.request().getTarget());
@@ -160,7 +160,7 @@ class LinearizableReadsTest {
 
     @Test
     void shouldTimeOutWithoutALeader() {
-        log.leader = 0;
+        raft.leader = 0;
         CompletableFuture<Long> read = reads.linearizable();
 
         time.advance(ReadLimits.REQUEST_TIMEOUT.minusNanos(1));
@@ -241,7 +241,7 @@ class LinearizableReadsTest {
         CompletableFuture<Long> asked = reads.linearizable();
         Sent request = transport.next();
         CompletableFuture<Long> waiting = reads.linearizable();
-        log.leader = 0;
+        raft.leader = 0;
         request.fail();
         reads.close();
         assertEquals(UnavailableException.Reason.STOPPED, failure(waiting));

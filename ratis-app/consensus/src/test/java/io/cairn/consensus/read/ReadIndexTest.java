@@ -10,7 +10,7 @@ import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.peer.ScriptedTransport;
 import io.cairn.consensus.peer.ScriptedTransport.Sent;
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.TermResponse;
 import io.cairn.store.model.Configuration;
@@ -37,7 +37,7 @@ class ReadIndexTest {
     @TempDir
     Path directory;
 
-    private final ScriptedLog log = new ScriptedLog();
+    private final ScriptedRaft raft = new ScriptedRaft();
     private final ScriptedTransport transport = new ScriptedTransport();
     private AppliedEntries applied;
     private ReadIndex barrier;
@@ -45,14 +45,14 @@ class ReadIndexTest {
     @BeforeEach
     void lead() throws IOException {
         applied = new AppliedEntries(directory);
-        log.term = TERM;
-        log.leader = 1;
-        log.ready = true;
-        log.configuration = new Configuration(THREE, List.of());
-        barrier = new ReadIndex(1, log, applied.progress(), transport.calls());
+        raft.term = TERM;
+        raft.leader = 1;
+        raft.ready = true;
+        raft.configuration = new Configuration(THREE, List.of());
+        barrier = new ReadIndex(1, raft, applied.progress(), transport.calls());
         applied.configuration(THREE);
         applied.put();
-        log.commit = applied.last();
+        raft.commit = applied.last();
     }
 
     @AfterEach
@@ -75,31 +75,31 @@ class ReadIndexTest {
     @Test
     void shouldAskOnlyAfterItReadTermThenReadinessThenCommit() throws Exception {
         List<Integer> sentBeforeCommit = new ArrayList<>();
-        log.whenAskedForCommit = () -> sentBeforeCommit.add(transport.sent.size());
+        raft.whenAskedForCommit = () -> sentBeforeCommit.add(transport.sent.size());
         CompletableFuture<Long> index = barrier.index();
-        assertEquals(List.of("term", "ready", "commit"), log.asked);
+        assertEquals(List.of("term", "ready", "commit"), raft.asked);
         assertEquals(List.of(0), sentBeforeCommit);
         answer(transport.next(), TERM);
         assertEquals(applied.last(), index.get(60, TimeUnit.SECONDS));
-        assertEquals("term", log.asked.get(log.asked.size() - 1), "it must still be in its term at the end");
+        assertEquals("term", raft.asked.get(raft.asked.size() - 1), "it must still be in its term at the end");
     }
 
     /** The follower may have acknowledged that entry. The leader need not wait for it to tell its index. */
     @Test
     void shouldIncludeWhatAFollowerMayHaveCommittedEarly() throws Exception {
-        log.earlyCommit = applied.last() + 2;
+        raft.earlyCommit = applied.last() + 2;
         CompletableFuture<Long> own = barrier.index();
         answer(transport.next(), TERM);
 
-        assertEquals(log.earlyCommit, own.getNow(0L));
-        assertEquals(log.earlyCommit, barrier.index(2, TERM).getNow(0L));
+        assertEquals(raft.earlyCommit, own.getNow(0L));
+        assertEquals(raft.earlyCommit, barrier.index(2, TERM).getNow(0L));
     }
 
     @Test
     void shouldTakeTheTermOfAFollowerThatAsksForItsAnswer() throws Exception {
         assertEquals(applied.last(), barrier.index(2, TERM).get(60, TimeUnit.SECONDS));
         assertTrue(transport.sent.isEmpty(), "it and the leader are a majority of three");
-        assertEquals(List.of("term", "ready", "commit", "term"), log.asked);
+        assertEquals(List.of("term", "ready", "commit", "term"), raft.asked);
     }
 
     @ParameterizedTest(name = "peer {0} in term {1}")
@@ -113,7 +113,7 @@ class ReadIndexTest {
 
     @Test
     void shouldAskTheOthersWhenItsTermGoesByWhileAFollowerAsks() {
-        log.whenAskedForCommit = () -> log.term = TERM + 1;
+        raft.whenAskedForCommit = () -> raft.term = TERM + 1;
         CompletableFuture<Long> index = barrier.index(2, TERM);
         assertFalse(index.isDone());
         assertFalse(transport.sent.isEmpty());
@@ -148,7 +148,7 @@ class ReadIndexTest {
     @Test
     void shouldFailWhenItsOwnTermWentByMeanwhile() throws Exception {
         CompletableFuture<Long> index = barrier.index();
-        log.term = TERM + 2;
+        raft.term = TERM + 2;
         answer(transport.next(), TERM);
         assertEquals(UnavailableException.Reason.LEADER_CHANGED, failure(index));
     }
@@ -179,7 +179,7 @@ class ReadIndexTest {
         CompletableFuture<Long> late = barrier.index();
         assertTrue(transport.sent.isEmpty(), "one round at a time");
         applied.put();
-        log.commit = applied.last();
+        raft.commit = applied.last();
         answer(first, TERM);
         early.get(60, TimeUnit.SECONDS);
         assertFalse(late.isDone(), "nobody was asked since it came");
@@ -192,14 +192,14 @@ class ReadIndexTest {
 
     @Test
     void shouldRefuseWhileItIsNotReady() {
-        log.ready = false;
+        raft.ready = false;
         assertEquals(UnavailableException.Reason.NO_LEADER, failure(barrier.index()));
         assertTrue(transport.sent.isEmpty());
     }
 
     @Test
     void shouldWaitForItsOwnApplyOfTheCommitIndex() throws Exception {
-        log.commit = applied.last() + 1;
+        raft.commit = applied.last() + 1;
         CompletableFuture<Long> index = barrier.index();
         answer(transport.next(), TERM);
         assertFalse(index.isDone());
@@ -212,7 +212,7 @@ class ReadIndexTest {
     void shouldNameTheLastEntryThatChangedSomething() throws Exception {
         long change = applied.last();
         applied.advance();
-        log.commit = applied.last();
+        raft.commit = applied.last();
         CompletableFuture<Long> index = barrier.index();
         answer(transport.next(), TERM);
         assertEquals(change, index.get(60, TimeUnit.SECONDS));
@@ -220,13 +220,13 @@ class ReadIndexTest {
 
     @Test
     void shouldAnswerByItselfWhenItIsAlone() throws Exception {
-        log.configuration = new Configuration(THREE.subList(0, 1), List.of());
+        raft.configuration = new Configuration(THREE.subList(0, 1), List.of());
         assertEquals(applied.last(), barrier.index().get(60, TimeUnit.SECONDS));
     }
 
     @Test
     void shouldNotConfirmItselfWhereItHasNoVote() {
-        log.configuration = new Configuration(List.of(new Participant(1, "1", false)), List.of());
+        raft.configuration = new Configuration(List.of(new Participant(1, "1", false)), List.of());
         assertEquals(UnavailableException.Reason.NO_LEADER, failure(barrier.index()));
     }
 }

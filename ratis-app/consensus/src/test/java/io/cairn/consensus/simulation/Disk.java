@@ -12,7 +12,7 @@ final class Disk {
         }
     }
 
-    final ModelLog log = new ModelLog();
+    final ModelRaftLog raftLog = new ModelRaftLog();
     long incarnation;
     long term;
     int vote;

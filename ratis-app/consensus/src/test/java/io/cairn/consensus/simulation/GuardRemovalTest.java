@@ -41,14 +41,14 @@ class GuardRemovalTest {
         EARLY_COMMIT_NEEDS_LEADERS_SYNC(
                 Invariant.COMMITTED_ENTRIES_ARE_ON_A_MAJORITY,
                 "consensus.ratis.rpc.EarlyCommit",
-                "log.getFlushIndex()",
-                "log.getNextIndex() - 1"),
+                "raftLog.getFlushIndex()",
+                "raftLog.getNextIndex() - 1"),
         EARLY_COMMIT_NEEDS_MAJORITY(
                 Invariant.COMMITTED_ENTRIES_ARE_ON_A_MAJORITY,
                 "consensus.ratis.rpc.EarlyCommit",
                 "VOTERS_MAX = 3",
                 "VOTERS_MAX = 5"),
-        READ_COVERS_EARLY_COMMIT(Invariant.READS_ARE_NOT_STALE, "consensus.read.ReadIndex", "log.earlyCommit()", "0"),
+        READ_COVERS_EARLY_COMMIT(Invariant.READS_ARE_NOT_STALE, "consensus.read.ReadIndex", "raft.earlyCommit()", "0"),
         READ_CHECKS_TERMS(
                 Invariant.READS_ARE_NOT_STALE,
                 "consensus.read.ReadIndex",
@@ -57,8 +57,8 @@ class GuardRemovalTest {
         READ_NEEDS_READY_LEADER(
                 Invariant.READS_ARE_NOT_STALE,
                 "consensus.read.ReadIndex",
-                "if (!log.leadsReady())",
-                "if (log.leader() != self)"),
+                "if (!raft.leadsReady())",
+                "if (raft.leader() != self)"),
         READ_WAITS_FOR_APPLY(
                 Invariant.READS_ARE_NOT_STALE,
                 "consensus.read.LinearizableReads",
@@ -72,7 +72,7 @@ class GuardRemovalTest {
         MATCH_IGNORES_SUCCESSORS_COMMIT(
                 Invariant.COMMITTED_ENTRIES_NEVER_CHANGE,
                 "consensus.ratis.rpc.FollowerProgress",
-                "Math.min(commit, Math.max(accepted, log.getLastCommittedIndex()))",
+                "Math.min(commit, Math.max(accepted, raftLog.getLastCommittedIndex()))",
                 "commit"),
         MATCH_WAITS_FOR_EARLIER_SYNC(
                 Invariant.MATCH_INDEX_IS_DURABLE, "consensus.ratis.repair.RaftLogWrites", "if (writing)", "if (false)"),
@@ -80,12 +80,12 @@ class GuardRemovalTest {
                 Invariant.MATCH_INDEX_IS_DURABLE,
                 "consensus.ratis.rpc.FollowerProgress",
                 "default -> {",
-                "default -> { follower.setSnapshotIndex(log.getStartIndex()); appender.getLeaderState().onFollowerSuccessAppendEntries(follower);"),
+                "default -> { follower.setSnapshotIndex(raftLog.getStartIndex()); appender.getLeaderState().onFollowerSuccessAppendEntries(follower);"),
         COMMIT_NEEDS_PREVIOUS_ENTRY(
                 Invariant.COMMITTED_ENTRIES_NEVER_CHANGE,
                 "consensus.ratis.rpc.FollowerProgress",
                 ".setLeaderCommit(RaftLog.INVALID_LOG_INDEX)",
-                ".setLeaderCommit(log.getLastCommittedIndex())"),
+                ".setLeaderCommit(raftLog.getLastCommittedIndex())"),
         NEXT_INDEX_PASSES_FOLLOWERS_COMMIT(
                 Invariant.CLUSTER_RECOVERS,
                 "consensus.ratis.rpc.FollowerProgress",
@@ -100,12 +100,12 @@ class GuardRemovalTest {
         PURGE_BEFORE_LOG_IS_FULL(
                 Invariant.CLUSTER_RECOVERS,
                 "consensus.snapshot.SnapshotSchedule",
-                "snapshot -> policy.isUrgent(logBytes)",
+                "snapshot -> policy.isUrgent(raftLogBytes)",
                 "snapshot -> false"),
         HOLDS_GIVE_WAY(
                 Invariant.LOG_IS_BOUNDED,
                 "consensus.snapshot.SnapshotSchedule",
-                "policy.overridesHolds(logBytes) ?",
+                "policy.overridesHolds(raftLogBytes) ?",
                 "false ?");
 
         final Invariant invariant;

@@ -32,7 +32,7 @@ final class ModelFollower {
 
     private final SimulatedPeer peer;
     private final ModelRaft raft;
-    private final ModelLog log;
+    private final ModelRaftLog raftLog;
     private final SimulatedLogWrites writes = new SimulatedLogWrites();
     private final PendingAppends pending;
     private final InstallRequests installs;
@@ -40,7 +40,7 @@ final class ModelFollower {
     ModelFollower(SimulatedPeer peer) {
         this.peer = peer;
         this.raft = peer.raft;
-        this.log = peer.disk.log;
+        this.raftLog = peer.disk.raftLog;
         this.pending = new PendingAppends(this::write, task -> peer.later(THREAD_SWITCH_MICROS, task));
         this.installs = new InstallRequests(peer.applier, raft::install);
     }
@@ -80,7 +80,7 @@ final class ModelFollower {
                 .setMatchIndex(NONE);
         if (request.getLeaderTerm() < raft.term()) {
             return CompletableFuture.completedFuture(reply.setResult(AppendResult.NOT_LEADER)
-                    .setNextIndex(log.next())
+                    .setNextIndex(raftLog.next())
                     .build());
         }
         raft.follow(leader, request.getLeaderTerm());
@@ -110,29 +110,29 @@ final class ModelFollower {
             return raft.commitIndex() + 1;
         }
         if (request.hasPreviousLog() && !contains(TermIndex.valueOf(request.getPreviousLog()))) {
-            return Math.min(log.next(), request.getPreviousLog().getIndex());
+            return Math.min(raftLog.next(), request.getPreviousLog().getIndex());
         }
         return NONE;
     }
 
     private boolean contains(TermIndex entry) {
         EntryId entryId = RaftIds.entryId(entry);
-        return entry.equals(log.termIndex(entry.getIndex())) || entryId.equals(peer.applier.reported());
+        return entry.equals(raftLog.termIndex(entry.getIndex())) || entryId.equals(peer.applier.reported());
     }
 
     /** Returns whether anything was written. Entries that the log has already are not waited for, synced or not. */
     private boolean write(List<LogEntryProto> entries) {
         boolean written = false;
         for (LogEntryProto entry : entries) {
-            LogEntryProto own = log.get(entry.getIndex());
+            LogEntryProto own = raftLog.get(entry.getIndex());
             if (own != null && own.getTerm() == entry.getTerm()) {
                 continue;
             }
             if (own != null) {
                 peer.record(Event.TRUNCATION, () -> "from " + Checker.entryId(own));
-                log.truncate(entry.getIndex());
+                raftLog.truncate(entry.getIndex());
             }
-            log.append(entry);
+            raftLog.append(entry);
             written = true;
         }
         return written;
@@ -153,7 +153,7 @@ final class ModelFollower {
                 .setServerReply(RaftRpcReplyProto.newBuilder().setSuccess(true))
                 .setFollowerCommit(reported)
                 .setMatchIndex(match)
-                .setNextIndex(count == 0 ? log.next() : match + 1)
+                .setNextIndex(count == 0 ? raftLog.next() : match + 1)
                 .build();
     }
 

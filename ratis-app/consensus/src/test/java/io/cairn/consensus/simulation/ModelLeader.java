@@ -46,7 +46,7 @@ final class ModelLeader implements LeaderState {
 
     private final SimulatedPeer peer;
     private final ModelRaft raft;
-    private final ModelLog log;
+    private final ModelRaftLog raftLog;
     private final long term;
     private final long firstIndex;
     private final Map<Integer, Replicator> replicators = new TreeMap<>();
@@ -57,9 +57,9 @@ final class ModelLeader implements LeaderState {
     ModelLeader(SimulatedPeer peer) {
         this.peer = peer;
         this.raft = peer.raft;
-        this.log = peer.disk.log;
+        this.raftLog = peer.disk.raftLog;
         this.term = raft.term();
-        this.firstIndex = log.next();
+        this.firstIndex = raftLog.next();
     }
 
     void start() {
@@ -91,8 +91,8 @@ final class ModelLeader implements LeaderState {
     /** Completes when the entry is applied, or this leader is deposed. */
     CompletableFuture<?> append(LogEntryProto.Builder entry) {
         CompletableFuture<Void> applied = new CompletableFuture<>();
-        unapplied.put(log.next(), applied);
-        log.append(entry.setTerm(term).setIndex(log.next()).build());
+        unapplied.put(raftLog.next(), applied);
+        raftLog.append(entry.setTerm(term).setIndex(raftLog.next()).build());
         raft.sync(this::updateCommit);
         replicators.values().forEach(Replicator::notifyLogAppender);
         return applied;
@@ -119,9 +119,9 @@ final class ModelLeader implements LeaderState {
         for (Replicator replicator : replicators.values()) {
             matches[count++] = replicator.getFollower().getMatchIndex();
         }
-        matches[count] = log.synced();
+        matches[count] = raftLog.synced();
         Arrays.sort(matches);
-        long index = Math.min(matches[matches.length - peer.world.scenario.majority()], log.synced());
+        long index = Math.min(matches[matches.length - peer.world.scenario.majority()], raftLog.synced());
         if (!stopped && index >= firstIndex && index > raft.commitIndex()) {
             raft.commitUpTo(index);
             replicators.values().forEach(Replicator::notifyLogAppender);
@@ -131,7 +131,7 @@ final class ModelLeader implements LeaderState {
     @Override
     public void onFollowerSuccessAppendEntries(FollowerInfo follower) {
         long match = follower.getMatchIndex();
-        peer.checker.matched(peer.id, (int) RaftIds.id(follower.getId()), match, log.get(match));
+        peer.checker.matched(peer.id, (int) RaftIds.id(follower.getId()), match, raftLog.get(match));
         peer.thread.execute(this::updateCommit);
     }
 
@@ -177,14 +177,14 @@ final class ModelLeader implements LeaderState {
             case "getCurrentTerm" -> raft.term();
             default -> Stub.unknown(method);
         });
-        RaftLog raftLog = Stub.of(RaftLog.class, (method, arguments) -> switch (method) {
+        RaftLog stub = Stub.of(RaftLog.class, (method, arguments) -> switch (method) {
             case "isOpened" -> true;
-            case "getStartIndex" -> log.start();
-            case "getNextIndex" -> log.next();
-            case "getFlushIndex" -> log.synced();
+            case "getStartIndex" -> raftLog.start();
+            case "getNextIndex" -> raftLog.next();
+            case "getFlushIndex" -> raftLog.synced();
             case "getLastCommittedIndex" -> raft.commitIndex();
-            case "get" -> log.get((Long) arguments[0]);
-            case "getTermIndex" -> log.termIndex((Long) arguments[0]);
+            case "get" -> raftLog.get((Long) arguments[0]);
+            case "getTermIndex" -> raftLog.termIndex((Long) arguments[0]);
             default -> Stub.unknown(method);
         });
         StateMachine latestSnapshot = Stub.of(StateMachine.class, (method, arguments) -> {
@@ -196,7 +196,7 @@ final class ModelLeader implements LeaderState {
         RaftConfiguration configuration =
                 ServerImplUtils.newRaftConfiguration(members, List.of(), firstIndex, List.of(), List.of());
         return Stub.of(Division.class, (method, arguments) -> switch (method) {
-            case "getRaftLog" -> raftLog;
+            case "getRaftLog" -> stub;
             case "getInfo" -> info;
             case "properties" -> TIMEOUTS;
             case "getStateMachine" -> latestSnapshot;

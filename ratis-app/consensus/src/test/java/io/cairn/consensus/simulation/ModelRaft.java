@@ -32,7 +32,7 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
     private final SimulatedPeer peer;
     private final World world;
     private final Disk disk;
-    private final ModelLog log;
+    private final ModelRaftLog raftLog;
     private final Configuration configuration;
     private final Runnable elected;
 
@@ -52,11 +52,11 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
         this.peer = peer;
         this.world = peer.world;
         this.disk = peer.disk;
-        this.log = disk.log;
+        this.raftLog = disk.raftLog;
         this.configuration = world.scenario.configuration();
         this.commit = from.index() - 1;
-        if (log.next() <= commit) {
-            log.skipTo(commit);
+        if (raftLog.next() <= commit) {
+            raftLog.skipTo(commit);
         }
     }
 
@@ -67,11 +67,11 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
 
     void crash() {
         stepDown();
-        log.sync(world.random.nextLong(log.synced(), log.next()), this::synced);
-        long lost = log.next() - log.synced() - 1;
+        raftLog.sync(world.random.nextLong(raftLog.synced(), raftLog.next()), this::synced);
+        long lost = raftLog.next() - raftLog.synced() - 1;
         if (lost > 0) {
             peer.record(Event.UNSYNCED_ENTRIES_LOST, () -> Long.toString(lost));
-            log.truncate(log.synced() + 1);
+            raftLog.truncate(raftLog.synced() + 1);
         }
     }
 
@@ -136,15 +136,15 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
             throw new RefusedException(RefusedException.Reason.WRONG_TERM);
         }
         if (entry.batches().size() > 1) {
-            peer.record(Event.ENTRY_WITH_SEVERAL_BATCHES, () -> entry.batches().size() + " at " + (log.next() + 1));
+            peer.record(Event.ENTRY_WITH_SEVERAL_BATCHES, () -> entry.batches().size() + " at " + (raftLog.next() + 1));
         }
-        if (commit < log.next() - 1) {
-            peer.record(Event.ENTRIES_OVERLAP, () -> (log.next() - 1 - commit) + " before " + (log.next() + 1));
+        if (commit < raftLog.next() - 1) {
+            peer.record(Event.ENTRIES_OVERLAP, () -> (raftLog.next() - 1 - commit) + " before " + (raftLog.next() + 1));
         }
         CompletableFuture<?> applied = leading.append(LogEntryProto.newBuilder()
                 .setStateMachineLogEntry(
                         StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(bytes))));
-        entry.batches().forEach(batch -> expediteCommit(batch.origin(), log.next()));
+        entry.batches().forEach(batch -> expediteCommit(batch.origin(), raftLog.next()));
         return applied;
     }
 
@@ -185,7 +185,7 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
     }
 
     private EntryId last() {
-        LogEntryProto last = log.get(log.next() - 1);
+        LogEntryProto last = raftLog.get(raftLog.next() - 1);
         return last == null ? peer.applier.reported() : Checker.entryId(last);
     }
 
@@ -248,12 +248,12 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
 
     /** Syncs the log as it is now, after the syncs that are queued already. */
     void sync(Runnable then) {
-        LogEntryProto last = log.get(log.next() - 1);
+        LogEntryProto last = raftLog.get(raftLog.next() - 1);
         syncsEndMicros = Math.max(syncsEndMicros, world.micros())
                 + world.latency(SYNC_MICROS).toNanos() / 1000;
         peer.thread.schedule(Duration.ofNanos(1000 * (syncsEndMicros - world.micros())), () -> {
-            if (log.get(last.getIndex()) == last) {
-                log.sync(last.getIndex(), this::synced);
+            if (raftLog.get(last.getIndex()) == last) {
+                raftLog.sync(last.getIndex(), this::synced);
             }
             then.run();
         });
@@ -271,8 +271,8 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
 
     /** A peer commits only what it has synced. */
     void commitUpTo(long index) {
-        while (commit < Math.min(index, log.synced())) {
-            peer.checker.committed(peer.id, log.get(++commit), leads());
+        while (commit < Math.min(index, raftLog.synced())) {
+            peer.checker.committed(peer.id, raftLog.get(++commit), leads());
             wakeApplyThread();
         }
     }
@@ -289,7 +289,7 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
     /** Purges on the apply thread, up to what the applier reports by then. */
     void purge(Runnable then) {
         peer.later(APPLY_MICROS, () -> {
-            log.purge(peer.applier.report().index() - 1);
+            raftLog.purge(peer.applier.report().index() - 1);
             then.run();
         });
     }
@@ -305,7 +305,7 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
         applying = false;
         try {
             if (peer.applier.delivered().index() <= commit) {
-                apply(log.get(peer.applier.delivered().index()));
+                apply(raftLog.get(peer.applier.delivered().index()));
             }
         } catch (MalformedBatchException e) {
             peer.fail("apply", e);

@@ -55,7 +55,7 @@ final class ModelSnapshots {
                 () -> disk.snapshot.lastIncluded().index(), peer.raft::commitOf, peer.raft::leads, world.time);
         this.schedule = new SnapshotSchedule(world.scenario.policy(), from, randomTurns(), outgoing, world.time);
         this.fetcher = new ModelFetcher(peer);
-        PeerService.Call holds = SimulatedLogHolds.service(peer.raft, () -> disk.log.start() + 1, outgoing);
+        PeerService.Call holds = SimulatedLogHolds.service(peer.raft, () -> disk.raftLog.start() + 1, outgoing);
         peer.service.serve(
                 CallCase.HOLD,
                 request -> holds.handle(request).thenApply(granted -> {
@@ -93,9 +93,9 @@ final class ModelSnapshots {
             start();
             return;
         }
-        schedule.logMeasured((disk.log.next() - disk.log.start()) * Scenario.ENTRY_BYTES);
-        if (schedule.isLogFull()) {
-            peer.record(Event.LOG_FULL, () -> "from " + (disk.log.start() + 1) + " to " + disk.log.next());
+        schedule.raftLogMeasured((disk.raftLog.next() - disk.raftLog.start()) * Scenario.ENTRY_BYTES);
+        if (schedule.isRaftLogFull()) {
+            peer.record(Event.LOG_FULL, () -> "from " + (disk.raftLog.start() + 1) + " to " + disk.raftLog.next());
         }
         if (schedule.isDue(applied) || (wanted && schedule.isBehind(applied))) {
             int installsBefore = installs;
@@ -108,7 +108,7 @@ final class ModelSnapshots {
 
     /** Entries that are not applied yet do not count, since no snapshot can cover them. */
     private void checkBound() {
-        long entries = peer.progress.delivered().index() - disk.log.start();
+        long entries = peer.progress.delivered().index() - disk.raftLog.start();
         pollsOverLimit =
                 entries * Scenario.ENTRY_BYTES > world.scenario.policy().raftLogMaxBytes() ? pollsOverLimit + 1 : 0;
         world.check(
@@ -156,7 +156,7 @@ final class ModelSnapshots {
         }
         SnapshotPolicy policy = world.scenario.policy();
         boolean beyond = target.index() > promise.index();
-        boolean space = schedule.logBytes() + 3 * policy.segmentBytes() < policy.raftLogMaxBytes();
+        boolean space = schedule.raftLogBytes() + 3 * policy.segmentBytes() < policy.raftLogMaxBytes();
         peer.record(
                 beyond ? Event.HOLD_OVERRIDDEN : Event.PURGE_UP_TO_HOLD,
                 () -> "of p" + receiver + " at " + promise.index());
@@ -177,9 +177,9 @@ final class ModelSnapshots {
         keep(disk.incoming);
         peer.state.install(disk.incoming.contents());
         EntryId stored = peer.state.lastEntry();
-        boolean purged = stored.index() <= disk.log.start();
-        if (!purged && !RaftIds.termIndex(stored).equals(disk.log.termIndex(stored.index() - 1))) {
-            disk.log.skipTo(stored.index() - 1);
+        boolean purged = stored.index() <= disk.raftLog.start();
+        if (!purged && !RaftIds.termIndex(stored).equals(disk.raftLog.termIndex(stored.index() - 1))) {
+            disk.raftLog.skipTo(stored.index() - 1);
             keep(new Disk.Snapshot(stored, peer.state.contents()));
         }
         peer.progress.installed(disk.snapshot.lastIncluded());

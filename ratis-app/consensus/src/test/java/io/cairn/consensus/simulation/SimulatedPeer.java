@@ -114,7 +114,7 @@ final class SimulatedPeer {
                 identity,
                 new Forwarder(id, groupCommit, calls, thread, loop::wake),
                 SimulatedAdmission.of(
-                        schedule::isLogFull,
+                        schedule::isRaftLogFull,
                         raft::commit,
                         () -> progress.delivered().index(),
                         snapshots.fetcher::inProgress,

@@ -10,7 +10,7 @@ import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.peer.PeerService;
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.ChunkRequest;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerRequest.CallCase;
@@ -50,10 +50,10 @@ class FollowerTransferTest {
     Path directory;
 
     private final SimulatedTime time = new SimulatedTime();
-    private final ScriptedLog log = new ScriptedLog();
+    private final ScriptedRaft raft = new ScriptedRaft();
     private final Map<Long, Sender> senders = new HashMap<>();
     private final List<PeerRequest> requests = new CopyOnWriteArrayList<>();
-    private long logStart = 31;
+    private long raftLogStart = 31;
     private volatile long freeBytes = Long.MAX_VALUE;
 
     /** Checked for each chunk the follower sends. */
@@ -82,7 +82,7 @@ class FollowerTransferTest {
                     time,
                     new InlineScheduler(time));
             service.register(calls);
-            calls.serve(CallCase.HOLD, new HoldService(log, () -> logStart, outgoing));
+            calls.serve(CallCase.HOLD, new HoldService(raft, () -> raftLogStart, outgoing));
         }
 
         private Snapshot snapshot(long id, long lastIncluded) throws IOException {
@@ -109,11 +109,11 @@ class FollowerTransferTest {
 
     @BeforeEach
     void connect() throws IOException {
-        log.term = 5;
-        log.leader = 2;
-        log.ready = true;
-        log.commit = 60;
-        log.configuration = new Configuration(
+        raft.term = 5;
+        raft.leader = 2;
+        raft.ready = true;
+        raft.commit = 60;
+        raft.configuration = new Configuration(
                 List.of(
                         new Participant(1, "1", true),
                         new Participant(2, "2", true),
@@ -126,7 +126,7 @@ class FollowerTransferTest {
         peer = new ReceivingPeer(directory.resolve("receiver"), receiver, (what, cause) -> {}, time);
         // The files of these snapshots are no tables, so they have no blocks to check.
         var self = new SnapshotFetcher.Receiver(
-                1, "n1", log, directory.resolve("receiver/incoming"), () -> freeBytes, (files, progress) -> {});
+                1, "n1", raft, directory.resolve("receiver/incoming"), () -> freeBytes, (files, progress) -> {});
         // Everything runs on this one thread, which is also the only one to move the time.
         fetcher = peer.fetcher(self, this::carry, new ThreadScheduler("fetcher"));
     }
@@ -157,7 +157,7 @@ class FollowerTransferTest {
     }
 
     private EntryId fetchFor(long leader, long first) throws Exception {
-        return fetcher.fetch(leader, new EntryId(5, first), log.configuration).get(60, TimeUnit.SECONDS);
+        return fetcher.fetch(leader, new EntryId(5, first), raft.configuration).get(60, TimeUnit.SECONDS);
     }
 
     private List<Long> sentChunks() {
@@ -213,8 +213,8 @@ class FollowerTransferTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {41, 42})
-    void shouldFetchFromTheLeaderWhenItsLogStartsAfterTheFollowersSnapshot(long logStart) throws Exception {
-        this.logStart = logStart;
+    void shouldFetchFromTheLeaderWhenItsLogStartsAfterTheFollowersSnapshot(long raftLogStart) throws Exception {
+        this.raftLogStart = raftLogStart;
         assertEquals(new EntryId(5, 50), fetch(31));
         assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
         assertEquals(List.of(50L), senders.get(2L).holds());
@@ -230,7 +230,7 @@ class FollowerTransferTest {
 
     @Test
     void shouldNotFetchFromAFollowerWhenTheLeaderIsDeposed() throws Exception {
-        log.ready = false;
+        raft.ready = false;
         assertEquals(new EntryId(5, 50), fetch(31));
         assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
     }
@@ -238,7 +238,7 @@ class FollowerTransferTest {
     /** A leader that does not know the snapshot is committed may be a stale leader. */
     @Test
     void shouldNotFetchFromAFollowerThatIsAheadOfTheLeadersCommit() throws Exception {
-        log.commit = 39;
+        raft.commit = 39;
         assertEquals(new EntryId(5, 50), fetch(31));
         assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
     }
@@ -266,7 +266,7 @@ class FollowerTransferTest {
             }
             return third;
         };
-        pending.complete(fetcher.fetch(2, new EntryId(5, 31), log.configuration));
+        pending.complete(fetcher.fetch(2, new EntryId(5, 31), raft.configuration));
         assertEquals(new EntryId(5, 40), fetchFor(3, 31));
         assertEquals(List.of(3L, 3L, 3L, 3L, 3L), sentChunks(), "the third one twice");
         assertFilesOf(3);
@@ -320,7 +320,7 @@ class FollowerTransferTest {
     @Test
     void shouldFailWhenNoPeerCanSend() {
         senders.get(3L).term = 6;
-        log.term = 4;
+        raft.term = 4;
         assertThrows(ExecutionException.class, () -> fetch(31));
         assertEquals(List.of(), sentChunks());
     }
@@ -359,7 +359,7 @@ class FollowerTransferTest {
         fetch(31);
         fetcher.install();
         senders.get(3L).snapshot(3, 55);
-        logStart = 46;
+        raftLogStart = 46;
         assertEquals(new EntryId(5, 55), fetch(46));
         assertEquals(0, senders.get(2L).outgoing.outrunNeedMillis(), "writers wait for it");
     }

@@ -38,7 +38,7 @@ class OutrunTransferTest {
     private long commit;
 
     private long index = 1;
-    private long logBytes = 2 * RatisLog.SEGMENT_BYTES;
+    private long raftLogBytes = 2 * RatisLog.SEGMENT_BYTES;
     private boolean purged;
     private long nextEntryAt;
     private long written;
@@ -81,7 +81,7 @@ class OutrunTransferTest {
             time.advance(Duration.ofNanos(STEP_NANOS));
             write(holdNanos);
             outgoing.holds();
-            throttle.update(policy.headroomBytes(logBytes), outgoing.outrunNeedMillis());
+            throttle.update(policy.headroomBytes(raftLogBytes), outgoing.outrunNeedMillis());
         }
     }
 
@@ -90,11 +90,11 @@ class OutrunTransferTest {
         while (nextEntryAt <= now) {
             index++;
             written += ENTRY;
-            logBytes += ENTRY;
+            raftLogBytes += ENTRY;
             nextEntryAt += Math.max(ENTRY_NANOS, holdNanos.applyAsLong(ENTRY));
-            if (policy.overridesHolds(logBytes)) {
+            if (policy.overridesHolds(raftLogBytes)) {
                 purged = true;
-                logBytes = 2 * RatisLog.SEGMENT_BYTES;
+                raftLogBytes = 2 * RatisLog.SEGMENT_BYTES;
             }
         }
     }
@@ -109,14 +109,14 @@ class OutrunTransferTest {
         assertEquals(2, transfers(throttle::delayNanos));
         assertTrue(throttle.delayNanos(ENTRY) > ENTRY_NANOS, "slower, until it has caught up");
         outgoing.holds();
-        throttle.update(policy.headroomBytes(logBytes), outgoing.outrunNeedMillis());
+        throttle.update(policy.headroomBytes(raftLogBytes), outgoing.outrunNeedMillis());
         assertEquals(0, throttle.delayNanos(ENTRY), "at full speed again");
     }
 
     @Test
     void shouldNotThrottleDuringTheFirstTransfer() {
         begin(5_000_000);
-        throttle.update(policy.headroomBytes(logBytes), outgoing.outrunNeedMillis());
+        throttle.update(policy.headroomBytes(raftLogBytes), outgoing.outrunNeedMillis());
         assertEquals(0, throttle.delayNanos(ENTRY));
         assertFalse(purged);
     }

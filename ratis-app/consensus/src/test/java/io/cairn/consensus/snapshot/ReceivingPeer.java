@@ -37,13 +37,14 @@ final class ReceivingPeer implements AutoCloseable {
                 () -> 9,
                 provenance,
                 () -> snapshots.adopt(incoming).lastIncluded());
-        NoLog log = NoLog.in(directory.resolve("log"));
+        NoRaftLog raftLog = NoRaftLog.in(directory.resolve("log"));
         var policy = new SnapshotPolicy(
                 1 << 30, RatisLog.SEGMENT_BYTES, Long.MAX_VALUE, 1 << 20, 1 << 20, Duration.ofDays(1));
         var schedule =
                 new SnapshotSchedule(policy, entries.progress().lastIncluded(), new AlwaysMine(), List::of, time);
-        snapshotter = new Snapshotter(state, log, schedule, micros -> {}, failStop, time, new InlineScheduler(time));
-        control = new SnapshotAdmin(state, log, schedule, snapshotter, time);
+        snapshotter =
+                new Snapshotter(state, raftLog, schedule, micros -> {}, failStop, time, new InlineScheduler(time));
+        control = new SnapshotAdmin(state, raftLog, schedule, snapshotter, time);
     }
 
     SnapshotFetcher fetcher(SnapshotFetcher.Receiver self, PeerCalls.Transport transport, Scheduler scheduler) {

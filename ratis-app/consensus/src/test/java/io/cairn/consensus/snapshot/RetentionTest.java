@@ -33,18 +33,18 @@ class RetentionTest {
         schedule.taken(new ApplyPoint(lastIncluded, appliedBytes));
     }
 
-    private void measure(long logBytes, long heldFrom) {
+    private void measure(long raftLogBytes, long heldFrom) {
         holds = heldFrom == NO_HOLD ? List.of() : List.of(new RaftLogHolds.Hold(heldFrom, "transfer"));
-        schedule.logMeasured(logBytes);
+        schedule.raftLogMeasured(raftLogBytes);
     }
 
-    private EntryId target(long appliedIndex, long appliedBytes, long logBytes, long heldFrom) {
-        measure(logBytes, heldFrom);
+    private EntryId target(long appliedIndex, long appliedBytes, long raftLogBytes, long heldFrom) {
+        measure(raftLogBytes, heldFrom);
         return schedule.purgeTarget(new ApplyPoint(at(appliedIndex), appliedBytes));
     }
 
-    private EntryId forcedTarget(long logBytes, long heldFrom) {
-        measure(logBytes, heldFrom);
+    private EntryId forcedTarget(long raftLogBytes, long heldFrom) {
+        measure(raftLogBytes, heldFrom);
         return schedule.forcedPurgeTarget();
     }
 

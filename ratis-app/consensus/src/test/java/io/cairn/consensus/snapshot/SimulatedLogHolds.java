@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 public final class SimulatedLogHolds {
     private SimulatedLogHolds() {}
 
-    public static PeerService.Call service(RaftState log, LongSupplier firstIndex, OutgoingTransfers outgoing) {
-        return new HoldService(log, firstIndex::getAsLong, outgoing);
+    public static PeerService.Call service(RaftState raft, LongSupplier firstIndex, OutgoingTransfers outgoing) {
+        return new HoldService(raft, firstIndex::getAsLong, outgoing);
     }
 }

@@ -16,7 +16,7 @@ import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.peer.HelloClient;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerService;
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.ChunkResponse;
 import io.cairn.protocol.HelloResponse;
 import io.cairn.protocol.InitialMember;
@@ -96,7 +96,7 @@ class SnapshotTransferTest {
         var self = new SnapshotFetcher.Receiver(
                 1,
                 "n1",
-                new ScriptedLog(),
+                new ScriptedRaft(),
                 directory.resolve("follower/incoming"),
                 () -> Long.MAX_VALUE,
                 Inspection::verify);

@@ -49,7 +49,7 @@ class SnapshotterTest {
     private final List<String> stops = new ArrayList<>();
     private AppliedEntries entries;
     private SnapshotStore snapshots;
-    private LogOnDisk log;
+    private RaftLogOnDisk raftLog;
     private SnapshotSchedule schedule;
     private Snapshotter snapshotter;
     private SnapshotAdmin admin;
@@ -63,7 +63,7 @@ class SnapshotterTest {
         entries = new AppliedEntries(directory);
         entries.configuration(List.of(new Participant(1, "1", true), new Participant(2, "2", true)));
         snapshots = SnapshotStore.open(directory.resolve("snapshots"), 2);
-        log = new LogOnDisk(directory.resolve("log"), entries.progress());
+        raftLog = new RaftLogOnDisk(directory.resolve("log"), entries.progress());
     }
 
     @AfterEach
@@ -79,13 +79,13 @@ class SnapshotterTest {
         LocalState state = new LocalState(entries.store(), entries.progress(), snapshots, this::clusterId, null, null);
         snapshotter = new Snapshotter(
                 state,
-                log,
+                raftLog,
                 schedule,
                 maxDelays::add,
                 (what, cause) -> stops.add(what),
                 time,
                 new InlineScheduler(time));
-        admin = new SnapshotAdmin(state, log, schedule, snapshotter, time);
+        admin = new SnapshotAdmin(state, raftLog, schedule, snapshotter, time);
         snapshotter.start();
     }
 
@@ -204,20 +204,20 @@ class SnapshotterTest {
     @Test
     void shouldReportAFullLogUntilAPurgeFreesSpace() throws Exception {
         long applied = entries.last();
-        log.addFile(1, applied);
+        raftLog.addFile(1, applied);
         for (long i = 1; i < 7; i++) {
-            log.addFile(applied + i, applied + i);
+            raftLog.addFile(applied + i, applied + i);
         }
         start(NEVER, NEVER, NOT_TODAY);
-        assertAfterAWhile("the log is measured", () -> schedule.logBytes() == 7 * RatisLog.SEGMENT_BYTES);
-        assertFalse(schedule.isLogFull());
-        log.addFile(applied + 7, applied + 7);
-        assertAfterAWhile("writes are rejected", schedule::isLogFull);
+        assertAfterAWhile("the log is measured", () -> schedule.raftLogBytes() == 7 * RatisLog.SEGMENT_BYTES);
+        assertFalse(schedule.isRaftLogFull());
+        raftLog.addFile(applied + 7, applied + 7);
+        assertAfterAWhile("writes are rejected", schedule::isRaftLogFull);
         assertNewestAfterAWhile(0);
         entries.put();
         assertNewestAfterAWhile(applied + 1);
-        assertAfterAWhile("writes are taken again", () -> !schedule.isLogFull());
-        assertEquals(applied + 2, log.files().firstIndex(), "the log behind the snapshot is gone");
+        assertAfterAWhile("writes are taken again", () -> !schedule.isRaftLogFull());
+        assertEquals(applied + 2, raftLog.files().firstIndex(), "the log behind the snapshot is gone");
     }
 
     /** A full log admits no writes, so no other snapshot would ever become due. */
@@ -225,13 +225,13 @@ class SnapshotterTest {
     void shouldRetryAFailedPurge() throws Exception {
         long applied = entries.last();
         for (long i = 0; i < 8; i++) {
-            log.addFile(applied + i, applied + i);
+            raftLog.addFile(applied + i, applied + i);
         }
-        log.failingPurges.set(2);
+        raftLog.failingPurges.set(2);
         start(NEVER, NEVER, NOT_TODAY);
         entries.put();
 
-        assertAfterAWhile("the purge succeeds", () -> log.failingPurges.get() < 0 && !schedule.isLogFull());
+        assertAfterAWhile("the purge succeeds", () -> raftLog.failingPurges.get() < 0 && !schedule.isRaftLogFull());
         assertEquals(applied + 2, firstIndex());
     }
 
@@ -254,7 +254,7 @@ class SnapshotterTest {
         turns.mine = false;
         long applied = entries.last();
         for (long i = 0; i < 5; i++) {
-            log.addFile(applied + i, applied + i);
+            raftLog.addFile(applied + i, applied + i);
         }
         start(NEVER, 1, NOT_TODAY);
         entries.put();
@@ -266,7 +266,7 @@ class SnapshotterTest {
         turns.mine = false;
         long applied = entries.last();
         for (long i = 0; i < 8; i++) {
-            log.addFile(applied + i, applied + i);
+            raftLog.addFile(applied + i, applied + i);
         }
         start(NEVER, NEVER, NOT_TODAY);
         entries.put();
@@ -282,16 +282,16 @@ class SnapshotterTest {
         holds = List.of(new RaftLogHolds.Hold(lastIncluded, "transfer to n2: it is slow"));
         for (long i = 1; i <= 6; i++) {
             entries.put();
-            log.addFile(lastIncluded + i, lastIncluded + i);
+            raftLog.addFile(lastIncluded + i, lastIncluded + i);
         }
         admin.create().get(60, TimeUnit.SECONDS);
         assertEquals(lastIncluded + 6, newest());
-        assertEquals(lastIncluded + 1, log.files().firstIndex(), "the peer needs all behind its snapshot");
+        assertEquals(lastIncluded + 1, raftLog.files().firstIndex(), "the peer needs all behind its snapshot");
         var part = admin.explainRaftLog().get(0);
         assertEquals("transfer", part.heldBy());
         assertTrue(part.reason().startsWith("transfer to n2: it is slow"), part.reason());
-        log.addFile(lastIncluded + 7, lastIncluded + 7);
-        log.addFile(lastIncluded + 8, lastIncluded + 8);
+        raftLog.addFile(lastIncluded + 7, lastIncluded + 7);
+        raftLog.addFile(lastIncluded + 8, lastIncluded + 8);
         assertAfterAWhile("the hold is overridden", () -> firstIndex() > lastIncluded + 1);
     }
 
@@ -301,7 +301,7 @@ class SnapshotterTest {
         start(100, NEVER, NOT_TODAY);
         long held = entries.last();
         entries.put();
-        log.addFile(held + 1, held + 1);
+        raftLog.addFile(held + 1, held + 1);
         duringSnapshot = () -> {
             holds = List.of(new RaftLogHolds.Hold(held, "transfer to n2"));
             entries.put();
@@ -332,7 +332,7 @@ class SnapshotterTest {
 
     private long firstIndex() {
         try {
-            return log.files().firstIndex();
+            return raftLog.files().firstIndex();
         } catch (IOException e) {
             throw new AssertionError(e);
         }
@@ -359,10 +359,10 @@ class SnapshotterTest {
     @Test
     void shouldStopThePeerWhenTheLogIsGone() throws Exception {
         start(NEVER, NEVER, NOT_TODAY);
-        assertAfterAWhile("the log is measured", () -> schedule.logBytes() == 0);
+        assertAfterAWhile("the log is measured", () -> schedule.raftLogBytes() == 0);
         time.advance(A_WHILE);
         assertEquals(List.of(), stops);
-        log.delete();
+        raftLog.delete();
         assertAfterAWhile("the peer stops", () -> !stops.isEmpty());
         assertEquals("the Raft log was deleted under the running peer", stops.get(0));
     }

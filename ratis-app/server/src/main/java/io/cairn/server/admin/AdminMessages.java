@@ -99,7 +99,7 @@ public final class AdminMessages {
         return response.build();
     }
 
-    static ExplainRaftLogResponse log(List<SnapshotControl.SegmentStatus> parts, long maxBytes) {
+    static ExplainRaftLogResponse raftLog(List<SnapshotControl.SegmentStatus> parts, long maxBytes) {
         ExplainRaftLogResponse.Builder response =
                 ExplainRaftLogResponse.newBuilder().setMaxBytes(maxBytes);
         for (SnapshotControl.SegmentStatus part : parts) {

@@ -125,7 +125,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     public void explainRaftLog(ExplainRaftLogRequest request, StreamObserver<ExplainRaftLogResponse> call) {
         replies.respond(
                 call,
-                () -> AdminMessages.log(
+                () -> AdminMessages.raftLog(
                         snapshots.explainRaftLog(), peer.status().getRaftLogMaxBytes()));
     }
 

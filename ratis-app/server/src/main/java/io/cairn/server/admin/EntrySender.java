@@ -30,13 +30,13 @@ public final class EntrySender {
 
     private record Report(long ageMillis, long nanos) {}
 
-    private final AppliedRaftLog log;
+    private final AppliedRaftLog raftLog;
     private final LongSupplier clusterId;
     private final Clock clock;
     private volatile @Nullable Report report;
 
-    public EntrySender(AppliedRaftLog log, LongSupplier clusterId, Clock clock) {
-        this.log = log;
+    public EntrySender(AppliedRaftLog raftLog, LongSupplier clusterId, Clock clock) {
+        this.raftLog = raftLog;
         this.clusterId = clusterId;
         this.clock = clock;
     }
@@ -70,7 +70,7 @@ public final class EntrySender {
 
     private AppliedRaftLog.Page page(long firstIndex, long lastIndex) {
         try {
-            return log.read(firstIndex, lastIndex, PAGE_BYTES);
+            return raftLog.read(firstIndex, lastIndex, PAGE_BYTES);
         } catch (IOException e) {
             throw Status.DATA_LOSS
                     .withDescription("cairn: cannot read this peer's Raft log: " + e.getMessage())

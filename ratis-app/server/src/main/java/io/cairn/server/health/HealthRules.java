@@ -1,5 +1,6 @@
 package io.cairn.server.health;
 
+import com.codahale.metrics.CachedGauge;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.Checks;
@@ -12,16 +13,15 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Judges a peer's status. All thresholds are here: {@code cairn doctor} and the page print the findings, and the alerts read them
+ * Judges a peer's status. It alone has the thresholds: {@code cairn doctor} and the page print the findings, and the alerts read them
  * from a metric. Thread-safe.
- *
- * @param metrics has the size of the data and the lifetime of the certificates
  */
-public record HealthRules(MetricRegistry metrics) {
+public final class HealthRules {
     /** Of a limit: high enough to avoid false alarms, and low enough to leave time to react. */
     private static final double ALMOST = 0.8;
 
@@ -31,27 +31,41 @@ public record HealthRules(MetricRegistry metrics) {
     /** The cluster's time is sampled with a timeout of one second, and may be that far behind. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(2);
 
-    /** From then on, the peer also logs a warning. */
-    private static final int CERTIFICATE_DAYS_MIN = 14;
-
     /** One backup may fail and be retried, and a member may be down for maintenance during one check. */
     private static final int MISSED_MAX = 2;
 
     /** Outlasts an election and a restart of the schedule. */
     private static final Duration ARCHIVE_AGE_MAX = Duration.ofMinutes(1);
 
+    /** A scrape reads the gauges of all rules, and computing the status accesses the disk. */
+    private static final Duration SCRAPE_CACHE_TIME = Duration.ofMillis(200);
+
+    private final MetricRegistry metrics;
+    private final GaugeReader gauges;
+
+    /** @param metrics has the size of the data and the lifetime of the certificates */
+    public HealthRules(MetricRegistry metrics) {
+        this.metrics = metrics;
+        this.gauges = new GaugeReader(metrics);
+    }
+
     /** Adds the gauge {@code cairn_finding} for each rule, which is 1 while the status has such a finding. */
     public void register(Supplier<PeerStatusResponse> status) {
+        Gauge<List<String>> broken = new CachedGauge<>(SCRAPE_CACHE_TIME.toMillis(), TimeUnit.MILLISECONDS) {
+            @Override
+            protected List<String> loadValue() {
+                return status.get().getFindingsList().stream()
+                        .map(Finding::getRule)
+                        .toList();
+            }
+        };
         for (Rule rule : Rule.values()) {
-            Gauge<Integer> found = () -> status.get().getFindingsList().stream()
-                            .anyMatch(finding -> finding.getRule().equals(rule.label()))
-                    ? 1
-                    : 0;
+            Gauge<Integer> found = () -> broken.getValue().contains(rule.label()) ? 1 : 0;
             metrics.register(MetricName.of("cairn_finding", "rule", rule.label()), found);
         }
     }
 
-    /** The status with its findings. */
+    /** Returns the status with its findings added. */
     public PeerStatusResponse judge(PeerStatusResponse status) {
         List<Finding> findings = Stream.of(
                         lag(status),
@@ -97,8 +111,8 @@ public record HealthRules(MetricRegistry metrics) {
     }
 
     private Optional<Finding> quota() {
-        long used = (long) gauge("etcd_mvcc_db_total_size_in_use_in_bytes");
-        long quota = (long) gauge("etcd_server_quota_backend_bytes");
+        long used = gauges.usedBytes();
+        long quota = gauges.quotaBytes();
         return when(
                 quota > 0 && used > ALMOST * quota,
                 () -> Rule.QUOTA_ALMOST_USED.ofPeer(
@@ -114,10 +128,10 @@ public record HealthRules(MetricRegistry metrics) {
     }
 
     private Optional<Finding> certificate(String port) {
-        double days = gauge(MetricName.of("cairn_certificate_days_left", "port", port));
+        double days = gauges.certificateDaysLeft(port).orElse(0);
         String expiry = days < 0 ? "has expired" : "expires in " + (long) Math.ceil(days) + " d";
         return when(
-                days < CERTIFICATE_DAYS_MIN,
+                gauges.isCertificateDue(port),
                 () -> Rule.CERTIFICATE_EXPIRING.ofPeer(
                         "has a certificate that " + expiry + ", for its " + port + " port"));
     }
@@ -173,12 +187,5 @@ public record HealthRules(MetricRegistry metrics) {
 
     private static String seconds(long millis) {
         return GoDuration.format(Duration.ofMillis(millis).truncatedTo(ChronoUnit.SECONDS));
-    }
-
-    /** Not a number if there is no such gauge. */
-    private double gauge(String name) {
-        return metrics.getMetrics().get(name) instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number
-                ? number.doubleValue()
-                : Double.NaN;
     }
 }

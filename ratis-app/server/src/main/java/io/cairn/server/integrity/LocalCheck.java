@@ -84,7 +84,7 @@ final class LocalCheck {
         hashed = true;
         // Before the snapshots, which share tables with the store.
         activity = "reading its tables";
-        store.verify(throttle);
+        store.tables().verify(throttle);
         activity = "reading its snapshots";
         try {
             return new Reading(hash, snapshots.verify(throttle));

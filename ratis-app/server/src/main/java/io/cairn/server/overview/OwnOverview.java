@@ -1,12 +1,12 @@
 package io.cairn.server.overview;
 
-import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.CallDurations;
 import io.cairn.api.admin.PeerOverview;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.consensus.metrics.BucketTimer;
 import io.cairn.consensus.metrics.MetricName;
+import io.cairn.server.health.GaugeReader;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,26 +40,18 @@ public final class OwnOverview implements Supplier<PeerOverview> {
 
     @Override
     public PeerOverview get() {
+        GaugeReader gauges = new GaugeReader(registry);
         PeerOverview.Builder overview = PeerOverview.newBuilder()
                 .setStatus(status.get())
-                .setDbInUseBytes((long) gauge("etcd_mvcc_db_total_size_in_use_in_bytes", 0))
-                .setDbMaxBytes((long) gauge("etcd_server_quota_backend_bytes", 0))
+                .setDbInUseBytes(gauges.usedBytes())
+                .setDbMaxBytes(gauges.quotaBytes())
                 .setUptimeMs(ManagementFactory.getRuntimeMXBean().getUptime())
                 .setReads(durations(READS))
                 .setWrites(durations(WRITES));
         for (String port : PORTS) {
-            double days = gauge(MetricName.of("cairn_certificate_days_left", "port", port), Double.NaN);
-            if (!Double.isNaN(days)) {
-                overview.putCertificateDaysLeft(port, days);
-            }
+            gauges.certificateDaysLeft(port).ifPresent(days -> overview.putCertificateDaysLeft(port, days));
         }
         return overview.build();
-    }
-
-    private double gauge(String name, double otherwise) {
-        return registry.getMetrics().get(name) instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number
-                ? number.doubleValue()
-                : otherwise;
     }
 
     /** The latencies of these unary methods together; empty if none is served yet. All have the same buckets. */

@@ -54,7 +54,7 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
 
     /** Like {@link #defragment}, but only for the logs and the state machine. */
     CompletableFuture<Void> defragmentUserData() {
-        return submit(() -> rewrite(store::defragmentUserData));
+        return submit(() -> rewrite(store.tables()::defragmentUserData));
     }
 
     private CompletableFuture<Void> submit(Runnable task) {
@@ -70,12 +70,12 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
 
     private void rewriteAll() {
         long start = System.nanoTime();
-        long before = store.bytesOnDisk();
+        long before = store.tables().bytesOnDisk();
         publishNewView();
-        rewrite(store::defragment);
+        rewrite(store.tables()::defragment);
         LOG.info(
                 "defragmented: {} bytes, {} before, in {} ms",
-                store.bytesOnDisk(),
+                store.tables().bytesOnDisk(),
                 before,
                 (System.nanoTime() - start) / 1_000_000);
     }

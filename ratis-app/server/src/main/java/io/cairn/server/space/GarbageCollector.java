@@ -60,7 +60,7 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
                 dropAbandoned();
                 boolean counting = countAhead();
                 int waiters = waiting.size();
-                boolean clean = store.collectGarbage(BATCH_ROWS, delivered) == 0;
+                boolean clean = store.tables().collectGarbage(BATCH_ROWS, delivered) == 0;
                 for (int i = 0; clean && i < waiters; i++) {
                     Waiter waiter = waiting.poll();
                     if (waiter != null) {

@@ -6,16 +6,16 @@ import io.cairn.store.Store;
 record LiveSize(Store store) implements StoreSize {
     @Override
     public long bytes() {
-        return store.bytes();
+        return store.tables().bytes();
     }
 
     @Override
     public long bytesInUse() {
-        return store.bytesInUse();
+        return store.tables().bytesInUse();
     }
 
     @Override
     public long bytesOnDisk() {
-        return store.bytesOnDisk();
+        return store.tables().bytesOnDisk();
     }
 }

@@ -38,7 +38,7 @@ final class Reclaimer implements AutoCloseable {
 
     private void poll() {
         long live = replicated.store().usage().bytes();
-        long tables = replicated.store().userDataBytesOnDisk();
+        long tables = replicated.store().tables().userDataBytesOnDisk();
         DiskHeadroom disk = replicated.consensus().replica().disk();
         if (rule.isDue(live, tables, disk.isLow())
                 && System.nanoTime() - nextNanos >= 0

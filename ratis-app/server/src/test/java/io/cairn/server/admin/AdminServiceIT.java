@@ -207,10 +207,10 @@ class AdminServiceIT {
                 .getSnapshots(0);
         assertEquals(80, snapshot.getIndex());
         assertEquals(3, snapshot.getTerm());
-        ExplainRaftLogResponse log = server.admin().explainRaftLog(ExplainRaftLogRequest.getDefaultInstance());
-        assertEquals(2000, log.getMaxBytes());
-        assertEquals("open", log.getParts(0).getHeldBy());
-        assertEquals("being written", log.getParts(0).getWhy());
-        assertEquals(81, log.getParts(0).getExtent().getFirstIndex());
+        ExplainRaftLogResponse raftLog = server.admin().explainRaftLog(ExplainRaftLogRequest.getDefaultInstance());
+        assertEquals(2000, raftLog.getMaxBytes());
+        assertEquals("open", raftLog.getParts(0).getHeldBy());
+        assertEquals("being written", raftLog.getParts(0).getWhy());
+        assertEquals(81, raftLog.getParts(0).getExtent().getFirstIndex());
     }
 }

@@ -3,21 +3,17 @@ package io.cairn.server.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.testkit.RealEtcd;
+import io.cairn.testkit.RequiresEtcd;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@EnabledIfSystemProperty(
-        named = RealEtcd.BIN,
-        matches = ".+",
-        disabledReason = "SKIPPED: the flags of etcd were not read; pass -Dcairn.etcd.bin=<directory>")
+@RequiresEtcd
 @Timeout(120)
 class EtcdFlagsIT {
     private static final Pattern FLAG = Pattern.compile("(?m)^\\s+--([a-z][a-z0-9-]+)");

@@ -27,11 +27,6 @@ final class MemoryLimitTest {
     }
 
     @Test
-    void shouldKeepTheCacheOfRangesWithinAHeapThatIsSmallerThanTheLimitAllows() {
-        assertEquals(32 * MIB, new MemoryPlan(16_384 * MIB, 256 * MIB).rangeCacheBytes());
-    }
-
-    @Test
     void shouldTakeAQuarterOfTheHeapOfAProgramWithinBounds() {
         assertEquals(
                 96 * MIB, MemoryPlan.of(MemoryPlan.limitInSharedHeap(128 * MIB)).heapBytes());

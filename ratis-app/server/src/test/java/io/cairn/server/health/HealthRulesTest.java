@@ -58,8 +58,9 @@ class HealthRulesTest {
     }
 
     @Test
-    void shouldFindACertificateThatExpiresWithinTwoWeeks() {
-        gauge(MetricName.of("cairn_certificate_days_left", "port", "client"), 14);
+    void shouldFindACertificateThatIsDueForRenewal() {
+        gauge(MetricName.of("cairn_certificate_due", "port", "peer"), 1);
+        gauge(MetricName.of("cairn_certificate_days_left", "port", "client"), 0.5);
         gauge(MetricName.of("cairn_certificate_days_left", "port", "peer"), 12.5);
         assertThat(problems()).containsExactly("has a certificate that expires in 13 d, for its peer port");
     }

@@ -68,6 +68,7 @@ import io.cairn.api.etcd.election.ResignRequest;
 import io.cairn.api.etcd.lock.LockGrpc;
 import io.cairn.api.etcd.lock.LockRequest;
 import io.cairn.api.etcd.lock.UnlockRequest;
+import io.cairn.testkit.RequiresEtcd;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -88,7 +89,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,7 +99,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @RequiresEtcd
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("slow")
 class AccessIT {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final long LEASE_OF_ROOT = 71;

@@ -7,20 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.api.etcd.AlarmRequest;
 import io.cairn.api.etcd.AlarmType;
 import io.cairn.testkit.Etcdctl;
+import io.cairn.testkit.RequiresEtcd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Like {@link EtcdctlIT}, for administration: members, alarms, snapshots, users. */
 @RequiresEtcd
-@Tag("slow")
 class EtcdctlAdminIT extends WithEtcdctl {
     private static final int SHA_256_BYTES = 32;
     private static final int PAYLOAD_UNIT_BYTES = 512;

@@ -8,6 +8,7 @@ import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Etcdctl;
+import io.cairn.testkit.RequiresEtcd;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,13 +16,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real etcdctl against three Cairn peers: multi-member commands must print what they do for etcd. */
 @RequiresEtcd
-@Tag("slow")
 class EtcdctlClusterIT {
     @TempDir
     static Path directory;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Etcdctl;
+import io.cairn.testkit.RequiresEtcd;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Etcdctl;
+import io.cairn.testkit.RequiresEtcd;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -13,14 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Like {@link EtcdctlIT}, for long-running commands that wait for other clients or follow their changes. */
 @RequiresEtcd
-@Tag("slow")
 class EtcdctlSessionsIT extends WithEtcdctl {
 
     /** The only way to see that a command stays blocked is to wait. */

@@ -9,6 +9,7 @@ import io.cairn.api.etcd.CompactionRequest;
 import io.cairn.api.etcd.DeleteRangeRequest;
 import io.cairn.conformance.CaseFile.Case;
 import io.cairn.conformance.ServerPair.Exchange;
+import io.cairn.testkit.RequiresEtcd;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,6 +12,7 @@ import io.cairn.api.etcd.LeaseTimeToLiveRequest;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
 import io.cairn.conformance.ServerPair.Exchange;
+import io.cairn.testkit.RequiresEtcd;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

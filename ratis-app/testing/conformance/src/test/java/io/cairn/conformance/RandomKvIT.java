@@ -2,9 +2,9 @@ package io.cairn.conformance;
 
 import io.cairn.api.etcd.CompactionRequest;
 import io.cairn.api.etcd.HashKVRequest;
+import io.cairn.testkit.RequiresEtcd;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +21,6 @@ class RandomKvIT {
 
     /** Kept at this length: etcd 3.7.4 may crash after some ten thousand requests. */
     @Test
-    @Tag("slow")
     void shouldRespondLikeEtcdInALongRun(@TempDir Path directory) {
         compare(1, 6_000, directory);
     }

@@ -3,8 +3,8 @@ package io.cairn.conformance;
 import com.google.protobuf.ByteString;
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.api.etcd.WatchCreateRequest;
+import io.cairn.testkit.RequiresEtcd;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * invalid. etcd and Cairn must both deliver exactly the events that occurred.
  */
 @RequiresEtcd
-@Tag("slow")
 class RandomWatchIT {
     private static final int REQUESTS_PER_ROUND = 40;
 

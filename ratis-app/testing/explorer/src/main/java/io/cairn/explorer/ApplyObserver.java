@@ -11,7 +11,7 @@ import java.util.List;
  * Checks a peer's configuration with every write that it applies. Polling would miss a wrong one that the next election
  * replaces, and would see the old one of a Ratis that is closed for an install.
  */
-record ApplyObserver(String peer, ReplicatedStore replicated, ObservedLog observed, Observations observations)
+record ApplyObserver(String peer, ReplicatedStore replicated, ObservedRaftLog observed, Observations observations)
         implements Consensus.Listener {
     @Override
     public void applied(long index, List<BatchResult> batches) {

@@ -26,7 +26,7 @@ final class ExploredCluster implements AutoCloseable {
     private final PortBlock ports;
     private final Observations observations;
     private final Links links = new Links();
-    private final ObservedLog observed;
+    private final ObservedRaftLog observed;
     private final ProxyNetwork network;
     private final Map<String, ExploredPeer> peers = new LinkedHashMap<>();
     private final List<ExploredPeer> founders = new ArrayList<>();
@@ -37,7 +37,7 @@ final class ExploredCluster implements AutoCloseable {
         this.directory = directory;
         this.ports = ports;
         this.observations = observations;
-        observed = new ObservedLog(observations);
+        observed = new ObservedRaftLog(observations);
         network = new ProxyNetwork(ports, links, observed);
     }
 
@@ -45,7 +45,7 @@ final class ExploredCluster implements AutoCloseable {
         return links;
     }
 
-    ObservedLog observed() {
+    ObservedRaftLog observed() {
         return observed;
     }
 

@@ -39,7 +39,7 @@ final class ExploredPeer {
     private final PeerDisk disk;
     private final PortBlock ports;
     private final ProxyNetwork network;
-    private final ObservedLog observed;
+    private final ObservedRaftLog observed;
     private final Observations observations;
     private CompletableFuture<Stop> stop = new CompletableFuture<>();
     private @Nullable Peer peer;
@@ -52,7 +52,7 @@ final class ExploredPeer {
             Path directory,
             PortBlock ports,
             ProxyNetwork network,
-            ObservedLog observed,
+            ObservedRaftLog observed,
             Observations observations) {
         this.name = name;
         this.disk = new PeerDisk(directory.resolve(name));
@@ -185,6 +185,6 @@ final class ExploredPeer {
         }
         Await.until(name + " has let go of its files", stopping.store()::isReleased);
         // Now, because the next start may discard a log that contradicts the snapshot.
-        observed.checkFiles(name, disk.log(clusterId, applied), applied);
+        observed.checkFiles(name, disk.raftLog(clusterId, applied), applied);
     }
 }

@@ -116,7 +116,7 @@ final class Links {
 
     /** Like {@link #carry}, for a request with entries. */
     synchronized CompletableFuture<Void> carryEntries(
-            String from, String to, List<ObservedLog.Sent> entries, ScheduledExecutorService timer) {
+            String from, String to, List<ObservedRaftLog.Sent> entries, ScheduledExecutorService timer) {
         Interruption planned = interruption;
         if (planned != null && !isCut(from) && hasConfiguration(entries, planned.joint())) {
             holdEntries(from);
@@ -131,8 +131,8 @@ final class Links {
     }
 
     /** Each new leader also writes a stable configuration, so only one that follows a joint one is final. */
-    private boolean hasConfiguration(List<ObservedLog.Sent> entries, boolean joint) {
-        for (ObservedLog.Sent entry : entries) {
+    private boolean hasConfiguration(List<ObservedRaftLog.Sent> entries, boolean joint) {
+        for (ObservedRaftLog.Sent entry : entries) {
             Configuration configuration = entry.configuration();
             if (configuration != null) {
                 sawJoint |= !configuration.isStable();

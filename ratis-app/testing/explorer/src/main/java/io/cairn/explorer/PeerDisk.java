@@ -64,7 +64,7 @@ record PeerDisk(Path directory) {
         Files.move(copy(), directory);
     }
 
-    RaftLogContents log(long clusterId, long applied) {
+    RaftLogContents raftLog(long clusterId, long applied) {
         try {
             return RatisLog.files(directory.resolve("raft"), clusterId).read(applied, null);
         } catch (IOException e) {

@@ -39,10 +39,10 @@ final class PeerMessages {
         return RaftIds.id(RaftPeerId.valueOf(header.getRequestorId()));
     }
 
-    static ObservedLog.Append append(String leader, byte[] bytes) throws IOException {
+    static ObservedRaftLog.Append append(String leader, byte[] bytes) throws IOException {
         AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(bytes);
         TermIndexProto previous = request.getPreviousLog();
-        return new ObservedLog.Append(
+        return new ObservedRaftLog.Append(
                 leader,
                 request.getLeaderTerm(),
                 request.hasPreviousLog() ? RaftIds.entryId(previous.getTerm(), previous.getIndex()) : EntryId.START,
@@ -50,8 +50,8 @@ final class PeerMessages {
                 request.getLeaderCommit() + 1);
     }
 
-    private static ObservedLog.Sent entry(LogEntryProto entry) {
-        return new ObservedLog.Sent(
+    private static ObservedRaftLog.Sent entry(LogEntryProto entry) {
+        return new ObservedRaftLog.Sent(
                 RaftIds.entryId(entry.getTerm(), entry.getIndex()),
                 entry.toByteString().hashCode(),
                 entry.hasConfigurationEntry() ? RaftIds.configuration(entry.getConfigurationEntry()) : null);

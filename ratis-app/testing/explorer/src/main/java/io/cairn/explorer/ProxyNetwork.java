@@ -26,13 +26,13 @@ final class ProxyNetwork implements AutoCloseable {
 
     private final PortBlock ports;
     private final Links links;
-    private final ObservedLog observed;
+    private final ObservedRaftLog observed;
     private final Map<Long, String> names = new ConcurrentHashMap<>();
     private final Map<String, PeerPort> proxies = new ConcurrentHashMap<>();
     /** By sender, so that a receiver sees the connections of a crashed peer close. */
     private final Map<String, PeerTransport> transports = new ConcurrentHashMap<>();
 
-    ProxyNetwork(PortBlock ports, Links links, ObservedLog observed) {
+    ProxyNetwork(PortBlock ports, Links links, ObservedRaftLog observed) {
         this.ports = ports;
         this.links = links;
         this.observed = observed;
@@ -86,7 +86,7 @@ final class ProxyNetwork implements AutoCloseable {
         CompletableFuture<byte[]> response;
         if (method == RpcMethod.APPEND_ENTRIES || method == RpcMethod.HEARTBEAT) {
             // The id tells a wiped peer from its predecessor.
-            ObservedLog.Append append = PeerMessages.append(from + "/" + Long.toHexString(sender), request);
+            ObservedRaftLog.Append append = PeerMessages.append(from + "/" + Long.toHexString(sender), request);
             observed.sent(append);
             links.leads(from);
             CompletableFuture<Void> arrival = method == RpcMethod.HEARTBEAT
@@ -100,7 +100,7 @@ final class ProxyNetwork implements AutoCloseable {
                 bytes -> links.carry(to, from, transport.thread()).thenApply(arrived -> bytes));
     }
 
-    private byte[] observe(ObservedLog.Append append, byte[] response) {
+    private byte[] observe(ObservedRaftLog.Append append, byte[] response) {
         if (PeerMessages.isAccepted(response)) {
             observed.accepted(append);
         }

@@ -19,7 +19,7 @@ class ObservedLogTest {
     private static final Configuration JOINT = new Configuration(FOUR.current(), THREE.current());
 
     private final Observations observations = new Observations();
-    private final ObservedLog log = new ObservedLog(observations);
+    private final ObservedRaftLog raftLog = new ObservedRaftLog(observations);
 
     @Test
     void shouldReportTwoLeadersOfOneTerm() {
@@ -31,13 +31,13 @@ class ObservedLogTest {
     @Test
     void shouldReportTwoContentsOfOneEntry() {
         append("n1", 1, 0, entry(1, 1));
-        append("n1", 1, 0, new ObservedLog.Sent(new EntryId(1, 1), 7, null));
+        append("n1", 1, 0, new ObservedRaftLog.Sent(new EntryId(1, 1), 7, null));
         expectViolation("another content");
     }
 
     @Test
     void shouldReportALaterLeaderThatContradictsACommittedEntry() {
-        log.accepted(append("n2", 2, 1, entry(2, 1)));
+        raftLog.accepted(append("n2", 2, 1, entry(2, 1)));
         append("n1", 1, 0, entry(1, 1));
         assertEquals(List.of(), observations.violations(), "a deposed leader may");
         append("n1", 3, 0, entry(1, 1));
@@ -46,48 +46,49 @@ class ObservedLogTest {
 
     @Test
     void shouldReportTwoLeadersThatCommit() {
-        log.accepted(append("n2", 2, 1, entry(2, 1)));
-        log.accepted(append("n1", 1, 1, entry(1, 1)));
+        raftLog.accepted(append("n2", 2, 1, entry(2, 1)));
+        raftLog.accepted(append("n1", 1, 1, entry(1, 1)));
         expectViolation("n1 commits");
     }
 
     @Test
     void shouldReportAFileThatContradictsWhatItsPeerHasApplied() {
-        log.accepted(append("n2", 2, 2, entry(2, 1), entry(2, 2)));
+        raftLog.accepted(append("n2", 2, 2, entry(2, 1), entry(2, 2)));
         RaftLogContents files = new RaftLogContents(1, new EntryId(2, 2), new TreeMap<>(Map.of(1L, 1L, 2L, 2L)), null);
-        log.checkFiles("n1", files, 2);
+        raftLog.checkFiles("n1", files, 2);
         expectViolation("n1 keeps");
     }
 
     @Test
     void shouldReportAConfigurationOlderThanThatOfTheStore() {
         append("n1", 1, 0, entry(1, THREE), entry(2, JOINT), entry(3, FOUR));
-        log.checkConfiguration("n2", FOUR, THREE, 1);
+        raftLog.checkConfiguration("n2", FOUR, THREE, 1);
         assertEquals(List.of(), observations.violations(), "a newer one is normal");
-        log.checkConfiguration("n2", THREE, FOUR, 3);
+        raftLog.checkConfiguration("n2", THREE, FOUR, 3);
         expectViolation("old configuration");
     }
 
     @Test
     void shouldKeepAConfigurationInForceUntilTheNextIsCommitted() {
-        log.accepted(append("n1", 1, 1, entry(1, THREE), entry(2, JOINT)));
-        assertEquals(List.of(THREE, JOINT), log.configurationsInForce());
-        log.accepted(append("n1", 1, 2, entry(1, THREE), entry(2, JOINT)));
-        assertEquals(List.of(JOINT), log.configurationsInForce());
+        raftLog.accepted(append("n1", 1, 1, entry(1, THREE), entry(2, JOINT)));
+        assertEquals(List.of(THREE, JOINT), raftLog.configurationsInForce());
+        raftLog.accepted(append("n1", 1, 2, entry(1, THREE), entry(2, JOINT)));
+        assertEquals(List.of(JOINT), raftLog.configurationsInForce());
     }
 
-    private ObservedLog.Append append(String leader, long term, long commit, ObservedLog.Sent... entries) {
-        ObservedLog.Append append = new ObservedLog.Append(leader, term, EntryId.START, List.of(entries), commit);
-        log.sent(append);
+    private ObservedRaftLog.Append append(String leader, long term, long commit, ObservedRaftLog.Sent... entries) {
+        ObservedRaftLog.Append append =
+                new ObservedRaftLog.Append(leader, term, EntryId.START, List.of(entries), commit);
+        raftLog.sent(append);
         return append;
     }
 
-    private static ObservedLog.Sent entry(long term, long index) {
-        return new ObservedLog.Sent(new EntryId(term, index), 0, null);
+    private static ObservedRaftLog.Sent entry(long term, long index) {
+        return new ObservedRaftLog.Sent(new EntryId(term, index), 0, null);
     }
 
-    private static ObservedLog.Sent entry(long index, Configuration configuration) {
-        return new ObservedLog.Sent(new EntryId(1, index), 0, configuration);
+    private static ObservedRaftLog.Sent entry(long index, Configuration configuration) {
+        return new ObservedRaftLog.Sent(new EntryId(1, index), 0, configuration);
     }
 
     private static Configuration voters(long... ids) {

@@ -194,7 +194,8 @@ class ArchitectureTest {
     @Test
     void shouldKeepGrpcInsideTheClientPort() {
         noClasses()
-                .that(outside("io.cairn.server.."))
+                .that(outside(SERVICES)
+                        .and(outside("io.cairn.server", "io.cairn.server.port..", "io.cairn.server.rpc")))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.grpc..")
@@ -264,6 +265,7 @@ class ArchitectureTest {
 
     @Test
     void shouldHaveNoCyclesBetweenPackages() {
+        slices().matching("io.cairn.store.(*)..").should().beFreeOfCycles().check(all);
         slices().matching("io.cairn.server.(*)..").should().beFreeOfCycles().check(all);
         slices().matching("io.cairn.server.etcd.(*)..")
                 .should()

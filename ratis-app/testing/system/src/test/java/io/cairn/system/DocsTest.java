@@ -1,5 +1,6 @@
 package io.cairn.system;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -50,6 +51,16 @@ class DocsTest {
                     .forEach(name -> unknown.add(page.getFileName() + ": " + name));
         }
         assertEquals(List.of(), unknown);
+    }
+
+    @Test
+    void shouldNameTheOptionalDependenciesOfTheTools() throws IOException {
+        Pattern optional = Pattern.compile("<artifactId>([^<]+)</artifactId>\\s*<optional>true");
+        List<String> artifacts = matches(optional, Files.readString(Checkout.ROOT.resolve("ratis-app/tools/pom.xml")));
+
+        assertThat(Checkout.ROOT.resolve("docs/tools.md"))
+                .content()
+                .contains(artifacts.stream().map(name -> name + "`").toList());
     }
 
     @Test

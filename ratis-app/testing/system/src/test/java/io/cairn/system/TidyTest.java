@@ -119,8 +119,8 @@ class TidyTest {
     /** BackupWriter syncs a channel that it has appended to; the test kit cannot depend on cairn-common. */
     @Test
     void shouldSyncRenameAndDeleteTreesOnlyInDurableFiles() throws IOException {
-        Pattern byHand = Pattern.compile(
-                "\\.force\\((true|false)|getFD\\(|OpenOption.D?SYNC|ATOMIC_MOVE|sorted\\(Comparator.reverseOrder");
+        Pattern byHand =
+                Pattern.compile("\\.force\\(|getFD\\(|OpenOption.D?SYNC|ATOMIC_MOVE|sorted\\(Comparator.reverseOrder");
         assertEquals(
                 Set.of("DurableFiles.java", "BackupWriter.java", "Directories.java"),
                 Set.copyOf(

@@ -23,7 +23,10 @@ public final class LiveCredentials implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
     /** Tools renew certificates earlier than this, so an operator should investigate. */
-    private static final Duration WARN_BEFORE_EXPIRY = Duration.ofDays(14);
+    private static final Duration DUE_BEFORE_EXPIRY = Duration.ofDays(14);
+
+    /** Tools renew a short-lived certificate when a half or a third of its lifetime is left, so a quarter means that they failed. */
+    private static final int DUE_FRACTION = 4;
 
     private static final Duration WARN_INTERVAL = Duration.ofDays(1);
 
@@ -89,6 +92,18 @@ public final class LiveCredentials implements AutoCloseable {
         return (double) left.toSeconds() / Duration.ofDays(1).toSeconds();
     }
 
+    /** Whether a certificate of the port's own chain should have been renewed by now. */
+    public boolean isDueForRenewal(Instant now) {
+        return current.chain().stream().map(LiveCredentials::renewalTime).anyMatch(now::isAfter);
+    }
+
+    private static Instant renewalTime(X509Certificate certificate) {
+        Instant expiry = certificate.getNotAfter().toInstant();
+        Duration share =
+                Duration.between(certificate.getNotBefore().toInstant(), expiry).dividedBy(DUE_FRACTION);
+        return expiry.minus(share.compareTo(DUE_BEFORE_EXPIRY) < 0 ? share : DUE_BEFORE_EXPIRY);
+    }
+
     private Instant expiry() {
         // An issuer may expire first, which invalidates the chain.
         return current.chain().stream()
@@ -145,7 +160,7 @@ public final class LiveCredentials implements AutoCloseable {
         if (!warned.isBefore(now.minus(WARN_INTERVAL))) {
             return;
         }
-        if (expiry().isBefore(now.plus(WARN_BEFORE_EXPIRY))) {
+        if (isDueForRenewal(now)) {
             LOG.warn(
                     "the certificate of the {} port, {}, expires at {}: renew it", port, files.certificate(), expiry());
             warned = now;

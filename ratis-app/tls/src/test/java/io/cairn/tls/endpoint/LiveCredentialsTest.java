@@ -1,6 +1,7 @@
 package io.cairn.tls.endpoint;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,14 @@ class LiveCredentialsTest {
             live.poll();
             assertTrue(live.reloadError().endsWith("ca.pem: no such file"));
             assertEquals(next.certificate(), live.current().chain().get(0));
+        }
+    }
+
+    @Test
+    void shouldFindAShortLivedCertificateDueOnlyInTheLastQuarterOfItsLifetime() throws Exception {
+        try (LiveCredentials live = LiveCredentials.open("client", certificates.withClientCertificates(false))) {
+            assertFalse(live.isDueForRenewal(Instant.now().plus(Duration.ofDays(22))));
+            assertTrue(live.isDueForRenewal(Instant.now().plus(Duration.ofDays(23))));
         }
     }
 

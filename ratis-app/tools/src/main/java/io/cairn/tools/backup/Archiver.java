@@ -116,7 +116,7 @@ final class Archiver implements BackupLoop.Archiving {
         long backup = newest.map(StoredBackup::index).orElse(0L);
         long restorable = newest.isEmpty()
                 ? 0
-                : endOfLog(backups.archive(end.clusterId()), backup).index();
+                : endOfArchive(backups.archive(end.clusterId()), backup).index();
         backedUp(end.clusterId(), backup);
         if (restorable < end.index()) {
             String cause = newest.isEmpty() ? "no backup is left" : "a file that they need is missing or damaged";
@@ -126,7 +126,7 @@ final class Archiver implements BackupLoop.Archiving {
         }
     }
 
-    private static Point endOfLog(Archive archive, long backup) throws IOException {
+    private static Point endOfArchive(Archive archive, long backup) throws IOException {
         return archive.after(backup, file -> false).stream()
                 .map(Point::after)
                 .reduce(new Point(backup, 0, Instant.EPOCH), Point::max);
@@ -209,7 +209,7 @@ final class Archiver implements BackupLoop.Archiving {
     private void resume(long clusterId) throws IOException {
         Optional<StoredBackup> newest = BackupInventory.of(store, clusterId).newest();
         long backup = newest.map(StoredBackup::index).orElse(0L);
-        Point end = endOfLog(store.archive(clusterId), backup);
+        Point end = endOfArchive(store.archive(clusterId), backup);
         pending = CommittedEntries.newBuilder()
                 .setClusterId(clusterId)
                 .setFirstIndex(end.index() + 1)

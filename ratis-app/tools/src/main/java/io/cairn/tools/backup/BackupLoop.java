@@ -233,7 +233,7 @@ final class BackupLoop {
         List<StoredBackup> outdated = new ArrayList<>(outdated(backups));
         List<RestorableRange> ranges =
                 RestorableRange.of(target, backups.goodSince(now().minus(RANGE_KEPT_FOR)), damaged -> {}).stream()
-                        .filter(range -> range.hasLog() && outdated.containsAll(range.backups()))
+                        .filter(range -> range.hasArchive() && outdated.containsAll(range.backups()))
                         .toList();
         for (RestorableRange range : ranges.subList(Math.max(0, ranges.size() - KEPT_RANGES_MAX), ranges.size())) {
             outdated.remove(range.backups().get(0));

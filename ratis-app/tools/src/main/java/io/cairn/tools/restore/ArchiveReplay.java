@@ -125,7 +125,7 @@ record ArchiveReplay(Source source, long files, long lastRevision, long lastMill
     private static void collectGarbage(Store store) {
         int examined;
         do {
-            examined = store.collectGarbage(COLLECTED_ROWS);
+            examined = store.tables().collectGarbage(COLLECTED_ROWS);
         } while (examined > 0);
     }
 }

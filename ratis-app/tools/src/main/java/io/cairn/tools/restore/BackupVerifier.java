@@ -34,13 +34,13 @@ public record BackupVerifier(Staging staging, ToolListener listener) {
         if (S3Address.is(source)) {
             try (BackupStore store = BackupStore.open(source)) {
                 Scrub.recordIntact(store, name);
-                verifyLog(store, name);
+                verifyArchive(store, name);
             }
             return verified.named(S3Address.parse(source) + name);
         }
         Path root = DurableFiles.parent(local);
         if (Files.isDirectory(root.resolve(Archive.ROOT))) {
-            verifyLog(new DirectoryBackups(root), name);
+            verifyArchive(new DirectoryBackups(root), name);
         }
         return verified;
     }
@@ -52,7 +52,7 @@ public record BackupVerifier(Staging staging, ToolListener listener) {
         }
     }
 
-    private static void verifyLog(BackupStore store, String name) throws IOException {
+    private static void verifyArchive(BackupStore store, String name) throws IOException {
         List<StoredBackup> all = store.list();
         Optional<StoredBackup> backup = BackupStore.named(all, name);
         Optional<Long> clusterId = backup.flatMap(StoredBackup::clusterId);

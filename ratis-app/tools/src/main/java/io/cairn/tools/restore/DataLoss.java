@@ -29,7 +29,7 @@ final class DataLoss {
     static String ofChoice(Survivors survivors, Survivor mostAdvanced, Survivor chosen) throws IOException {
         long common = survivors.common(mostAdvanced, chosen);
         CommandCounter counter = new CommandCounter(common);
-        mostAdvanced.readLog(counter);
+        mostAdvanced.readRaftLog(counter);
         return survivors.missingEntries(chosen) + " entries that "
                 + mostAdvanced.directory().path() + " has and "
                 + chosen.directory().path() + " has not, from " + (common + 1) + " to "

@@ -12,7 +12,7 @@ import java.util.Locale;
  * @param term the last one that the peer stored
  * @param unsettled entries that may or may not have been acknowledged
  * @param lacks entries of the most advanced directory that this one does not have
- * @param logLost whether the peer may have acknowledged entries that its Raft log no longer has
+ * @param raftLogLost whether the peer may have acknowledged entries that its Raft log no longer has
  * @param usable whether a cluster can be recovered from it
  * @param problems what cannot be read, each in one line
  */
@@ -24,7 +24,7 @@ public record DirectoryReport(
         Extent extent,
         long unsettled,
         long lacks,
-        boolean logLost,
+        boolean raftLogLost,
         boolean usable,
         List<String> problems) {
     public record Peer(String name, long memberId, long clusterId) {}
@@ -48,13 +48,13 @@ public record DirectoryReport(
                 new Extent(
                         one.end().term(),
                         one.end().index(),
-                        one.log().first(),
+                        one.raftLog().first(),
                         one.state().lastEntry().index(),
                         one.snapshotIndex(),
                         one.state().revision()),
                 Math.max(0, one.end().index() - all.committedIndex()),
                 one.isUsable() ? all.missingEntries(one) : 0,
-                one.hasLostLog(),
+                one.hasLostRaftLog(),
                 one.isUsable(),
                 one.problems());
     }

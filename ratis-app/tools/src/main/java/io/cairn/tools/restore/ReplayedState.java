@@ -45,7 +45,7 @@ record ReplayedState(Snapshot snapshot, Instant time) implements StoreFiles {
         listener.progress("applying the Raft log of " + from.name(), 0, 1);
         try (Store store = open(directory, machine)) {
             if (from.isContiguous()) {
-                from.readLog(new Replay(store, from.end()));
+                from.readRaftLog(new Replay(store, from.end()));
             }
             listener.progress("saving the state", 0, 1);
             return write(store, scratch, from.directory().identity().clusterId());
@@ -54,7 +54,7 @@ record ReplayedState(Snapshot snapshot, Instant time) implements StoreFiles {
 
     /** @param scratch does not exist yet; the caller deletes it */
     static ReplayedState of(
-            SavedBackup from, ArchiveReplay log, @Nullable Supervisor machine, Path scratch, ToolListener listener)
+            SavedBackup from, ArchiveReplay archive, @Nullable Supervisor machine, Path scratch, ToolListener listener)
             throws IOException {
         Path directory = OwnerOnly.create(scratch).resolve("store");
         listener.progress("copying the backup", 0, 1);
@@ -65,7 +65,7 @@ record ReplayedState(Snapshot snapshot, Instant time) implements StoreFiles {
                             + " Name the backup itself to restore it without the Raft log, or restore with that build and save a new backup");
         }
         try (Store store = open(directory, machine)) {
-            log.replay(store, machine, listener);
+            archive.replay(store, machine, listener);
             listener.progress("saving the state", 0, 1);
             return write(store, scratch, from.clusterId());
         }

@@ -33,7 +33,7 @@ final class RestorePlanner {
     private final List<StoredBackup> backups;
 
     /** Of each cluster that archived entries after its newest backup, whether they can be restored or not. */
-    private final Map<Long, Point> logEnds = new HashMap<>();
+    private final Map<Long, Point> raftLogEnds = new HashMap<>();
 
     private RestorePlanner(BackupStore store, BackupAddress address, List<StoredBackup> backups) {
         this.store = store;
@@ -44,7 +44,7 @@ final class RestorePlanner {
     static RestorePlanner of(BackupStore store, BackupAddress address) throws IOException {
         try {
             RestorePlanner planner = new RestorePlanner(store, address, store.list());
-            planner.findLogEnds();
+            planner.findRaftLogEnds();
             return planner;
         } catch (AccessDeniedException e) {
             if (address.backup().isEmpty()) {
@@ -55,11 +55,11 @@ final class RestorePlanner {
         }
     }
 
-    private void findLogEnds() throws IOException {
+    private void findRaftLogEnds() throws IOException {
         for (Map.Entry<Long, List<StoredBackup>> cluster :
                 byCluster(backup -> true).entrySet()) {
             store.archive(cluster.getKey()).scan(last(cluster.getValue()).index() + 1, (file, damaged) -> {
-                logEnds.merge(cluster.getKey(), Point.after(file), Point::max);
+                raftLogEnds.merge(cluster.getKey(), Point.after(file), Point::max);
                 return true;
             });
         }
@@ -81,13 +81,14 @@ final class RestorePlanner {
 
     /** Of any cluster, also behind a gap, since it was given out; 0 if no log follows a newest backup. */
     long highestArchivedRevision() {
-        return logEnds.values().stream().mapToLong(Point::revision).max().orElse(0);
+        return raftLogEnds.values().stream().mapToLong(Point::revision).max().orElse(0);
     }
 
     /** The newest backup and all of the log after it. */
     RestorePlan latest() throws IOException {
-        RestorePlan plan = withLog(new BackupChoice(address.location(), backups).newest(logEnds), file -> false);
-        Point end = logEnds.get(plan.clusterId());
+        RestorePlan plan =
+                withRaftLog(new BackupChoice(address.location(), backups).newest(raftLogEnds), file -> false);
+        Point end = raftLogEnds.get(plan.clusterId());
         if (end != null && end.index() > plan.end().index()) {
             throw new IOException("the archive goes on to " + describe(end) + ", but its file with entry "
                     + (plan.end().index() + 1) + " is missing or damaged. To do without the rest: " + plan.advice());
@@ -96,14 +97,14 @@ final class RestorePlanner {
     }
 
     /** Says how far the log continues the backup that the address names; empty if it does not. */
-    Optional<String> logLeftOut() throws IOException {
+    Optional<String> raftLogLeftOut() throws IOException {
         Optional<StoredBackup> named = address.backup()
                 .flatMap(name -> BackupStore.named(backups, name))
                 .filter(backup -> backup.problem().isEmpty());
         if (named.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(withLog(named.get(), file -> false))
+        return Optional.of(withRaftLog(named.get(), file -> false))
                 .filter(plan -> !plan.files().isEmpty())
                 .map(plan -> "restoring this backup without the archive after it; " + plan.advice());
     }
@@ -148,14 +149,14 @@ final class RestorePlanner {
     /** Several files may end in the same millisecond. The one after them is not needed, and may be damaged. */
     private RestorePlan upTo(StoredBackup base, Moment moment) throws IOException {
         if (moment instanceof Moment.Revision) {
-            return withLog(base, file -> compare(Point.after(file), moment) >= 0);
+            return withRaftLog(base, file -> compare(Point.after(file), moment) >= 0);
         }
-        RestorePlan plan = withLog(base, file -> compare(Point.after(file), moment) > 0);
+        RestorePlan plan = withRaftLog(base, file -> compare(Point.after(file), moment) > 0);
         RestorePlan shorter = plan.limit(Math.max(0, plan.files().size() - 1));
         return compare(plan.end(), moment) > 0 && compare(shorter.end(), moment) == 0 ? shorter : plan;
     }
 
-    private RestorePlan withLog(StoredBackup base, Predicate<ArchiveFile> isLast) throws IOException {
+    private RestorePlan withRaftLog(StoredBackup base, Predicate<ArchiveFile> isLast) throws IOException {
         Archive archive = store.archive(base.clusterId().orElseThrow());
         return new RestorePlan(base, archive.after(base.index(), isLast));
     }
@@ -182,7 +183,7 @@ final class RestorePlanner {
 
     private boolean spans(List<StoredBackup> oldestFirst, Moment moment) {
         Point newest = Point.of(last(oldestFirst));
-        Point end = logEnds.getOrDefault(last(oldestFirst).clusterId().orElseThrow(), newest);
+        Point end = raftLogEnds.getOrDefault(last(oldestFirst).clusterId().orElseThrow(), newest);
         return compare(Point.of(oldestFirst.get(0)), moment) <= 0 && compare(end.max(newest), moment) >= 0;
     }
 
@@ -198,7 +199,7 @@ final class RestorePlanner {
 
     private String reason(Moment moment, List<RestorableRange> ranges) {
         boolean afterAll = ranges.stream().allMatch(range -> compare(range.to(), moment) < 0);
-        if (afterAll && logEnds.values().stream().anyMatch(end -> compare(end, moment) >= 0)) {
+        if (afterAll && raftLogEnds.values().stream().anyMatch(end -> compare(end, moment) >= 0)) {
             return "a file of the archive before it is missing or damaged. These can:";
         }
         if (ranges.stream().allMatch(range -> range.from().equals(range.to()))) {

@@ -57,7 +57,7 @@ public final class Restorer {
             RestorePlanner planner = RestorePlanner.of(store, address.get());
             Run run = new Run(cluster, options, planner.highestArchivedRevision());
             if (options.at().isEmpty() && address.get().backup().isPresent()) {
-                planner.logLeftOut().ifPresent(listener::warn);
+                planner.raftLogLeftOut().ifPresent(listener::warn);
                 return run.copy(source);
             }
             RestorePlan plan = options.at().isEmpty()
@@ -104,12 +104,12 @@ public final class Restorer {
             });
         }
 
-        private Result replay(RestoreSource found, ArchiveReplay log) throws IOException {
+        private Result replay(RestoreSource found, ArchiveReplay archive) throws IOException {
             Supervisor machine = options.machine().load();
             try (NewDataDirectories members = NewDataDirectories.open(cluster, listener);
                     SavedBackup saved = SavedBackup.of(found.path())) {
                 Path scratch = members.workspace().resolveSibling("replay");
-                ReplayedState state = ReplayedState.of(saved, log, machine, scratch, listener);
+                ReplayedState state = ReplayedState.of(saved, archive, machine, scratch, listener);
                 List<RestoredMember> restored = members.fill(state, highestRevision(found));
                 DurableFiles.delete(scratch);
                 listener.info("replayed the Raft log of cluster " + Long.toHexString(state.clusterId())

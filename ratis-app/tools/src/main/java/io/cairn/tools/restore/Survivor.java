@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 record Survivor(
         SurvivingDirectory directory,
         long term,
-        RaftLogContents log,
+        RaftLogContents raftLog,
         @Nullable Base base,
         long snapshotIndex,
         @Nullable Configuration logged,
@@ -50,19 +50,19 @@ record Survivor(
                 : base.inspection().state();
     }
 
-    RaftLogContents readLog(EntryConsumer consumer) throws IOException {
-        return directory.log().read(state().lastEntry().index(), consumer);
+    RaftLogContents readRaftLog(EntryConsumer consumer) throws IOException {
+        return directory.raftLog().read(state().lastEntry().index(), consumer);
     }
 
     /** Whether there is no gap between the state and the start of the log. */
     boolean isContiguous() {
-        return log.first() > 0 && log.first() <= state().lastEntry().index() + 1;
+        return raftLog.first() > 0 && raftLog.first() <= state().lastEntry().index() + 1;
     }
 
     /** The last recoverable entry; {@link EntryId#START} if there is none. */
     EntryId end() {
         EntryId applied = state().lastEntry();
-        return isContiguous() && log.last().index() > applied.index() ? log.last() : applied;
+        return isContiguous() && raftLog.last().index() > applied.index() ? raftLog.last() : applied;
     }
 
     boolean isUsable() {
@@ -75,9 +75,9 @@ record Survivor(
     }
 
     /** Whether it may have acknowledged entries that its log no longer has. */
-    boolean hasLostLog() {
-        RaftLogDamage damage = log.damage();
-        return damage != null && !damage.torn() || problems.contains(SurvivorReader.LOG_GONE);
+    boolean hasLostRaftLog() {
+        RaftLogDamage damage = raftLog.damage();
+        return damage != null && !damage.torn() || problems.contains(SurvivorReader.RAFT_LOG_GONE);
     }
 
     /** The last configuration known to the peer. */

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a whole data directory and verifies its checksums. Read-only. */
 final class SurvivorReader {
-    static final String LOG_GONE = "its Raft log is missing: entries that it acknowledged but did not apply are lost";
+    static final String RAFT_LOG_GONE =
+            "its Raft log is missing: entries that it acknowledged but did not apply are lost";
 
     private final SurvivingDirectory directory;
     private final ToolListener listener;
@@ -43,7 +44,7 @@ final class SurvivorReader {
 
     Survivor read() throws IOException {
         List<Path> snapshots = snapshots();
-        RaftLogFiles files = directory.log();
+        RaftLogFiles files = directory.raftLog();
         boolean logged = files.exists();
         total = logged ? files.bytes() : 0;
         for (Path snapshot : snapshots) {
@@ -54,19 +55,19 @@ final class SurvivorReader {
             snapshot(snapshot);
         }
         LastConfiguration last = new LastConfiguration();
-        RaftLogContents log = files.read(base == null ? 0 : base.lastEntry().index(), last);
-        damage(log.damage());
+        RaftLogContents raftLog = files.read(base == null ? 0 : base.lastEntry().index(), last);
+        damage(raftLog.damage());
         if (!logged && mayHaveAcknowledged()) {
-            problems.add(LOG_GONE);
+            problems.add(RAFT_LOG_GONE);
         }
         Survivor survivor =
-                new Survivor(directory, logged ? files.term() : -1, log, base, snapshotIndex, last.found, problems);
-        if (log.first() > 0 && !survivor.isContiguous()) {
-            problems.add(
-                    "its Raft log begins at entry " + log.first() + ", but the newest state that can be read ends at "
-                            + survivor.state().lastEntry().index() + ": the Raft log cannot be replayed");
+                new Survivor(directory, logged ? files.term() : -1, raftLog, base, snapshotIndex, last.found, problems);
+        if (raftLog.first() > 0 && !survivor.isContiguous()) {
+            problems.add("its Raft log begins at entry " + raftLog.first()
+                    + ", but the newest state that can be read ends at "
+                    + survivor.state().lastEntry().index() + ": the Raft log cannot be replayed");
         }
-        return new Survivor(directory, survivor.term(), log, base, snapshotIndex, survivor.logged(), problems);
+        return new Survivor(directory, survivor.term(), raftLog, base, snapshotIndex, survivor.logged(), problems);
     }
 
     /** Whether the peer may have acknowledged something that was recorded only in its log. */

@@ -103,7 +103,7 @@ final class Survivors implements AutoCloseable {
         long both = Math.min(
                 one.state().lastEntry().index(), other.state().lastEntry().index());
         long index = Math.min(one.end().index(), other.end().index());
-        while (index > both && one.log().term(index) != other.log().term(index)) {
+        while (index > both && one.raftLog().term(index) != other.raftLog().term(index)) {
             index--;
         }
         return index;

@@ -31,8 +31,8 @@ public final class BackupChoice {
         return newest(Map.of());
     }
 
-    /** @param logEnds by cluster id; they show how long a cluster ran after its last backup */
-    public StoredBackup newest(Map<Long, RestorableRange.Point> logEnds) throws IOException {
+    /** @param raftLogEnds by cluster id; they show how long a cluster ran after its last backup */
+    public StoredBackup newest(Map<Long, RestorableRange.Point> raftLogEnds) throws IOException {
         if (backups.isEmpty()) {
             throw new IOException("there is no backup in " + location);
         }
@@ -44,7 +44,7 @@ public final class BackupChoice {
         }
         if (!backups.stream()
                 .filter(other -> other.problem().isEmpty())
-                .allMatch(other -> supersedes(newest, other, logEnds))) {
+                .allMatch(other -> supersedes(newest, other, raftLogEnds))) {
             throw unrelated();
         }
         return newest;
@@ -90,10 +90,10 @@ public final class BackupChoice {
     }
 
     private static boolean supersedes(
-            StoredBackup newest, StoredBackup other, Map<Long, RestorableRange.Point> logEnds) {
+            StoredBackup newest, StoredBackup other, Map<Long, RestorableRange.Point> raftLogEnds) {
         Lineage lineage = Lineage.of(newest);
         Instant archived = other.clusterId()
-                .map(logEnds::get)
+                .map(raftLogEnds::get)
                 .map(RestorableRange.Point::time)
                 .orElse(Instant.EPOCH);
         return newest.clusterId().equals(other.clusterId())

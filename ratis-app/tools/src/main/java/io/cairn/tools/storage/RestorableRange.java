@@ -91,7 +91,7 @@ public record RestorableRange(long clusterId, List<StoredBackup> backups, Point 
     }
 
     /** Whether it is more than the moment of a backup. */
-    public boolean hasLog() {
+    public boolean hasArchive() {
         return to.index() > from.index();
     }
 

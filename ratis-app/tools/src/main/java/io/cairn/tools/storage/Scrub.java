@@ -88,7 +88,7 @@ public final class Scrub {
     }
 
     /** The archive from a backup to the next. */
-    public interface LogAfter {
+    public interface RaftLogAfter {
         /** Returns the number of files that it has read. */
         long verify(StoredBackup backup) throws IOException;
     }
@@ -97,7 +97,7 @@ public final class Scrub {
      * Reads the backups that were read longest ago, each with its log, and begins no further one once {@code bytes} have
      * been read.
      */
-    public void rotate(List<StoredBackup> candidates, long bytes, LogAfter log) throws IOException {
+    public void rotate(List<StoredBackup> candidates, long bytes, RaftLogAfter raftLog) throws IOException {
         List<StoredBackup> queue = candidates.stream()
                 .filter(backup -> backup.scrubRecord().checked().isPresent())
                 .sorted(Comparator.comparing(this::lastChecked))
@@ -105,7 +105,7 @@ public final class Scrub {
         for (StoredBackup backup : queue) {
             if (bytesRead < bytes) {
                 check(backup);
-                bytesRead += log.verify(backup) * LOG_FILE_BYTES;
+                bytesRead += raftLog.verify(backup) * LOG_FILE_BYTES;
             }
         }
         recheckDamaged(bytesRead + bytes);

@@ -10,7 +10,7 @@ public sealed interface Changes {
     String arguments();
 
     /** Whether to revert keys that have changed more than once. */
-    boolean force();
+    boolean overwrites();
 
     /** @param revision at least 2, the first with a change */
     record OfRevision(long revision) implements Changes {
@@ -26,7 +26,7 @@ public sealed interface Changes {
         }
 
         @Override
-        public boolean force() {
+        public boolean overwrites() {
             return true;
         }
     }
@@ -38,7 +38,7 @@ public sealed interface Changes {
      * @param until the last change to take back; empty for the present
      * @param backup has the old state, if the cluster has compacted it: one backup, a snapshot file, or a location of backups
      */
-    record Since(Optional<Moment> to, Optional<Moment> until, Optional<String> backup, boolean force)
+    record Since(Optional<Moment> to, Optional<Moment> until, Optional<String> backup, boolean overwrites)
             implements Changes {
         public Since {
             if (to.isEmpty() && backup.isEmpty()) {

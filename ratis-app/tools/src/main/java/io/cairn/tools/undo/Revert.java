@@ -54,7 +54,7 @@ public record Revert(PrefixHistory keys, Changes changes, Staging staging) {
     }
 
     private Reverter reverter(boolean dryRun) {
-        return new Reverter(keys.client().kv(), keys.retry(), keys.listener(), changes.force(), dryRun);
+        return new Reverter(keys.client().kv(), keys.retry(), keys.listener(), changes.overwrites(), dryRun);
     }
 
     private boolean isUnfinished(SavedPlan plan) throws IOException {

@@ -148,7 +148,7 @@ class ArchiveReplayTest {
 
         replay(ArchiveReplay.NO_LIMIT, ArchiveReplay.NO_LIMIT);
 
-        assertEquals(0, store.collectGarbage(10));
+        assertEquals(0, store.tables().collectGarbage(10));
     }
 
     @Test

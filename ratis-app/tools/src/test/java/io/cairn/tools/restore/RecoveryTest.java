@@ -15,6 +15,7 @@ import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.command.Operation.Range;
 import io.cairn.store.command.Outcome;
+import io.cairn.store.model.FaultException;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
@@ -145,6 +146,23 @@ class RecoveryTest {
         assertTrue(isEmpty(folder.resolve("new")), "neither a member nor scratch");
     }
 
+    @Test
+    void shouldReportAFaultOfTheStoreAsARefusal() throws Exception {
+        Path n1 = sample.make("n1", 5, 9, 1);
+        ToolListener listener = new ToolListener() {
+            @Override
+            public void progress(String step, long doneBytes, long totalBytes) {
+                if (step.equals("saving the state")) {
+                    throw new FaultException("cannot read the store");
+                }
+            }
+        };
+
+        ToolException refusal = assertThrows(ToolException.class, () -> new Recovery(listener).commit(request(n1)));
+
+        assertEquals("cannot read the store", refusal.getMessage());
+    }
+
     private static boolean isEmpty(Path directory) throws IOException {
         try (Stream<Path> left = Files.list(directory)) {
             return left.findAny().isEmpty();
@@ -186,7 +204,8 @@ class RecoveryTest {
         }
         RecoveryReport report = inspect(n1, n2);
 
-        assertEquals(List.of(SurvivorReader.LOG_GONE), directory(report, "n1").problems());
+        assertEquals(
+                List.of(SurvivorReader.RAFT_LOG_GONE), directory(report, "n1").problems());
         assertFalse(report.lost().contains("nothing that was acknowledged"), report.lost());
     }
 

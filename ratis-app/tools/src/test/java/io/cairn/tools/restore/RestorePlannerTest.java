@@ -200,11 +200,11 @@ class RestorePlannerTest {
     @Test
     void shouldSayWhatANamedBackupLeavesOutAndBeginWithIt() throws IOException {
         Path named = backup(10);
-        assertEquals(Optional.empty(), planner(named).logLeftOut());
+        assertEquals(Optional.empty(), planner(named).raftLogLeftOut());
         Path later = backup(25);
         archive(11, 30);
 
-        assertTrue(planner(named).logLeftOut().orElseThrow().contains("--at=" + second(30)));
+        assertTrue(planner(named).raftLogLeftOut().orElseThrow().contains("--at=" + second(30)));
         assertPlan(planner(named).at(time(30)), named, 30);
         assertRefused(() -> planner(later).at(time(20)), "before that backup");
     }

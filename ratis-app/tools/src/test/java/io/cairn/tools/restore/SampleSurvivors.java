@@ -51,12 +51,12 @@ final class SampleSurvivors {
                 }
             }
         }
-        WrittenRaftLog log = new WrittenRaftLog(directory.resolve("raft"), identities.clusterId()).term(term);
-        log.configuration(1, members);
+        WrittenRaftLog raftLog = new WrittenRaftLog(directory.resolve("raft"), identities.clusterId()).term(term);
+        raftLog.configuration(1, members);
         for (long index = 2; index <= logged; index++) {
-            log.put(index == logged ? term : 1, index, "k" + index);
+            raftLog.put(index == logged ? term : 1, index, "k" + index);
         }
-        log.open(1000);
+        raftLog.open(1000);
         return directory;
     }
 

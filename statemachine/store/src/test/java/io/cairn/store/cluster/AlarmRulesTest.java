@@ -138,10 +138,10 @@ class AlarmRulesTest {
         fixture.applyOne(Fixture.put("b", "2"));
         fixture.applyOne(new Compact(4));
         int compacted = stateHash();
-        while (fixture.store.collectGarbage(100) > 0) {
+        while (fixture.store.tables().collectGarbage(100) > 0) {
             assertEquals(compacted, stateHash());
         }
-        fixture.store.defragment();
+        fixture.store.tables().defragment();
         assertEquals(compacted, stateHash());
     }
 

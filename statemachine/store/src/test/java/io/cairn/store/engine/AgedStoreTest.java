@@ -337,7 +337,7 @@ class AgedStoreTest {
 
     private void compactAndCollect() {
         fixture.apply(new Command.Compact(fixture.store.revision()));
-        while (fixture.store.collectGarbage(100) > 0) {
+        while (fixture.store.tables().collectGarbage(100) > 0) {
             Thread.onSpinWait();
         }
     }

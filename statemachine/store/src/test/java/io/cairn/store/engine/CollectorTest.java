@@ -40,7 +40,7 @@ class CollectorTest {
             do {
                 assertVersionsFollow(fixture.store);
                 steps++;
-            } while (fixture.store.collectGarbage(1) > 0);
+            } while (fixture.store.tables().collectGarbage(1) > 0);
             assertEquals(14, steps, "one row each, and one look that finds nothing");
         }
     }

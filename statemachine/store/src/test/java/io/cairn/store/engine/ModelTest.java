@@ -60,7 +60,7 @@ class ModelTest {
             applyBatch(dice, where);
             compareReads(dice, where);
             if (dice.oneIn(10)) {
-                store.collectGarbage(1 + dice.random.nextInt(20));
+                store.tables().collectGarbage(1 + dice.random.nextInt(20));
             }
             if (dice.oneIn(250)) {
                 reopen(dice, step, where);
@@ -186,7 +186,7 @@ class ModelTest {
 
     private void compareCollected(String where) throws IOException {
         int calls = 0;
-        while (store.collectGarbage(50) > 0) {
+        while (store.tables().collectGarbage(50) > 0) {
             assertTrue(++calls <= model.history.size(), where);
         }
         // The next published state reflects the collection.

@@ -174,7 +174,7 @@ class ScanHintsModelTest {
             past.headMap(revision).clear();
             fixture.apply(new Command.Compact(revision));
         } else if (choice < 40) {
-            fixture.store.collectGarbage(2000);
+            fixture.store.tables().collectGarbage(2000);
         } else if (choice == 40) {
             close();
             open(files);

@@ -51,9 +51,9 @@ class StateHashTest {
                 Command[] commands = {command(random, eager), command(random, eager)};
                 eager.apply(commands);
                 lazy.apply(commands);
-                eager.store.collectGarbage(1000);
+                eager.store.tables().collectGarbage(1000);
                 if (random.nextInt(3) == 0) {
-                    lazy.store.collectGarbage(1 + random.nextInt(4));
+                    lazy.store.tables().collectGarbage(1 + random.nextInt(4));
                 }
                 if (entry % 200 == 100) {
                     lazy.close();
@@ -132,14 +132,14 @@ class StateHashTest {
             for (int i = 0; i < 200; i++) {
                 peer.apply(Fixture.put("k" + i, "x".repeat(50_000)), Fixture.put("small" + i, "y".repeat(60)));
             }
-            peer.store.defragment();
+            peer.store.tables().defragment();
             long stored = 0;
             for (Family family : Family.values()) {
                 stored += rows(peer, family).stream()
                         .mapToLong(row -> row[0].length + row[1].length)
                         .sum();
             }
-            peer.store.defragment();
+            peer.store.tables().defragment();
             try (PinnedView view = (PinnedView) peer.store.view()) {
                 long cached = view.database().rocks().getLongProperty("rocksdb.block-cache-usage");
                 long[] read = {0};

@@ -73,7 +73,7 @@ class EventsModelTest {
     private void collect(RandomCommands dice) {
         boolean done = false;
         for (int n = dice.random.nextInt(4); n >= 0 && !done; n--) {
-            done = store.collectGarbage(1 + dice.random.nextInt(20)) == 0;
+            done = store.tables().collectGarbage(1 + dice.random.nextInt(20)) == 0;
         }
         // The next published state reflects the collection.
         sequence++;

@@ -125,7 +125,7 @@ class EventsTest {
                 assertEquals(List.of("2 put a=1", "3 put a=2", "4 del a"), text(page.events()));
                 KeyValue previous = view.previous(page.events().get(1));
                 assertTrue(previous != null && previous.value().equals(Bytes.utf8("1")));
-                while (fixture.store.collectGarbage(100) > 0) {
+                while (fixture.store.tables().collectGarbage(100) > 0) {
                     assertEquals(page, page(view, 2, MANY), "a view stays as it is");
                 }
             }

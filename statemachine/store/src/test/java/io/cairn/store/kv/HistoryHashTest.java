@@ -51,7 +51,7 @@ class HistoryHashTest {
         for (int collected = 0; collected < 2; collected++) {
             assertEquals(1605144833L, fixture.hash(0));
             assertEquals(444045775L, fixture.hash(5));
-            fixture.store.collectGarbage(100);
+            fixture.store.tables().collectGarbage(100);
             fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(Fixture.ORIGIN));
         }
         assertTrue(fixture.compactedAndCollected(6) > 0);
@@ -65,7 +65,7 @@ class HistoryHashTest {
     void shouldHashTheSameBeforeAndAfterGarbageCollectionWhenNothingIsLive() {
         fixture.apply(new Compact(4));
         long hash = fixture.hash(6);
-        while (fixture.store.collectGarbage(1) > 0) {
+        while (fixture.store.tables().collectGarbage(1) > 0) {
             assertEquals(hash, fixture.hash(6));
         }
         fixture.apply(put("z", "shows what was collected"));

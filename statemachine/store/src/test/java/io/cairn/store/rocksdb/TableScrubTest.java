@@ -38,7 +38,7 @@ class TableScrubTest {
         for (int i = 0; i < 20; i++) {
             peer.apply(Fixture.put("key" + i, "value" + i));
         }
-        peer.store.defragment();
+        peer.store.tables().defragment();
     }
 
     /** The fixture's tables have partitioned indexes and filters, and all their blocks are cached by then. */
@@ -75,14 +75,14 @@ class TableScrubTest {
             fill(peer);
             AtomicBoolean first = new AtomicBoolean(true);
             List<Path> before = tables();
-            peer.store.verify(bytes -> {
+            peer.store.tables().verify(bytes -> {
                 if (first.getAndSet(false)) {
                     fill(peer);
                 }
             });
             assertFalse(tables().containsAll(before));
 
-            peer.store.defragment();
+            peer.store.tables().defragment();
             Files.delete(tables().get(tables().size() - 1));
             assertTrue(assertThrows(FaultException.class, peer.store::verify).isDamage());
         }

@@ -24,12 +24,12 @@ final class LatestConfiguration {
      */
     static CompletableFuture<AppendEntriesReplyProto> append(Division division, AppendEntriesRequestProto request)
             throws IOException {
-        RaftLog log = division.getRaftLog();
+        RaftLog raftLog = division.getRaftLog();
         long first = request.getEntriesCount() == 0
                 ? Long.MAX_VALUE
                 : request.getEntries(0).getIndex();
         // Ratis rejects a request with entries that it has committed.
-        boolean overlaps = first < log.getNextIndex() && first > log.getLastCommittedIndex();
+        boolean overlaps = first < raftLog.getNextIndex() && first > raftLog.getLastCommittedIndex();
         CompletableFuture<AppendEntriesReplyProto> reply =
                 division.getRaftServer().appendEntriesAsync(request);
         if (overlaps) {
@@ -39,10 +39,10 @@ final class LatestConfiguration {
     }
 
     private static void reload(Division division, long first) throws IOException {
-        RaftLog log = division.getRaftLog();
-        for (LogEntryHeader header : log.getEntries(first, log.getNextIndex())) {
+        RaftLog raftLog = division.getRaftLog();
+        for (LogEntryHeader header : raftLog.getEntries(first, raftLog.getNextIndex())) {
             if (header.getLogEntryBodyCase() == LogEntryProto.LogEntryBodyCase.CONFIGURATIONENTRY) {
-                RaftConfiguration logged = LogProtoUtils.toRaftConfiguration(log.get(header.getIndex()));
+                RaftConfiguration logged = LogProtoUtils.toRaftConfiguration(raftLog.get(header.getIndex()));
                 synchronized (division) {
                     if (logged.getLogEntryIndex() > division.getRaftConf().getLogEntryIndex()) {
                         RatisInternals.get().setConfiguration(division, logged);

@@ -14,8 +14,8 @@ final class PendingTruncation {
     private volatile boolean pending;
 
     /** Call before Ratis sees the request, and call {@link #end} once it is complete. */
-    void begin(RaftLog log, AppendEntriesRequestProto append) {
-        pending = append.getEntriesCount() > 0 && append.getEntries(0).getIndex() < log.getNextIndex();
+    void begin(RaftLog raftLog, AppendEntriesRequestProto append) {
+        pending = append.getEntriesCount() > 0 && append.getEntries(0).getIndex() < raftLog.getNextIndex();
     }
 
     void end() {
@@ -23,9 +23,9 @@ final class PendingTruncation {
     }
 
     /** The heartbeat, without its commit index if that may cover entries whose predecessors are still in the file. */
-    AppendEntriesRequestProto limit(RaftLog log, AppendEntriesRequestProto heartbeat) {
+    AppendEntriesRequestProto limit(RaftLog raftLog, AppendEntriesRequestProto heartbeat) {
         // In this order: an append that brought the entry has then completed, and none can replace a committed entry.
-        boolean settled = log.contains(TermIndex.valueOf(heartbeat.getPreviousLog())) && !pending;
+        boolean settled = raftLog.contains(TermIndex.valueOf(heartbeat.getPreviousLog())) && !pending;
         return settled
                 ? heartbeat
                 : heartbeat.toBuilder()

@@ -35,9 +35,9 @@ final class EarlyCommit {
 
     /** The index up to which the follower may commit what it has on disk, if that is beyond the leader's commit; else -1. */
     long offer(Division leader, long term, RaftPeerId follower) throws IOException {
-        RaftLog log = leader.getRaftLog();
-        long durable = log.getFlushIndex();
-        LogEntryProto entry = durable > log.getLastCommittedIndex() ? log.get(durable) : null;
+        RaftLog raftLog = leader.getRaftLog();
+        long durable = raftLog.getFlushIndex();
+        LogEntryProto entry = durable > raftLog.getLastCommittedIndex() ? raftLog.get(durable) : null;
         // Ratis adopts a configuration after appending it, but before appending the next entry.
         if (entry == null
                 || entry.getTerm() != term

@@ -31,7 +31,7 @@ final class FollowerProgress {
 
     private final LogAppender appender;
     private final FollowerInfo follower;
-    private final RaftLog log;
+    private final RaftLog raftLog;
 
     /** The ids and the term, which are the same in every request. */
     private final AppendEntriesRequestProto template;
@@ -46,7 +46,7 @@ final class FollowerProgress {
     FollowerProgress(LogAppender appender) {
         this.appender = appender;
         this.follower = appender.getFollower();
-        this.log = appender.getRaftLog();
+        this.raftLog = appender.getRaftLog();
         Division leader = appender.getServer();
         this.template = AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(leader.getMemberId(), follower.getId()))
@@ -57,7 +57,7 @@ final class FollowerProgress {
 
     /** The highest commit index that the follower could accept once it has the entries before {@code next}. Thread-safe. */
     long commit(long next) {
-        return Math.min(Math.max(log.getLastCommittedIndex(), offered), next - 1);
+        return Math.min(Math.max(raftLog.getLastCommittedIndex(), offered), next - 1);
     }
 
     /** Lets the follower commit as much as is safe before the leader does. */
@@ -88,7 +88,7 @@ final class FollowerProgress {
         long next = follower.getNextIndex();
         return follower.hasAttemptedToInstallSnapshot()
                 && next == follower.getSnapshotIndex() + 1
-                && next == log.getStartIndex();
+                && next == raftLog.getStartIndex();
     }
 
     /** May overtake entries, so its early commit covers only what the follower is known to have on disk. */
@@ -111,7 +111,7 @@ final class FollowerProgress {
         List<LogEntryProto> entries = new ArrayList<>();
         long bytes = 0;
         for (long index = next; index < end; index++) {
-            LogEntryProto entry = log.get(index);
+            LogEntryProto entry = raftLog.get(index);
             if (entry == null) {
                 throw new IOException("the entries that it needs were purged");
             }
@@ -129,7 +129,7 @@ final class FollowerProgress {
                 .setServerRequest(nextHeader())
                 .setInitializing(appender.getLeaderState().isFollowerBootstrapping(follower))
                 .addAllEntries(entries);
-        long commit = log.getLastCommittedIndex();
+        long commit = raftLog.getLastCommittedIndex();
         TermIndex previous = appender.getPrevious(next);
         if (previous != null) {
             // The follower may commit only as far as this request verifies its log.
@@ -154,9 +154,10 @@ final class FollowerProgress {
     void replied(AppendEntriesReplyProto reply, long sentCommit) {
         long commit = reply.getFollowerCommit();
         long accepted = reply.getResult() == AppendResult.SUCCESS ? sentCommit : RaftLog.INVALID_LOG_INDEX;
-        long match = Math.max(reply.getMatchIndex(), Math.min(commit, Math.max(accepted, log.getLastCommittedIndex())));
+        long match =
+                Math.max(reply.getMatchIndex(), Math.min(commit, Math.max(accepted, raftLog.getLastCommittedIndex())));
         follower.updateCommitIndex(commit);
-        follower.updateNextIndex(Math.min(Math.max(match, commit) + 1, log.getNextIndex()));
+        follower.updateNextIndex(Math.min(Math.max(match, commit) + 1, raftLog.getNextIndex()));
         if (follower.updateMatchIndex(match)) {
             appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
         }

@@ -208,9 +208,10 @@ public final class Replicator extends LogAppenderBase {
         }
         while (hasRoom() && hasUnsentEntries() && !shared.pause().isPaused(id)) {
             long next = nextToSend();
-            long logEnd = getRaftLog().getNextIndex();
+            long raftLogEnd = getRaftLog().getNextIndex();
             RaftConfiguration members = getServer().getRaftConf();
-            long end = shared.leaving().end(members, getServer().getMemberId().getPeerId(), logEnd, getFollowerId());
+            long end =
+                    shared.leaving().end(members, getServer().getMemberId().getPeerId(), raftLogEnd, getFollowerId());
             if (next >= end) {
                 hold();
                 return;

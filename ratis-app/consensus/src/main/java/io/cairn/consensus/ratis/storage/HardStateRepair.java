@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * data loss. Only log entries can have a later term than the copy, from a leader that got no response yet; no vote was
  * cast in such a term.
  */
-record HardStateRepair(HardStateFile files, RaftLogFiles log) {
+record HardStateRepair(HardStateFile files, RaftLogFiles raftLog) {
     private static final Logger LOG = LoggerFactory.getLogger(HardStateRepair.class);
 
     /**
@@ -51,7 +51,8 @@ record HardStateRepair(HardStateFile files, RaftLogFiles log) {
         if (copied.equals(written)) {
             return;
         }
-        long seen = Math.max(storeTerm, log.read(Long.MAX_VALUE, null).last().term());
+        long seen =
+                Math.max(storeTerm, raftLog.read(Long.MAX_VALUE, null).last().term());
         HardState restored = seen > copied.term() ? new HardState(seen, "") : copied;
         if (!restored.equals(written)) {
             Path file = files.directory().resolve(HardStateFile.RATIS);

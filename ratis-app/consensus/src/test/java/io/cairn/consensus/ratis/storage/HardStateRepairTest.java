@@ -28,25 +28,25 @@ class HardStateRepairTest {
     @TempDir
     Path directory;
 
-    private WrittenRaftLog log;
+    private WrittenRaftLog raftLog;
     private HardStateFile files;
 
     @BeforeEach
     void promise() throws IOException {
-        log = new WrittenRaftLog(directory, 9);
-        files = new HardStateFile(log.directory());
+        raftLog = new WrittenRaftLog(directory, 9);
+        files = new HardStateFile(raftLog.directory());
         persist(PROMISED);
         TermDurability durability = new TermDurability((what, cause) -> {
             throw new AssertionError(what, cause);
         });
-        durability.watch(log.directory());
+        durability.watch(raftLog.directory());
         durability.open();
         durability.ensureVote(7);
     }
 
     private RaftStorage ratis() throws IOException {
         RaftStorage storage = RaftStorage.newBuilder()
-                .setDirectory(log.directory().getParent().toFile())
+                .setDirectory(raftLog.directory().getParent().toFile())
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setLogCorruptionPolicy(CorruptionPolicy.EXCEPTION)
                 .setStorageFreeSpaceMin(SizeInBytes.valueOf(0))
@@ -63,7 +63,7 @@ class HardStateRepairTest {
 
     /** What Ratis begins with. */
     private RaftStorageMetadata started(long storeTerm) throws IOException {
-        log.files().repairHardState(storeTerm);
+        raftLog.files().repairHardState(storeTerm);
         try (RaftStorage storage = ratis()) {
             return storage.getMetadataFile().getMetadata();
         }
@@ -72,7 +72,7 @@ class HardStateRepairTest {
     @Test
     void shouldRestoreTermAndVoteAfterAnyFlippedBit() throws IOException {
         for (String name : new String[] {HardStateFile.RATIS, HardStateFile.COPY}) {
-            Path file = log.directory().resolve(name);
+            Path file = raftLog.directory().resolve(name);
             byte[] right = Files.readAllBytes(file);
             for (int bit = 0; bit < right.length * Byte.SIZE; bit++) {
                 byte[] wrong = right.clone();
@@ -103,7 +103,7 @@ class HardStateRepairTest {
     /** The leader of a later term sent entries, and the process ended before it answered. */
     @Test
     void shouldNotFallBehindItsOwnLogNorItsStore() throws IOException {
-        log.put(7, 1, "a").put(9, 2, "b").open(100);
+        raftLog.put(7, 1, "a").put(9, 2, "b").open(100);
         persist(RaftStorageMetadata.valueOf(9, NOBODY));
         assertEquals(RaftStorageMetadata.valueOf(9, NOBODY), started(7));
         assertEquals(RaftStorageMetadata.valueOf(12, NOBODY), started(12));
@@ -111,8 +111,8 @@ class HardStateRepairTest {
 
     @Test
     void shouldFindTheLastTermBehindTheGapOfAnInterruptedPurge() throws IOException {
-        log.put(7, 1, "a").close();
-        log.from(10).put(9, 2, "b").open(100);
+        raftLog.put(7, 1, "a").close();
+        raftLog.from(10).put(9, 2, "b").open(100);
         persist(RaftStorageMetadata.valueOf(9, NOBODY));
         assertEquals(RaftStorageMetadata.valueOf(9, NOBODY), started(7));
     }
@@ -128,17 +128,18 @@ class HardStateRepairTest {
 
     @Test
     void shouldCopyWhatAnEarlierBuildWrote() throws IOException {
-        Files.delete(log.directory().resolve(HardStateFile.COPY));
+        Files.delete(raftLog.directory().resolve(HardStateFile.COPY));
         assertEquals(PROMISED, started(3));
         assertEquals(Optional.of(new HardState(7, "b")), files.copied());
     }
 
     @Test
     void shouldRefuseWhenNeitherCanBeRead() throws IOException {
-        Path file = log.directory().resolve(HardStateFile.RATIS);
+        Path file = raftLog.directory().resolve(HardStateFile.RATIS);
         Files.writeString(file, "tern=7\n");
-        Files.writeString(log.directory().resolve(HardStateFile.COPY), "x", StandardCharsets.US_ASCII);
-        IOException refused = assertThrows(IOException.class, () -> log.files().repairHardState(3));
+        Files.writeString(raftLog.directory().resolve(HardStateFile.COPY), "x", StandardCharsets.US_ASCII);
+        IOException refused =
+                assertThrows(IOException.class, () -> raftLog.files().repairHardState(3));
         assertTrue(refused.getMessage().contains(file.toString()), refused.getMessage());
     }
 

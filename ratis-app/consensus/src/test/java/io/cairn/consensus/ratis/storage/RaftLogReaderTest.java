@@ -31,21 +31,21 @@ class RaftLogReaderTest {
     @TempDir
     Path directory;
 
-    private WrittenRaftLog log;
+    private WrittenRaftLog raftLog;
     private Path closed;
     private Path open;
 
     /** Entries 1 to 3 in a closed file, 4 to 6 in the open one, which is zeros behind them. */
     @BeforeEach
     void write() throws IOException {
-        log = new WrittenRaftLog(directory, 9).term(TERM);
-        log.configuration(1, List.of(new Participant(2, "h:1", true)));
-        closed = log.put(1, 1, "a").put(2, 2, "b").close();
-        open = log.put(2, 3, "c").other(TERM).put(TERM, 4, "d").open(ZEROS);
+        raftLog = new WrittenRaftLog(directory, 9).term(TERM);
+        raftLog.configuration(1, List.of(new Participant(2, "h:1", true)));
+        closed = raftLog.put(1, 1, "a").put(2, 2, "b").close();
+        open = raftLog.put(2, 3, "c").other(TERM).put(TERM, 4, "d").open(ZEROS);
     }
 
     private RaftLogContents read() throws IOException {
-        return log.files().read(0, null);
+        return raftLog.files().read(0, null);
     }
 
     private RaftLogDamage damage(String what) throws IOException {
@@ -80,7 +80,7 @@ class RaftLogReaderTest {
     @Test
     void shouldReadEveryEntryInOrder() throws IOException {
         Seen seen = new Seen();
-        RaftLogContents contents = log.files().read(0, seen);
+        RaftLogContents contents = raftLog.files().read(0, seen);
         assertEquals(
                 List.of(
                         "(t:1, i:1) members [Participant[id=2, address=h:1, voter=true]]",
@@ -115,7 +115,7 @@ class RaftLogReaderTest {
                 assertTrue(tail.torn(), "kept " + kept + " of " + lengthOfLast() + ": " + tail);
                 assertEquals(6, tail.index());
                 assertEquals(begin, tail.offset());
-                log.files().cut(tail);
+                raftLog.files().cut(tail);
                 assertNull(read().damage());
                 assertEquals(5, read().last().index());
             }
@@ -130,8 +130,8 @@ class RaftLogReaderTest {
     void shouldCutAnEntryThatWasTornWithinItsChecksumWhereSectorsMeet() throws IOException {
         int cut = 0;
         for (int length = 300; length < 480; length++) {
-            log.from(4).put(2, 3, "c").other(TERM).put(TERM, 4, "d".repeat(length));
-            byte[] whole = Files.readAllBytes(log.open(ZEROS));
+            raftLog.from(4).put(2, 3, "c").other(TERM).put(TERM, 4, "d".repeat(length));
+            byte[] whole = Files.readAllBytes(raftLog.open(ZEROS));
             int end = whole.length - ZEROS;
             for (int kept = 1; kept < SegmentEntry.CHECKSUM_BYTES; kept++) {
                 int tornAt = end - SegmentEntry.CHECKSUM_BYTES + kept;
@@ -179,8 +179,8 @@ class RaftLogReaderTest {
     @Test
     void shouldNeverTakeAFlippedBitOfTheLastEntryForATornTail() throws IOException {
         for (int length = 300; length < 480; length++) {
-            log.from(4).put(2, 3, "c").other(TERM).put(TERM, 4, "d".repeat(length));
-            byte[] whole = Files.readAllBytes(log.open(ZEROS));
+            raftLog.from(4).put(2, 3, "c").other(TERM).put(TERM, 4, "d".repeat(length));
+            byte[] whole = Files.readAllBytes(raftLog.open(ZEROS));
             int end = whole.length - ZEROS;
             if (end / 512 == (end - SegmentEntry.CHECKSUM_BYTES) / 512 || end % 512 == 0) {
                 continue;
@@ -197,9 +197,9 @@ class RaftLogReaderTest {
     /** The first sector of an entry that spans two was not written. */
     @Test
     void shouldCutAnEntryOfWhichTheBeginningIsMissing() throws IOException {
-        log.from(4).put(2, 3, "c").other(TERM).put(TERM, 4, "d".repeat(1500));
+        raftLog.from(4).put(2, 3, "c").other(TERM).put(TERM, 4, "d".repeat(1500));
         Files.delete(open);
-        open = log.open(ZEROS);
+        open = raftLog.open(ZEROS);
         byte[] bytes = Files.readAllBytes(open);
         int begin = bytes.length - ZEROS - WrittenRaftLog.putBytes(TERM, 6, "d".repeat(1500)).length;
         assertTrue(begin < 512, "the others fit into the first sector");
@@ -224,7 +224,8 @@ class RaftLogReaderTest {
                     RaftLogDamage damage = damage(file.getFileName() + " byte " + at);
                     assertFalse(damage.torn(), damage::toString);
                     assertThrows(
-                            IllegalArgumentException.class, () -> log.files().cut(damage));
+                            IllegalArgumentException.class,
+                            () -> raftLog.files().cut(damage));
                 }
             }
             Files.write(file, whole);
@@ -254,10 +255,10 @@ class RaftLogReaderTest {
         assertFalse(damage("an entry less than the name says").torn());
         Files.delete(closed.resolveSibling("log_0-1"));
         assertNull(read().damage(), "a log may begin later");
-        log.put(TERM, 5, "e").put(TERM, 6, "f");
+        raftLog.put(TERM, 5, "e").put(TERM, 6, "f");
         Files.delete(open);
-        log.open(0);
-        log.from(1).put(1, 1, "a").close();
+        raftLog.open(0);
+        raftLog.from(1).put(1, 1, "a").close();
         assertTrue(damage("a gap").reason().contains("continues at entry 7"), damage("a gap")::toString);
     }
 

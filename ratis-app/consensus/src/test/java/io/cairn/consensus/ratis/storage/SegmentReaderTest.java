@@ -32,16 +32,18 @@ class SegmentReaderTest {
     /** The term of each entry is its index. */
     @BeforeEach
     void writeTwoSegments() throws IOException {
-        WrittenRaftLog log =
+        WrittenRaftLog raftLog =
                 new WrittenRaftLog(directory, 7).configuration(1, MEMBERS).other(2);
-        closed =
-                log.put(3, 3, "c").put(4, 4, "d".repeat(200_000)).put(5, 5, "e").close();
-        log.put(6, 6, "f")
+        closed = raftLog.put(3, 3, "c")
+                .put(4, 4, "d".repeat(200_000))
+                .put(5, 5, "e")
+                .close();
+        raftLog.put(6, 6, "f")
                 .put(7, 7, "g")
                 .put(8, 8, "h")
                 .put(9, 9, "uncommitted")
                 .open(1000);
-        reader = new SegmentReader(log::files, () -> purged, () -> applied);
+        reader = new SegmentReader(raftLog::files, () -> purged, () -> applied);
     }
 
     private List<Long> terms(long first, long last, int bytes) throws IOException {

@@ -16,12 +16,12 @@ import org.slf4j.LoggerFactory;
  * Finds the leader of an earlier term by calling all other peers; only that one has the TTLs. If it is gone, leases keep the
  * full TTL they were given.
  */
-record FormerLeader(long self, RaftState log, PeerCalls calls) implements Lessor.Predecessor {
+record FormerLeader(long self, RaftState raft, PeerCalls calls) implements Lessor.Predecessor {
     private static final Logger LOG = LoggerFactory.getLogger(FormerLeader.class);
 
     @Override
     public void requestTtls(long term, List<Lease> leases, BiConsumer<List<Lease>, List<Long>> results) {
-        log.configuration().current().stream()
+        raft.configuration().current().stream()
                 .map(Participant::id)
                 .filter(id -> id != self)
                 .forEach(id -> requestTtls(id, term, leases, results));

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Handles lease requests forwarded by other peers while this peer is leader. */
-record LeaseCallService(Lessor lessor, RaftState log) implements PeerService.Call {
+record LeaseCallService(Lessor lessor, RaftState raft) implements PeerService.Call {
 
     @Override
     public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
@@ -27,7 +27,7 @@ record LeaseCallService(Lessor lessor, RaftState log) implements PeerService.Cal
                 .thenApply(response -> {
                     if (response.getLeftCount() > 0) {
                         // The requesting peer waits until it has applied the response's index.
-                        log.expediteCommit(request.getSender(), response.getIndex());
+                        raft.expediteCommit(request.getSender(), response.getIndex());
                     }
                     return PeerResponse.newBuilder().setLease(response);
                 })

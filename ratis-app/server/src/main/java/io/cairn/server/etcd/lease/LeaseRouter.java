@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaseRouter implements LeaseTimes, AutoCloseable {
     private final long self;
     private final long minTtlSeconds;
-    private final RaftState log;
+    private final RaftState raft;
     private final AppliedIndex applied;
     private final Lessor lessor;
     private final PeerCalls calls;
@@ -57,14 +57,14 @@ final class LeaseRouter implements LeaseTimes, AutoCloseable {
     /** @param minTtl the minimum TTL granted; rounded up to seconds */
     LeaseRouter(
             PeerNetwork network,
-            RaftState log,
+            RaftState raft,
             AppliedIndex applied,
             Lessor lessor,
             Duration minTtl,
             Clock clock,
             Scheduler scheduler) {
         this.self = network.ownId();
-        this.log = log;
+        this.raft = raft;
         this.applied = applied;
         this.lessor = lessor;
         this.calls = network.calls();
@@ -178,7 +178,7 @@ final class LeaseRouter implements LeaseTimes, AutoCloseable {
     }
 
     private CompletableFuture<LeaseResponse> call(LeaseRequest request) {
-        long leader = log.leader();
+        long leader = raft.leader();
         if (leader == 0) {
             return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_LEADER));
         }
@@ -237,7 +237,7 @@ final class LeaseRouter implements LeaseTimes, AutoCloseable {
         for (PendingRequest pending : batch) {
             if (pending.expired(now)) {
                 pending.fail(
-                        log.leader() == 0
+                        raft.leader() == 0
                                 ? UnavailableException.Reason.NO_LEADER
                                 : UnavailableException.Reason.TIMED_OUT);
             } else {

@@ -55,12 +55,12 @@ final class Lessor implements AutoCloseable {
      *
      * @param termBefore maps a term in which this peer leads to the latest earlier term with a log entry, or 0 if not known yet. Any leader in between never led a majority, and renewed nothing
      */
-    record Leadership(RaftState log, Barrier barrier, LongUnaryOperator termBefore, Predecessor predecessor) {}
+    record Leadership(RaftState raft, Barrier barrier, LongUnaryOperator termBefore, Predecessor predecessor) {}
 
     /** @param index the log index of the state that was queried */
     record TimesToLive(long index, List<LeaseSchedule.Left> left) {}
 
-    private final RaftState log;
+    private final RaftState raft;
     private final Supplier<View> views;
     private final Leadership leadership;
     private final Proposals proposals;
@@ -88,14 +88,14 @@ final class Lessor implements AutoCloseable {
             Clock clock,
             FailStop failStop) {
         this.leadership = leadership;
-        this.log = leadership.log();
+        this.raft = leadership.raft();
         this.views = views;
         this.proposals = proposals;
         this.extensionMillis = extension.toMillis();
         this.failStop = failStop;
         long origin = clock.nanoTime();
         this.schedule = new LeaseSchedule(
-                log::term, () -> TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - origin) + skippedMillis.get());
+                raft::term, () -> TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - origin) + skippedMillis.get());
         this.thread = DaemonThreads.of("lessor", this::run);
     }
 
@@ -150,8 +150,8 @@ final class Lessor implements AutoCloseable {
 
     /** The current term if this peer is leader and knows all committed entries, otherwise 0. */
     private long leadingTerm() {
-        long now = log.term();
-        return log.leadsReady() && log.term() == now ? now : 0;
+        long now = raft.term();
+        return raft.leadsReady() && raft.term() == now ? now : 0;
     }
 
     private void begin(long leading) {

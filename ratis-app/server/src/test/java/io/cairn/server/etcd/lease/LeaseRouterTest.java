@@ -48,7 +48,7 @@ class LeaseRouterTest {
                 new PeerNetwork(1, () -> Configuration.EMPTY, transport.calls(), new PeerService(1, () -> 0));
         router = new LeaseRouter(
                 network,
-                run.log,
+                run.raft,
                 applied.progress().appliedIndex(),
                 run.lessor,
                 Duration.ofMillis(1500),
@@ -79,7 +79,7 @@ class LeaseRouterTest {
 
     @Test
     void shouldFailAtTheDeadlineWithoutALeader() {
-        run.log.leader = 0;
+        run.raft.leader = 0;
         CompletableFuture<Long> renewed = router.renew(5, ClientId.LOCAL);
         run.time.advance(LeaseLimits.REQUEST_TIMEOUT.minusMillis(1));
         assertFalse(renewed.isDone());
@@ -90,7 +90,7 @@ class LeaseRouterTest {
 
     @Test
     void shouldFailRequestsThatAwaitARetryWhenClosed() {
-        run.log.leader = 0;
+        run.raft.leader = 0;
         CompletableFuture<Long> renewed = router.renew(5, ClientId.LOCAL);
         router.close();
         assertTrue(renewed.isDone());
@@ -104,7 +104,7 @@ class LeaseRouterTest {
 
     @Test
     void shouldBatchRequestsThatArriveDuringACall() throws Exception {
-        run.log.leader = 2;
+        run.raft.leader = 2;
         CompletableFuture<Long> first = router.renew(5, ClientId.LOCAL);
         Sent call = transport.next();
         CompletableFuture<Long> second = router.renew(6, ClientId.LOCAL);
@@ -122,10 +122,10 @@ class LeaseRouterTest {
 
     @Test
     void shouldRetryAfterALeaderChangeAndWhileTheLeaseIsExpiring() throws Exception {
-        run.log.leader = 2;
+        run.raft.leader = 2;
         CompletableFuture<Long> renewed = router.renew(5, ClientId.LOCAL);
         Sent call = transport.next();
-        run.log.leader = 3;
+        run.raft.leader = 3;
         call.answer(PeerResponse.newBuilder().setRefusal(Refusal.newBuilder().setReason(Refusal.Reason.NOT_LEADER)));
         call = retry();
         assertEquals("3", call.address());
@@ -139,7 +139,7 @@ class LeaseRouterTest {
 
     @Test
     void shouldReturnTheTtlOnlyAfterCatchingUp() throws Exception {
-        run.log.leader = 2;
+        run.raft.leader = 2;
         CompletableFuture<OptionalLong> left = router.secondsLeft(5, ClientId.LOCAL);
         CompletableFuture<OptionalLong> unknown = router.secondsLeft(6, ClientId.LOCAL);
         transport.next().answer(left(applied.last() + 1, true, 33));
@@ -160,7 +160,7 @@ class LeaseRouterTest {
 
     @Test
     void shouldUseTheLocalLessorAsLeader() throws Exception {
-        run.log.leader = 1;
+        run.raft.leader = 1;
         run.lead(1).grant(7, 10);
         CompletableFuture<Long> renewed = router.renew(7, ClientId.LOCAL);
         run.confirm();
@@ -170,7 +170,7 @@ class LeaseRouterTest {
 
     @Test
     void shouldFailRequestsAsStoppedWhenClosed() {
-        run.log.leader = 2;
+        run.raft.leader = 2;
         router.renew(5, ClientId.LOCAL);
         CompletableFuture<Long> waiting = router.renew(6, ClientId.LOCAL);
         router.close();
@@ -180,7 +180,7 @@ class LeaseRouterTest {
 
     @Test
     void shouldRenewAQuietClientsLeaseInTheNextCallDuringAFlood() throws Exception {
-        run.log.leader = 2;
+        run.raft.leader = 2;
         ClientId flooder = new ClientId.User("flooder");
         CompletableFuture<Long> last = router.renew(5, flooder);
         Sent call = transport.next();

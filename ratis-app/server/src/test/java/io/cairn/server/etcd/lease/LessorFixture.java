@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.consensus.raft.ScriptedLog;
+import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.command.Batch;
@@ -40,7 +40,7 @@ final class LessorFixture implements AutoCloseable {
     /** A request to the previous leader. */
     record HandoverRequest(long term, List<Lease> leases, BiConsumer<List<Lease>, List<Long>> results) {}
 
-    final ScriptedLog log = new ScriptedLog();
+    final ScriptedRaft raft = new ScriptedRaft();
     final SimulatedTime time = new SimulatedTime();
     final Queue<CompletableFuture<Long>> barriers = new ArrayDeque<>();
     final Queue<Proposed> proposed = new ArrayDeque<>();
@@ -62,10 +62,10 @@ final class LessorFixture implements AutoCloseable {
         }
         Participant self = new Participant(1, "1", true);
         store.applyConfiguration(new EntryId(1, ++index), new Configuration(List.of(self), List.of()));
-        log.term = 1;
+        raft.term = 1;
         lessor = new Lessor(
                 new Lessor.Leadership(
-                        log,
+                        raft,
                         this::barrier,
                         term -> termBefore,
                         (term, leases, results) -> handovers.add(new HandoverRequest(term, leases, results))),
@@ -96,19 +96,19 @@ final class LessorFixture implements AutoCloseable {
     }
 
     LessorFixture lead(long term) {
-        log.term = term;
-        log.ready = true;
+        raft.term = term;
+        raft.ready = true;
         lessor.poll();
         return this;
     }
 
     void follow(long term) {
-        log.term = term;
-        log.ready = false;
+        raft.term = term;
+        raft.ready = false;
     }
 
     List<Outcome> apply(Command... commands) {
-        EntryId entryId = new EntryId(log.term, ++index);
+        EntryId entryId = new EntryId(raft.term, ++index);
         List<BatchResult> applied = store.apply(entryId, 0, List.of(new Batch(1, 1, 1, ++sequence, List.of(commands))));
         lessor.applied(index, applied);
         return ((BatchResult.Executed) applied.get(0)).outcomes();

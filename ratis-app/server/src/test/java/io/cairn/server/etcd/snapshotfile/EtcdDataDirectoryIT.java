@@ -20,6 +20,7 @@ import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.testkit.EtcdClient;
 import io.cairn.testkit.RealEtcd;
+import io.cairn.testkit.RequiresEtcd;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.URI;
@@ -32,15 +33,11 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@EnabledIfSystemProperty(
-        named = RealEtcd.BIN,
-        matches = ".+",
-        disabledReason = "SKIPPED: no directory of etcd was read; pass -Dcairn.etcd.bin=<directory>")
+@RequiresEtcd
 class EtcdDataDirectoryIT {
     private static final String RELEASES = "io.cairn.testkit.RealEtcd#releases";
     private static final String QUICK = "--election-timeout=100";

@@ -51,7 +51,7 @@ public final class LiveStore implements AutoCloseable {
 
     /** Deletes all garbage left by compactions. */
     public void collect() {
-        while (store.collectGarbage(1000) > 0) {
+        while (store.tables().collectGarbage(1000) > 0) {
             Thread.onSpinWait();
         }
         // Readers see the result only after the next entry.

@@ -216,12 +216,14 @@ class WatchDispatcherTest {
         dispatcher.create(stream, new WatchSpec(0, KeyRange.all(), 0, true, true, true, false, false));
         live.apply(put("a", "1"), put("a", "2"), delete("a"), put("b", "1"), new Compact(5));
         assertEquals(
-                -1, live.store.collectGarbage(100, dispatcher.broadcaster()::head), "a watch has yet to receive it");
+                -1,
+                live.store.tables().collectGarbage(100, dispatcher.broadcaster()::head),
+                "a watch has yet to receive it");
         turns();
         assertEquals(List.of("2 a", "3 a", "4 del a", "5 b"), listener.events(0));
         assertEquals(
                 "2", listener.of(0).get(0).getEvents(2).getPrevKv().getValue().toStringUtf8());
-        assertTrue(live.store.collectGarbage(100, dispatcher.broadcaster()::head) > 0);
+        assertTrue(live.store.tables().collectGarbage(100, dispatcher.broadcaster()::head) > 0);
     }
 
     @Test

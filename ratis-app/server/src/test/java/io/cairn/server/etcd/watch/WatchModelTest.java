@@ -110,8 +110,11 @@ class WatchModelTest {
             dispatcher.requestProgress(open.stream());
         }
         if (oneIn(25)) {
-            peer.store.collectGarbage(
-                    20, dispatcher.cursors().active() == 0 ? () -> Long.MAX_VALUE : dispatcher.broadcaster()::head);
+            peer.store
+                    .tables()
+                    .collectGarbage(
+                            20,
+                            dispatcher.cursors().active() == 0 ? () -> Long.MAX_VALUE : dispatcher.broadcaster()::head);
         }
         for (int turns = random.nextInt(3); turns > 0; turns--) {
             dispatcher.turn();
@@ -144,7 +147,7 @@ class WatchModelTest {
             }
         }
         if (oneIn(30)) {
-            leader.store.collectGarbage(50);
+            leader.store.tables().collectGarbage(50);
         }
     }
 

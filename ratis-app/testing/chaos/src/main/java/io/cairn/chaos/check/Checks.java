@@ -33,7 +33,7 @@ public final class Checks {
                 new CompactionCheck(),
                 new LeaseCheck(bounds.leaseGrace()),
                 new HashCheck(),
-                new PeerCheck(bounds.logBytes()),
+                new PeerCheck(bounds.raftLogBytes()),
                 new LivenessCheck(bounds.recovery()),
                 new RegisterCheck(bounds.registers()));
     }
@@ -46,7 +46,7 @@ public final class Checks {
                 new ConnectionCheck(),
                 new StartCheck(),
                 new HashCheck(),
-                new PeerCheck(bounds.logBytes()));
+                new PeerCheck(bounds.raftLogBytes()));
     }
 
     /** Returns the violations that can be detected in an unfinished run, if any. */
@@ -81,11 +81,11 @@ public final class Checks {
     /**
      * The limits a run must stay within.
      *
-     * @param logBytes maximum size of a peer's log on disk
+     * @param raftLogBytes maximum size of a peer's log on disk
      * @param recovery maximum time from healing until every peer serves requests
      * @param leaseGrace how long a lease may outlive its TTL
      * @param registers prefix of the keys that are checked individually, ignoring revision order; each has few clients
      *     and few operations (see {@link RegisterCheck})
      */
-    public record Bounds(long logBytes, Duration recovery, Duration leaseGrace, ByteString registers) {}
+    public record Bounds(long raftLogBytes, Duration recovery, Duration leaseGrace, ByteString registers) {}
 }

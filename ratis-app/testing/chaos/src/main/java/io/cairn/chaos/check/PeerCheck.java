@@ -12,11 +12,11 @@ import java.util.function.ToLongFunction;
  * one leader, and the log stays within its size limit.
  */
 final class PeerCheck implements Check {
-    private final long logBytesMax;
+    private final long raftLogBytesMax;
 
-    /** @param logBytesMax maximum size of a peer's log on disk */
-    PeerCheck(long logBytesMax) {
-        this.logBytesMax = logBytesMax;
+    /** @param raftLogBytesMax maximum size of a peer's log on disk */
+    PeerCheck(long raftLogBytesMax) {
+        this.raftLogBytesMax = raftLogBytesMax;
     }
 
     @Override
@@ -41,8 +41,8 @@ final class PeerCheck implements Check {
                         other,
                         sample);
             }
-            if (sample.logBytes() > logBytesMax) {
-                findings.add("the log of " + sample.peer() + " is larger than " + logBytesMax + " bytes", sample);
+            if (sample.raftLogBytes() > raftLogBytesMax) {
+                findings.add("the log of " + sample.peer() + " is larger than " + raftLogBytesMax + " bytes", sample);
             }
         }
         return findings.all();

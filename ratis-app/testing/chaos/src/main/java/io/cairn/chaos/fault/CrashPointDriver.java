@@ -61,7 +61,7 @@ final class CrashPointDriver {
         List<PeerUnderTest> others = context.cluster().others(victim);
         long known =
                 others.stream().mapToLong(CrashPointDriver::committed).max().orElse(0);
-        for (int i = 0; i < FILLS_MAX && others.stream().anyMatch(peer -> logStart(peer) <= known); i++) {
+        for (int i = 0; i < FILLS_MAX && others.stream().anyMatch(peer -> raftLogStart(peer) <= known); i++) {
             LogFiller.fillOneLogFile(context, context.cluster().awaitLeader());
             others.forEach(peer -> PurgeStorm.snapshot(context, peer));
         }
@@ -71,7 +71,7 @@ final class CrashPointDriver {
         return peer.status().map(PeerStatusResponse::getCommit).orElse(0L);
     }
 
-    private static long logStart(PeerUnderTest peer) {
+    private static long raftLogStart(PeerUnderTest peer) {
         return peer.status().map(PeerStatusResponse::getRaftLogStartIndex).orElse(0L);
     }
 }

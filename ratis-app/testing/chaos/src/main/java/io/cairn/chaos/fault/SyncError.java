@@ -38,7 +38,7 @@ record SyncError(Target target) implements Fault {
         PeerUnderTest victim = context.peer(target);
         context.allowExit(victim);
         Await.until("a sync of the log of " + victim.name() + " fails", SYNCS_TIMEOUT, () -> {
-            Optional<Path> log = openLog(victim.data().resolve("raft"));
+            Optional<Path> log = openSegment(victim.data().resolve("raft"));
             return log.isPresent() && FailedSync.once(victim, log.get(), EACH);
         });
         context.log("one sync of the log of " + victim.name() + " failed");
@@ -50,7 +50,7 @@ record SyncError(Target target) implements Fault {
     }
 
     /** The open log segment; empty during a rollover. Reads only names, because the peer is changing these files. */
-    private static Optional<Path> openLog(Path groups) {
+    private static Optional<Path> openSegment(Path groups) {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(groups)) {
             for (Path group : all) {
                 try (DirectoryStream<Path> open =

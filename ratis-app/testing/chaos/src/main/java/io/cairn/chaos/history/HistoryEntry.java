@@ -92,7 +92,7 @@ public sealed interface HistoryEntry
      * @param directory the data directory's sequence number, from 1; a peer that loses one forgets its term and vote
      * @param leads whether the peer claims to be the term's leader
      * @param index the peer's commit index; later entries may still be truncated
-     * @param logBytes the size of the log directory on disk, or -1 if not measured
+     * @param raftLogBytes the size of the log directory on disk, or -1 if not measured
      * @param at when the response arrived
      */
     record PeerSample(
@@ -104,7 +104,7 @@ public sealed interface HistoryEntry
             long revision,
             long index,
             long applied,
-            long logBytes,
+            long raftLogBytes,
             long at)
             implements HistoryEntry {}
 

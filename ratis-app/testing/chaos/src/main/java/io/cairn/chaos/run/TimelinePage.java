@@ -139,7 +139,7 @@ final class TimelinePage {
                     sample.term(),
                     sample.revision(),
                     sample.applied(),
-                    sample.logBytes()));
+                    sample.raftLogBytes()));
         }
     }
 

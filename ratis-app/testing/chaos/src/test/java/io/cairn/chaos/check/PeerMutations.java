@@ -69,7 +69,7 @@ final class PeerMutations {
     }
 
     private static Optional<History> tooLarge(MutatedHistory mutant) {
-        long tooLarge = LegalHistoriesTest.BOUNDS.logBytes() + 1;
+        long tooLarge = LegalHistoriesTest.BOUNDS.raftLogBytes() + 1;
         return mutant.any(PeerSample.class, s -> true)
                 .map(s -> mutant.with(s, sample(s, s.leads(), s.term(), s.revision(), s.index(), tooLarge)));
     }

@@ -11,6 +11,7 @@ import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
 import io.cairn.testkit.PeerProcess;
 import io.cairn.testkit.RealEtcd;
+import io.cairn.testkit.RequiresEtcd;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,9 +28,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,11 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Posts the same JSON to a real etcd and to a cluster and compares the responses. Requests rotate through the peers, so
  * each peer must see the previous one's writes. Needs {@code -Dcairn.etcd.bin=<directory of etcd>}.
  */
-@EnabledIfSystemProperty(
-        named = "cairn.etcd.bin",
-        matches = ".+",
-        disabledReason = "SKIPPED: JSON was NOT compared with etcd; pass -Dcairn.etcd.bin=<directory>")
-@Tag("slow")
+@RequiresEtcd
 class GatewayCompareIT {
     private static final Pattern TEXT = Pattern.compile("<([^>]*)>");
 

@@ -145,7 +145,7 @@ function cellsOf(overview, member) {
     ["Lag", status.lag === "0" ? "none" : `${number(status.lag)} ${status.lag === "1" ? "entry" : "entries"}`],
     ["Revision", number(status.revision)],
     ["Snapshot", status.snapshot_index === "0" ? "none yet" : `${span(status.snapshot_age_ms)} ago`],
-    ["Log", `${bytes(status.raft_log_bytes)} of ${bytes(status.raft_log_max_bytes)}`, used(status.raft_log_bytes, status.raft_log_max_bytes)],
+    ["Raft log", `${bytes(status.raft_log_bytes)} of ${bytes(status.raft_log_max_bytes)}`, used(status.raft_log_bytes, status.raft_log_max_bytes)],
     ["Data", `${bytes(overview.db_in_use_bytes)} of ${bytes(overview.db_max_bytes)}`, used(overview.db_in_use_bytes, overview.db_max_bytes)],
     ["Disk", `${bytes(disk.free_bytes)} free`, 1 - used(disk.free_bytes, disk.total_bytes)],
     ["Certificates", certificates.length === 0 ? "no TLS" : `${Math.floor(Math.min(...certificates))} days left`],

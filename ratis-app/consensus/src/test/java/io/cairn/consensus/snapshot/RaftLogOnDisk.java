@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Mimics Ratis' segment names, sizes and purge rule: whole closed segments up to the reported position. */
-final class LogOnDisk implements PurgeableRaftLog {
+final class RaftLogOnDisk implements PurgeableRaftLog {
     private static final long CLUSTER = 9;
 
     private final Path directory;
@@ -28,7 +28,7 @@ final class LogOnDisk implements PurgeableRaftLog {
     final AtomicInteger failingPurges = new AtomicInteger();
 
     /** @param progress says how far the log may be purged */
-    LogOnDisk(Path directory, ApplyProgress progress) throws IOException {
+    RaftLogOnDisk(Path directory, ApplyProgress progress) throws IOException {
         this.directory = directory;
         this.progress = progress;
         this.current = directory.resolve(new UUID(CLUSTER, ~CLUSTER).toString()).resolve("current");

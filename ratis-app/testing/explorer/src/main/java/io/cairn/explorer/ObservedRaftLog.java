@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The one log that all peers must agree on, put together from their messages. It checks Raft's election safety, log matching,
  * leader completeness and state machine safety. Indices are Cairn's, which begin at 1. Thread-safe.
  */
-final class ObservedLog {
+final class ObservedRaftLog {
     /**
      * @param content a hash
      * @param configuration null unless it is a configuration entry
@@ -40,7 +40,7 @@ final class ObservedLog {
     private final Map<EntryId, Configuration> configurations = new HashMap<>();
     private final TreeMap<Long, Committed> committed = new TreeMap<>();
 
-    ObservedLog(Observations observations) {
+    ObservedRaftLog(Observations observations) {
         this.observations = observations;
     }
 

@@ -1,17 +1,21 @@
-package io.cairn.conformance;
+package io.cairn.testkit;
 
-import io.cairn.testkit.RealEtcd;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** For tests that compare with a real etcd: they need {@code -Dcairn.etcd.bin=<directory of etcd and etcdctl>}. */
+/**
+ * Marks a test that runs a real etcd, from {@code -Dcairn.etcd.bin=<directory of etcd and etcdctl>}. Such tests belong to the long tier,
+ * because etcd has to be compiled first.
+ */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
+@Tag("slow")
 @EnabledIfSystemProperty(
         named = RealEtcd.BIN,
         matches = ".+",
         disabledReason = "SKIPPED: Cairn was NOT compared with etcd; pass -D" + RealEtcd.BIN + "=<directory>")
-@interface RequiresEtcd {}
+public @interface RequiresEtcd {}

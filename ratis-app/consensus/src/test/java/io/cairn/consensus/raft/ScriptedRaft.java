@@ -13,7 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /** A log that says what a test tells it to, and notes what it was asked, in order. */
-public final class ScriptedLog implements MemberChanges, ProposalTarget {
+public final class ScriptedRaft implements MemberChanges, ProposalTarget {
 
     public volatile long term;
     public volatile long leader;

@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /** An empty log for cluster 9 that is never purged. */
-record NoLog(Path directory) implements PurgeableRaftLog {
-    static NoLog in(Path directory) throws IOException {
+record NoRaftLog(Path directory) implements PurgeableRaftLog {
+    static NoRaftLog in(Path directory) throws IOException {
         Files.createDirectories(directory.resolve(new UUID(9, ~9).toString()).resolve("current"));
-        return new NoLog(directory);
+        return new NoRaftLog(directory);
     }
 
     @Override

@@ -7,7 +7,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /** Models Ratis' log: segments that end when they are full or the term changes, and are purged only whole. */
-final class ModelLog {
+final class ModelRaftLog {
     private final List<LogEntryProto> entries = new ArrayList<>();
 
     /** The first index of each segment. The last segment is open. */

@@ -1,0 +1,98 @@
+package io.cairn.cli.members;
+
+import static io.cairn.cli.members.MemberOutput.initialCluster;
+import static io.cairn.cli.members.MemberOutput.json;
+import static io.cairn.cli.members.MemberOutput.padded;
+import static io.cairn.cli.text.CliException.badArguments;
+
+import io.cairn.cli.members.MembershipPlanner.Plan;
+import io.cairn.cli.text.GoQuoted;
+import io.cairn.client.CairnClient;
+import io.cairn.client.admin.Members.Member;
+import io.cairn.client.admin.Members.MemberAdded;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "add",
+        description = {
+            "Adds a member into the cluster",
+            "Start its peer afterwards. It catches up as a learner and is then promoted automatically, unless"
+                    + " --learner is given."
+        })
+final class MemberAddCommand extends MembershipChange {
+    @Option(
+            names = "--peer-urls",
+            split = ",",
+            paramLabel = "URL",
+            description = "peer URLs of the new member (required)")
+    private List<String> peerUrls = new ArrayList<>();
+
+    @Option(names = "--learner", description = "keep it a learner until cairn member promote")
+    private boolean learner;
+
+    @Option(names = "--wait", description = "show progress until it has caught up")
+    private boolean wait;
+
+    @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for --wait; default: 1h")
+    private Duration timeout = Duration.ofHours(1);
+
+    @Override
+    protected void check() {
+        if (args().isEmpty()) {
+            throw badArguments("member name not provided");
+        }
+        if (args().size() > 1) {
+            throw badArguments("too many arguments");
+        }
+        if (peerUrls.isEmpty()) {
+            throw badArguments("member peer urls not provided");
+        }
+    }
+
+    @Override
+    Plan plan(CairnClient client) {
+        return new MembershipPlanner(ClusterHealth.of(client)).add(name(), String.join(",", peerUrls), learner);
+    }
+
+    @Override
+    void change(CairnClient client) {
+        MemberAdded added = client.members().add(peerUrls, learner);
+        output(() -> json(added), () -> show(added));
+        if (wait) {
+            console().flush();
+            long id = added.member().id();
+            new CatchUpProgress(client, console(), timeout).await(id, name(), joined(client, id));
+        }
+    }
+
+    private BooleanSupplier joined(CairnClient client, long id) {
+        Predicate<Member> done = m -> m.id() == id && !m.name().isEmpty() && m.learner() == learner;
+        return () -> client.members().list().members().stream().anyMatch(done);
+    }
+
+    private String name() {
+        return args().get(0);
+    }
+
+    private void show(MemberAdded added) {
+        console()
+                .line("Member " + padded(added.member().id()) + " added" + (learner ? " as learner" : "")
+                        + " to cluster " + padded(added.list().header().clusterId()));
+        console().line("");
+        console().line("ETCD_NAME=" + GoQuoted.quote(name()));
+        console()
+                .line("ETCD_INITIAL_CLUSTER="
+                        + GoQuoted.quote(
+                                initialCluster(added.list(), added.member().id(), name())));
+        console()
+                .line("ETCD_INITIAL_ADVERTISE_PEER_URLS="
+                        + GoQuoted.quote(String.join(",", added.member().peerUrls())));
+        console().line("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
+    }
+}

@@ -1,0 +1,132 @@
+package io.cairn.cli.members;
+
+import static io.cairn.cli.members.MemberOutput.initialCluster;
+import static io.cairn.cli.members.MemberOutput.json;
+import static io.cairn.cli.members.MemberOutput.padded;
+import static io.cairn.cli.text.CliException.badArguments;
+
+import io.cairn.cli.command.Peers;
+import io.cairn.cli.members.ClusterHealth.MemberHealth;
+import io.cairn.cli.members.MembershipPlanner.Plan;
+import io.cairn.cli.text.CliException;
+import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Kind;
+import io.cairn.client.admin.Members.Member;
+import io.cairn.client.admin.Members.MemberAdded;
+import io.cairn.client.admin.Members.MemberList;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "replace",
+        description = {
+            "Replaces a member, running or not, without tolerating fewer failures meanwhile",
+            "Waits until the new member's peer has started and caught up. Safe to interrupt and rerun."
+        })
+final class MemberReplaceCommand extends MembershipChange {
+    private static final String NOT_IN_SYNC =
+            "etcdserver: can only promote a learner member which is in sync with leader";
+
+    @Option(
+            names = "--with",
+            paramLabel = "NAME=PEER-URL",
+            description = "name and peer URL of the new member (required)")
+    private String with = "";
+
+    @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for catching up; default: 1h")
+    private Duration timeout = Duration.ofHours(1);
+
+    @Override
+    protected void check() {
+        onlyArg();
+        if (with.indexOf('=') < 1 || newUrls().isEmpty()) {
+            throw badArguments("--with NAME=PEER-URL is not provided");
+        }
+    }
+
+    private String newName() {
+        return with.substring(0, with.indexOf('='));
+    }
+
+    private List<String> newUrls() {
+        String urls = with.substring(with.indexOf('=') + 1);
+        return urls.isEmpty() ? List.of() : List.of(urls.split(","));
+    }
+
+    @Override
+    Plan plan(CairnClient client) {
+        ClusterHealth health = ClusterHealth.of(client);
+        MemberHealth leaving = health.member(Peers.memberId(client, onlyArg()));
+        return new MembershipPlanner(health).replace(leaving, newName(), String.join(",", newUrls()));
+    }
+
+    @Override
+    void change(CairnClient client) {
+        MemberList list = client.members().list();
+        Optional<Member> known = known(list);
+        boolean gone = list.members().stream()
+                .noneMatch(m ->
+                        m.name().equals(onlyArg()) || Long.toHexString(m.id()).equals(onlyArg()));
+        if (known.isPresent() && !known.get().learner()) {
+            if (!gone) {
+                throw new CliException(newName() + " at " + String.join(",", newUrls())
+                        + " is already a voter; to finish a replacement that was interrupted, run `cairn member remove "
+                        + onlyArg() + "`");
+            }
+            output(json(list), newName() + " is a member and " + onlyArg() + " is not: nothing to do");
+            return;
+        }
+        if (gone && known.isPresent()) {
+            throw new CliException(onlyArg() + " is not a member; to finish a replacement that was interrupted, run"
+                    + " `cairn member promote "
+                    + Long.toHexString(known.get().id()) + "`");
+        }
+        long leaving = Peers.memberId(client, onlyArg());
+        if (gone) {
+            throw new CliException("etcdserver: member not found");
+        }
+        long by = known.map(Member::id).orElseGet(() -> addLearner(client));
+        new CatchUpProgress(client, console(), timeout).await(by, newName(), () -> swapped(client, leaving, by));
+        MemberList now = client.members().list();
+        output(
+                json(now).put("removed", Long.toHexString(leaving)).put("added", Long.toHexString(by)),
+                "Member " + padded(leaving) + " replaced by " + padded(by) + " in cluster "
+                        + padded(now.header().clusterId()));
+    }
+
+    /** The new member, if an earlier attempt has added it. */
+    private Optional<Member> known(MemberList list) {
+        return list.members().stream()
+                .filter(m -> !Collections.disjoint(m.peerUrls(), newUrls()))
+                .findFirst();
+    }
+
+    private long addLearner(CairnClient client) {
+        MemberAdded added = client.members().add(newUrls(), true);
+        long id = added.member().id();
+        console().error("Member " + Long.toHexString(id) + " added as learner. Start its peer with");
+        console()
+                .error("  --name " + newName() + " --initial-cluster-state existing --initial-cluster "
+                        + initialCluster(added.list(), id, newName()));
+        console().flush();
+        return id;
+    }
+
+    /** Tries to swap the two. The cluster rejects this while the new member lacks too much of the log. */
+    private static boolean swapped(CairnClient client, long leaving, long by) {
+        try {
+            client.members().replace(leaving, by);
+            return true;
+        } catch (CairnException e) {
+            if (e.kind() == Kind.FAILED_PRECONDITION && NOT_IN_SYNC.equals(e.getMessage())) {
+                return false;
+            }
+            throw e;
+        }
+    }
+}

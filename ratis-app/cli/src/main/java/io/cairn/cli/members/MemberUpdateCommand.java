@@ -1,0 +1,43 @@
+package io.cairn.cli.members;
+
+import static io.cairn.cli.text.CliException.badArguments;
+
+import io.cairn.cli.members.ClusterHealth.MemberHealth;
+import io.cairn.cli.members.MembershipPlanner.Plan;
+import io.cairn.client.CairnClient;
+import io.cairn.client.admin.Members.MemberList;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "update",
+        description = {"Updates a member in the cluster", "Afterwards, restart its peer at the new URL"})
+final class MemberUpdateCommand extends MemberChange {
+    @Option(names = "--peer-urls", split = ",", paramLabel = "URL", description = "new peer URLs of the member")
+    private List<String> peerUrls = new ArrayList<>();
+
+    MemberUpdateCommand() {
+        super("updated in");
+    }
+
+    @Override
+    long id(CairnClient client) {
+        long id = super.id(client);
+        if (peerUrls.isEmpty()) {
+            throw badArguments("member peer urls not provided");
+        }
+        return id;
+    }
+
+    @Override
+    Plan plan(MembershipPlanner planner, MemberHealth member) {
+        return planner.update(member, peerUrls);
+    }
+
+    @Override
+    MemberList change(CairnClient client, long id) {
+        return client.members().update(id, peerUrls);
+    }
+}

@@ -1,0 +1,133 @@
+package io.cairn.store;
+
+import io.cairn.store.engine.Collector;
+import io.cairn.store.engine.Database;
+import io.cairn.store.rocksdb.RocksFailures;
+import io.cairn.store.rocksdb.TableScrub;
+import io.cairn.store.row.Family;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.rocksdb.RocksDBException;
+
+/** The RocksDB tables of a {@link Store}: their size, and the upkeep that runs beside the apply thread. Thread-safe. */
+public final class Tables {
+    private static final Set<Family> ALL = EnumSet.allOf(Family.class);
+
+    private static final Set<Family> USER_DATA = EnumSet.of(Family.USER_DATA);
+
+    /** The families whose tables count against the quota. */
+    private static final Set<Family> QUOTA_TABLES = EnumSet.of(Family.HISTORY, Family.INDEX, Family.LEASE, Family.META);
+
+    /** Without the meta family: each entry overwrites the same few rows, and a flush drops the old ones. */
+    private static final Set<Family> QUOTA_MEMTABLES = EnumSet.of(Family.HISTORY, Family.INDEX, Family.LEASE);
+
+    private static final String TABLE_BYTES = "rocksdb.live-sst-files-size";
+
+    private static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
+
+    private final Store store;
+
+    Tables(Store store) {
+        this.store = store;
+    }
+
+    /**
+     * What counts against the quota: the uncompacted keys, on disk and in memtables, and the live {@link Store#usage}. Excludes
+     * the latest family, which only speeds up reads and may hold second copies of values, so that a quota holds as much data as in etcd. Quick.
+     */
+    public long bytes() {
+        return quotaBytes(TABLE_BYTES);
+    }
+
+    /** Estimated size excluding deleted data; at most {@link #bytes}. */
+    public long bytesInUse() {
+        return Math.min(bytes(), quotaBytes("rocksdb.estimate-live-data-size"));
+    }
+
+    private long quotaBytes(String tableProperty) {
+        return sum(tableProperty, QUOTA_TABLES)
+                + sum(MEMTABLE_BYTES, QUOTA_MEMTABLES)
+                + store.usage().bytes();
+    }
+
+    /** All tables and memtables, with all copies and whatever is dead. */
+    public long bytesOnDisk() {
+        return sum(TABLE_BYTES, ALL) + sum(MEMTABLE_BYTES, ALL);
+    }
+
+    /** The part of {@link #bytesOnDisk} that holds the {@link Store#usage}, including what is trimmed or overwritten. */
+    public long userDataBytesOnDisk() {
+        return sum(TABLE_BYTES, USER_DATA) + sum(MEMTABLE_BYTES, USER_DATA);
+    }
+
+    private long sum(String property, Set<Family> families) {
+        try (PinnedView view = store.pinned()) {
+            return view.database().sum(property, families);
+        } catch (RocksDBException e) {
+            throw RocksFailures.reading(e);
+        }
+    }
+
+    /**
+     * Deletes history rows that the published compaction made unreachable, resuming where the last call stopped, even
+     * after a crash. One caller at a time; may run concurrently with any other method.
+     *
+     * @param maxRows approximate limit on rows examined, excluding a key's older rows that are deleted with it
+     * @return the number of rows examined; 0 if there was nothing to do
+     */
+    public int collectGarbage(int maxRows) {
+        return collectGarbage(maxRows, () -> Long.MAX_VALUE);
+    }
+
+    /**
+     * Like {@link #collectGarbage(int)}, but does nothing while events of compacted revisions are still unread.
+     *
+     * @param delivered the revision up to which events have been read
+     * @return -1 if such events are still unread
+     */
+    public int collectGarbage(int maxRows, LongSupplier delivered) {
+        try (PinnedView view = store.pinned();
+                Collector collector = new Collector(view.database(), view.revision(), view.compactedRevision())) {
+            return delivered.getAsLong() < view.compactedRevision() ? -1 : collector.collect(maxRows);
+        }
+    }
+
+    /**
+     * Checks the checksum of every block, and throws a {@link io.cairn.store.model.FaultException} for a damaged one. Reads past the block cache and, where the file system allows it, past the page cache. Keeps
+     * neither dead rows nor dead tables on the disk.
+     *
+     * @param throttle told the size of each table that was read; may block, or throw to give up
+     */
+    public void verify(LongConsumer throttle) {
+        Database verified;
+        try (PinnedView view = store.pinned()) {
+            verified = view.database();
+            verified.retain();
+        }
+        try {
+            TableScrub.run(verified.rocks(), throttle);
+        } catch (RocksDBException e) {
+            throw RocksFailures.reading(e);
+        } finally {
+            verified.release();
+        }
+    }
+
+    /** Reclaims the space of deleted data by rewriting all files. May run concurrently with any other method. */
+    public void defragment() {
+        compact(ALL);
+    }
+
+    /** Like {@link #defragment}, but only for the tables of the logs and the state machine. */
+    public void defragmentUserData() {
+        compact(USER_DATA);
+    }
+
+    private void compact(Set<Family> families) {
+        try (PinnedView view = store.pinned()) {
+            view.database().compact(families);
+        }
+    }
+}
