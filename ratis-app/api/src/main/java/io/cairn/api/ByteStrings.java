@@ -28,7 +28,7 @@ public final class ByteStrings {
         return backing.array.length == 0 ? bytes.toByteArray() : backing.array;
     }
 
-    /** Captures the backing array if it is exactly the string; ignores partial writes. */
+    /** Captures the backing array if it holds exactly the bytes of the {@link ByteString}; ignores partial writes. */
     private static final class BackingArray extends ByteOutput {
         private static final byte[] NONE = {};
 

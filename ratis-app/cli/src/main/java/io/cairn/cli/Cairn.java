@@ -77,7 +77,7 @@ import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** The command {@code cairn}: lists all others and runs one. */
+/** The top-level command {@code cairn}, which lists all subcommands and runs the chosen subcommand. */
 @Command(
         name = "cairn",
         description = "Command-line client and administration tool for Cairn",
@@ -129,7 +129,7 @@ import picocli.CommandLine.TypeConversionException;
             Cairn.Completion.class
         })
 public final class Cairn extends CommandGroup implements CliCommand.Root {
-    /** Shorter than a peer's restart. */
+    /** How long DNS results are cached, which is less than a peer takes to restart. */
     private static final String NAME_CACHE_SECONDS = "1";
 
     @Mixin
@@ -156,7 +156,8 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
 
     /** Runs one command and returns its exit code. */
     static int run(Console console, String... args) {
-        // The JVM has replaced what it could not decode, so a key or record would be stored wrongly.
+        // The JVM replaces argument bytes that it cannot decode with U+FFFD, so a key or record would be stored
+        // wrongly.
         if (Arrays.stream(args).anyMatch(argument -> argument.contains("\uFFFD"))) {
             console.error(
                     "Error: an argument is not valid text in this locale; set LC_ALL=C.UTF-8, or pass binary data on standard input");
@@ -185,7 +186,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
         }
     }
 
-    /** A command whose output was lost has failed. */
+    /** Flushes the output and returns the final exit code. A command whose output was lost counts as failed. */
     private static int delivered(Console console, int exitCode) {
         try {
             console.deliver();
@@ -209,7 +210,10 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
         return console;
     }
 
-    /** Lets commands that run for long follow a peer to a new address. The JVM and gRPC would each keep it for 30 s. */
+    /**
+     * Lets long-running commands follow a peer to a new address. By default, the JVM and gRPC each cache an address for
+     * 30 s.
+     */
     private static void shortenNameCache() {
         Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
         Security.setProperty("networkaddress.cache.negative.ttl", NAME_CACHE_SECONDS);
@@ -233,7 +237,8 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
     }
 
     /**
-     * Silences libraries: commands report errors themselves. The JDK's logging is also the fastest to start.
+     * Silences library logging, because commands report errors themselves. Uses the JDK's logging, which starts
+     * fastest.
      */
     private static void quiet() {
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
@@ -272,7 +277,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
         @SuppressWarnings("NullAway.Init") // picocli sets it before it calls anything
         private CommandSpec spec;
 
-        /** In lower case, as typed. */
+        /** The supported shells, in lower case as the user types them. */
         enum Shell {
             bash,
             zsh
@@ -288,11 +293,13 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
         }
     }
 
-    /** etcdctl takes {@code --prefix=true} for {@code --prefix}; scripts use it. */
+    /**
+     * Normalizes boolean flags: etcdctl accepts {@code --prefix=true} for {@code --prefix}, and scripts rely on that.
+     */
     static final class BooleanFlags {
         private static final Pattern WITH_VALUE = Pattern.compile("(--[a-z-]+)=(true|false)");
 
-        /** On by default, so leaving them out would not turn them off. */
+        /** The flags that are on by default, so that leaving them out would not turn them off. */
         private static final Set<String> ON_BY_DEFAULT = Set.of("--mark-compacted", "--interactive");
 
         private BooleanFlags() {}

@@ -33,7 +33,7 @@ class CertCommandTest {
     }
 
     @Test
-    void shouldCreateACaAndIssueCertificates() throws Exception {
+    void shouldCreateACaThatIssuesCertificates() throws Exception {
         assertEquals(ExitCode.OK, cert("ca").exitCode());
         assertEquals(
                 ExitCode.OK, cert("peer", "n1", "--hosts=127.0.0.1,localhost").exitCode());
@@ -50,9 +50,23 @@ class CertCommandTest {
                     PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve(key))),
                     key);
         }
+    }
 
+    @Test
+    void shouldRenewACertificate() throws Exception {
+        assertEquals(ExitCode.OK, cert("ca").exitCode());
+        assertEquals(ExitCode.OK, cert("client", "--for-user=root").exitCode());
+        X509Certificate authority = certificate("ca.pem");
+        X509Certificate client = certificate("client.pem");
         assertEquals(ExitCode.OK, cert("client", "--for-user=root").exitCode());
         assertFalse(client.equals(certificate("client.pem")), "a renewed one is another one");
+        assertEquals(authority, certificate("ca.pem"));
+    }
+
+    @Test
+    void shouldNotReplaceACa() throws Exception {
+        assertEquals(ExitCode.OK, cert("ca").exitCode());
+        X509Certificate authority = certificate("ca.pem");
         CommandLineRun again = cert("ca");
         assertEquals(ExitCode.ERROR, again.exitCode());
         assertTrue(again.err().contains("already exists"), again.err());

@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  * A client of a Cairn cluster. Create one and share it: it is thread-safe and multiplexes all calls over one
  * connection. It connects on first use, to one endpoint at a time, and fails over to the next.
  *
- * <p>Reads are retried on other endpoints until the request timeout. So are puts, deletes, transactions and writes to logs, which Cairn
- * applies once. Other writes, and all writes to etcd, are retried only while it is certain that nothing was applied.
- * Otherwise the call fails, and {@link CairnException#applied()} is UNKNOWN: the caller decides.
+ * <p>Reads are retried on other endpoints until the request timeout. So are puts, deletes, transactions and writes to
+ * logs, because Cairn deduplicates them. Other writes, and all writes to etcd, are retried only while it is certain
+ * that nothing was applied. Otherwise the call fails, and {@link CairnException#applied()} is UNKNOWN: the caller must
+ * decide whether to retry.
  *
  * <p>Locks and leader elections are built on top of a client; see the package {@code io.cairn.client.concurrency}.
  *
@@ -92,7 +93,7 @@ public final class CairnClient implements AutoCloseable {
         return kv;
     }
 
-    /** The log of this name, which exists once it is written. Cheap: it makes no call. */
+    /** Returns a handle to the named log without contacting the cluster. A log is created by its first write. */
     public Log log(String name) {
         return new Log(name, logs);
     }
@@ -157,7 +158,7 @@ public final class CairnClient implements AutoCloseable {
         return connections.endpoints().stream().map(Endpoint::text).toList();
     }
 
-    /** Closes all connections. Calls in flight fail; later ones throw {@link IllegalStateException}. */
+    /** Closes all connections. Calls in flight fail; later calls throw {@link IllegalStateException}. */
     @Override
     public void close() {
         connections.close();
@@ -221,8 +222,8 @@ public final class CairnClient implements AutoCloseable {
         }
 
         /**
-         * Enables TLS and presents this client certificate to servers that request one. Both files, like that of
-         * {@link #trust}, are read again for every new connection.
+         * Enables TLS and presents this client certificate to servers that request one. Both files, like the CA file
+         * passed to {@link #trust}, are read again for every new connection.
          *
          * @param certificate PEM file with the certificate and its chain
          * @param key PEM file with the unencrypted private key, in PKCS#8, PKCS#1 or SEC 1
@@ -267,8 +268,8 @@ public final class CairnClient implements AutoCloseable {
         /**
          * Creates the client.
          *
-         * @throws IllegalArgumentException if an endpoint is not {@code host:port}, or a file of {@link #trust} or {@link
-         *     #certificate} cannot be used
+         * @throws IllegalArgumentException if an endpoint is not {@code host:port}, or a file passed to {@link #trust}
+         *     or {@link #certificate} cannot be used
          */
         public CairnClient build() {
             return new CairnClient(this);

@@ -22,9 +22,12 @@ public final class CairnException extends RuntimeException {
         COMPACTED,
         /** The requested revision does not exist yet. */
         FUTURE_REVISION,
-        /** The requested records are trimmed. {@link #position()} is the first one left. */
+        /** The requested records are trimmed. {@link #position()} is the log's first remaining position. */
         TRIMMED,
-        /** The position does not match the end of the log. {@link #position()} is the one that its next record gets. */
+        /**
+         * The position does not match the end of the log. {@link #position()} is the position of the next record to be
+         * appended.
+         */
         WRONG_POSITION,
         /** The request is invalid: an empty key, too many operations, a key put twice, … */
         INVALID_REQUEST,
@@ -52,11 +55,14 @@ public final class CairnException extends RuntimeException {
         UNIMPLEMENTED,
         /** The call was cancelled or its thread interrupted. */
         CANCELLED,
-        /** The response to a write was lost, and the cluster no longer has it. See {@link #applied()}. */
+        /** The response to a write was lost, and the cluster can no longer resend it. See {@link #applied()}. */
         RESPONSE_LOST,
-        /** The state machine rejected the command or query. The message is its reason. */
+        /** The state machine rejected the command or query. The exception's message is the reason it gave. */
         REJECTED,
-        /** The state machine threw another exception, or a query exceeded its time or the size of a result. */
+        /**
+         * The state machine threw an exception other than a rejection, or a query exceeded the time limit or the result
+         * size limit.
+         */
         MACHINE_FAILED,
         /** Any other failure, with the server's message. */
         INTERNAL
@@ -64,11 +70,13 @@ public final class CairnException extends RuntimeException {
 
     /** Whether a failed write took effect. Always NO for reads. */
     public enum Applied {
-        /** It did not and will not take effect. It is safe to retry. */
+        /** The write did not and will not take effect. It is safe to retry. */
         NO,
-        /** It was sent, but its outcome is unknown. It may still take effect later. */
+        /** The write was sent, but its outcome is unknown. It may still take effect later. */
         UNKNOWN,
-        /** It took effect, but the response was lost and was too large for the cluster to cache. Do not retry. */
+        /**
+         * The write took effect, but the response was lost and was too large for the cluster to cache. Do not retry.
+         */
         YES
     }
 
@@ -83,7 +91,8 @@ public final class CairnException extends RuntimeException {
     }
 
     /**
-     * The log's first position for TRIMMED, and its next position for WRONG_POSITION. The message ends in it.
+     * The log's first position for TRIMMED, and its next position for WRONG_POSITION. The exception's message ends with
+     * this position.
      *
      * @throws IllegalStateException for any other kind
      */
@@ -103,7 +112,7 @@ public final class CairnException extends RuntimeException {
         };
     }
 
-    /** Appends a note for logs if the write's outcome is unknown. */
+    /** Appends a note to the usual text if the write's outcome is unknown. */
     @Override
     @SuppressWarnings("OverrideThrowableToString") // getMessage() must stay etcd's text, which programs match.
     public String toString() {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A pull-based stream of committed changes, in order. If the connection breaks, the stream resumes on another endpoint
- * without gaps or duplicates. Buffers one {@link WatchEvents} at a time; later changes stay in the cluster until it is
- * consumed. Thread-safe, but intended for a single reader.
+ * without gaps or duplicates. Buffers one {@link WatchEvents} at a time; later changes stay in the cluster until the
+ * buffered events are consumed. Thread-safe, but intended for a single reader.
  */
 public final class ChangeStream implements AutoCloseable {
     private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);

@@ -6,10 +6,10 @@ import java.util.function.Function;
 
 /** Converts values to and from bytes for {@link Kv#typed}. Runs on the calling thread; exceptions reach the caller. */
 public interface Codec<V> {
-    /** UTF-8. */
+    /** Stores strings as UTF-8. */
     Codec<String> STRING = text(Function.identity(), Function.identity());
 
-    /** Decimal digits, which {@code etcdctl} can read and write. */
+    /** Stores numbers as decimal digits, which {@code etcdctl} can read and write. */
     Codec<Long> LONG = text(String::valueOf, Long::valueOf);
 
     /** Encodes a value for storage. */
@@ -18,7 +18,7 @@ public interface Codec<V> {
     /** Decodes a stored value. */
     V decode(Bytes bytes);
 
-    /** For values with a text form, such as JSON; stored as UTF-8. */
+    /** Returns a codec for values that have a text form, such as JSON. The text is stored as UTF-8. */
     static <V> Codec<V> text(Function<V, String> format, Function<String, V> parse) {
         return new Codec<>() {
             @Override

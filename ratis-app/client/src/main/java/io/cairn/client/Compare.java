@@ -18,13 +18,13 @@ public final class Compare {
 
     /** How the stored value must compare with the given one. */
     public enum Relation {
-        /** Stored equals given. */
+        /** The stored value equals the given value. */
         EQUAL,
-        /** Stored is above given. */
+        /** The stored value is greater than the given value. */
         GREATER,
-        /** Stored is below given. */
+        /** The stored value is less than the given value. */
         LESS,
-        /** Stored differs from given. */
+        /** The stored value differs from the given value. */
         NOT_EQUAL
     }
 

@@ -4,7 +4,7 @@ import io.cairn.api.etcd.DeleteRangeRequest;
 
 /** Options of a delete. Immutable: every method returns a changed copy. */
 public final class DeleteOptions {
-    /** Does not return the deleted keys. */
+    /** The default options: the deleted keys are not returned. */
     public static final DeleteOptions DEFAULTS = new DeleteOptions(DeleteRangeRequest.getDefaultInstance());
 
     private final DeleteRangeRequest template;

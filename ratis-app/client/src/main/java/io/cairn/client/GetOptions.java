@@ -19,7 +19,7 @@ public final class GetOptions {
     private final @Nullable Duration maxStaleness;
     private final long minRevision;
 
-    /** Sort keys. Keys that compare equal come in no particular order. */
+    /** The field to sort the results by. Keys that compare equal come in no particular order. */
     public enum SortBy {
         KEY,
         VERSION,
@@ -34,14 +34,14 @@ public final class GetOptions {
         this.minRevision = minRevision;
     }
 
-    /** At most {@code limit} keys; 0 for no limit. {@link Kv.GetResult#more()} tells whether there are more. */
+    /** Returns at most {@code limit} keys; 0 for no limit. {@link Kv.GetResult#more()} tells whether there are more. */
     public GetOptions limit(long limit) {
         return with(template.toBuilder().setLimit(limit));
     }
 
     /**
-     * Reads the store as of {@code revision}; 0 for the current one. Fails with COMPACTED or FUTURE_REVISION outside
-     * history.
+     * Reads the store as of {@code revision}; 0 for the current one. Fails with COMPACTED or FUTURE_REVISION if the
+     * revision is outside the retained history.
      */
     public GetOptions revision(long revision) {
         return with(template.toBuilder().setRevision(revision));
@@ -79,8 +79,8 @@ public final class GetOptions {
 
     /**
      * Like {@link #serializable()}, but with bounded staleness: the result includes every write that was acknowledged
-     * more than {@code maxStaleness} before. A peer that cannot guarantee this is skipped; if none can within the
-     * request timeout, the read fails with UNAVAILABLE.
+     * more than {@code maxStaleness} before the read. A peer that cannot guarantee this is skipped; if no peer can
+     * within the request timeout, the read fails with UNAVAILABLE.
      *
      * @param maxStaleness 0 or more, in whole milliseconds
      */
@@ -129,7 +129,7 @@ public final class GetOptions {
         return minRevision;
     }
 
-    /** Options that etcd's request has no field for. */
+    /** Returns gRPC headers that carry the options for which etcd's request has no field. */
     Metadata headers() {
         Metadata headers = new Metadata();
         if (maxStaleness != null) {

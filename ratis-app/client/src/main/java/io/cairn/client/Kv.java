@@ -31,7 +31,8 @@ import java.util.stream.Stream;
  * <p>Every method blocks for at most the client's request timeout and fails with a {@link CairnException}. The same
  * holds for the other groups of calls: {@link Leases}, {@link io.cairn.client.admin.Members},
  * {@link io.cairn.client.admin.Auth}, {@link io.cairn.client.admin.Maintenance}, {@link io.cairn.client.admin.Status}
- * and {@link io.cairn.client.admin.Snapshots}. Each has an {@code async()} side that returns futures instead.
+ * and {@link io.cairn.client.admin.Snapshots}. Each group has an {@code async()} view whose methods return futures
+ * instead.
  */
 public final class Kv {
     private final Async async;
@@ -49,7 +50,7 @@ public final class Kv {
     /**
      * The keys that a read found.
      *
-     * @param header its revision is the store's current one, not the one that was read
+     * @param header the response header, with the store's current revision rather than the revision that was read
      * @param kvs the keys found, in the requested order
      * @param more whether the limit cut off further keys
      * @param count number of keys in the range, regardless of limit and filters
@@ -73,7 +74,7 @@ public final class Kv {
     /**
      * An applied put.
      *
-     * @param header its revision is that of the put
+     * @param header the response header, with the revision of the put
      * @param previous the key before the put, if it existed and {@link PutOptions#prevKv()} was set
      */
     public record PutResult(Header header, Optional<KeyValue> previous) implements OpResult {
@@ -87,7 +88,8 @@ public final class Kv {
     /**
      * An applied delete.
      *
-     * @param header its revision is that of the delete (of its last part, if it was split), or the current one if nothing was deleted
+     * @param header the response header, with the revision of the delete (of its last part, if it was split), or the
+     *     current revision if nothing was deleted
      * @param deleted number of keys deleted
      * @param previous the deleted keys, if {@link DeleteOptions#prevKv()} was set
      */
@@ -114,7 +116,7 @@ public final class Kv {
      * An applied {@link Op#trim}.
      *
      * @param header the header of the transaction
-     * @param log after the trim
+     * @param log the log's extent after the trim
      */
     public record TrimResult(Header header, Log.Info log) implements OpResult {}
 
@@ -122,16 +124,17 @@ public final class Kv {
      * An applied command of the state machine.
      *
      * @param header the header of the transaction
-     * @param result what the machine returned
+     * @param result the result that the state machine returned
      */
     public record SubmitResult(Header header, Bytes result) implements OpResult {}
 
     /**
      * An applied transaction.
      *
-     * @param header its revision is that of the transaction, or the current one if it changed nothing
+     * @param header the response header, with the revision of the transaction, or the current revision if it changed
+     *     nothing
      * @param succeeded whether all conditions held
-     * @param results one for each operation of the branch that ran, in order
+     * @param results one result for each operation of the branch that ran, in order
      */
     public record TxnResult(Header header, boolean succeeded, List<OpResult> results) implements OpResult {
         public TxnResult {
@@ -205,17 +208,17 @@ public final class Kv {
     }
 
     /**
-     * The revision to read for the state at a time: the newest one that was made before that time's second began, by the
-     * cluster's clock. For a time in the future, that is the current one. Fails with FAILED_PRECONDITION if the revision
-     * is compacted or not known, and with UNIMPLEMENTED against etcd.
+     * Returns the revision that holds the store's state as of the given time: the newest revision created before the
+     * start of that second, by the cluster's clock. For a time in the future, returns the current revision. Fails with
+     * FAILED_PRECONDITION if the revision is compacted or not known, and with UNIMPLEMENTED against etcd.
      */
     public long revisionAt(Instant time) {
         return Calls.await(async.revisionAt(time));
     }
 
     /**
-     * The start of the second in which each of up to 1000 revisions was made. Omits those whose time is not known, which
-     * may include compacted ones. Fails with UNIMPLEMENTED against etcd.
+     * Returns the creation times of up to 1000 revisions, rounded down to the second. Omits revisions whose time is not
+     * known, which may include compacted revisions. Fails with UNIMPLEMENTED against etcd.
      */
     public Map<Long, Instant> timesOf(Set<Long> revisions) {
         return Calls.await(async.timesOf(revisions));
@@ -248,9 +251,9 @@ public final class Kv {
 
     /**
      * Deletes a range of keys in one revision, if the cluster has the memory for that. Otherwise deletes it in
-     * ascending parts, which needs permission to read the range. Each part has a revision and a request timeout of its
-     * own. If one fails, the earlier ones stay deleted and the failure's {@code applied()} is UNKNOWN. For all or
-     * nothing, use a {@link Txn}.
+     * ascending parts, which needs permission to read the range. Each part has its own revision and request timeout. If
+     * a part fails, the earlier parts stay deleted and the exception's {@code applied()} is UNKNOWN. For an atomic
+     * delete, use a {@link Txn}.
      */
     public DeleteResult delete(KeyRange range, DeleteOptions options) {
         return Calls.await(async.delete(range, options));
@@ -279,8 +282,8 @@ public final class Kv {
      * The calls of {@link Kv} without blocking. This contract holds for every {@code Async} class of the client:
      *
      * <ul>
-     *   <li>A future fails within the request timeout and always with a {@link CairnException}; only a closed client is an
-     *       {@link IllegalStateException}.
+     *   <li>A future completes within the request timeout. It fails only with a {@link CairnException}, except that a
+     *       closed client causes an {@link IllegalStateException}.
      *   <li>Futures complete on a network thread. Callbacks must be short and must not block on this client; use the
      *       {@code …Async} methods of {@link CompletableFuture} for anything longer.
      *   <li>Cancelling a future abandons the call; a write may still be applied. Cancelling a future derived from it, for

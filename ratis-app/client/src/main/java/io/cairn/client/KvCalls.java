@@ -21,7 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the reads and writes of {@link Kv} and {@link Log}: with back-pressure, and writes in a session if the cluster has sessions.
+ * Sends the reads and writes of {@link Kv} and {@link Log} with back-pressure. Writes use a session if the cluster
+ * supports sessions.
  */
 final class KvCalls {
     private final Calls calls;
@@ -84,7 +85,7 @@ final class KvCalls {
         return result;
     }
 
-    /** A server rejects an operation that it does not know with a misleading text. */
+    /** Replaces the misleading error that a server returns for an operation that it does not support. */
     private static @Nullable Throwable explained(@Nullable Throwable failure, Txn txn) {
         if (failure instanceof CairnException known
                 && "etcdserver: key not found".equals(known.getMessage())
@@ -140,7 +141,10 @@ final class KvCalls {
             return result;
         }
 
-        /** A cluster that has such an RPC has sessions, and one that lacks it may have them too. */
+        /**
+         * Whether the write has no separate session RPC. A cluster that implements such a write supports sessions; a
+         * cluster that does not implement it may still support them.
+         */
         private boolean impliesSessions() {
             return plain == inSession;
         }
@@ -189,7 +193,10 @@ final class KvCalls {
             }
         }
 
-        /** Only such a write may be retried outside its session, where the cluster cannot deduplicate it. */
+        /**
+         * Whether the write failed with this kind and was certainly not applied. Only then may it be retried outside
+         * its session, where the cluster cannot deduplicate it.
+         */
         private static boolean neverApplied(@Nullable Throwable failure, Kind kind) {
             return failure instanceof CairnException known && known.kind() == kind && known.applied() == Applied.NO;
         }

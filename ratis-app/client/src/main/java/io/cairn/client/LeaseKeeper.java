@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * either the cluster reports it gone, or the TTL elapses while the cluster is unreachable. Thread-safe.
  */
 public final class LeaseKeeper implements AutoCloseable {
-    /** Leaves room for one failed renewal and a late one. */
+    /** Renewals per TTL. Three leave room for one failed renewal and one late renewal. */
     private static final int RENEWALS = 3;
 
     private final Supplier<CompletableFuture<Lease>> renewal;
@@ -82,14 +82,15 @@ public final class LeaseKeeper implements AutoCloseable {
     }
 
     /**
-     * Completes with the reason once the lease is, or must be assumed, lost; of kind CANCELLED if the client was
-     * closed. Never completes after {@link #close()}. Callbacks must not block: use the {@code …Async} methods.
+     * Completes with the reason once the lease is, or must be assumed, lost. The reason's kind is CANCELLED if the
+     * client was closed. Never completes after {@link #close()}. Callbacks must not block: use the {@code …Async}
+     * methods.
      */
     public CompletableFuture<CairnException> lost() {
         return lost.copy();
     }
 
-    /** Waits no longer than the lease has left, so that its loss is noticed on time. */
+    /** Schedules the next renewal no later than the lease's expiry, so that a lost lease is noticed on time. */
     private void pause() {
         time.after(Math.min(ttlNanos / RENEWALS, left(time.nanos())), this::renew);
     }

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Leases. When a lease expires or is revoked, the keys attached to it are deleted. Blocks and fails as {@link Kv}. */
+/**
+ * Leases. When a lease expires or is revoked, the keys attached to it are deleted. Blocks and fails like {@link Kv}.
+ */
 public final class Leases {
     private final Async async;
 
@@ -28,8 +30,8 @@ public final class Leases {
     /**
      * A lease that was granted or renewed.
      *
-     * @param id never 0
-     * @param ttlSeconds time until it expires unless it is renewed
+     * @param id the lease's ID; never 0
+     * @param ttlSeconds time until the lease expires unless it is renewed
      */
     public record Lease(Header header, long id, long ttlSeconds) {}
 
@@ -37,8 +39,8 @@ public final class Leases {
      * The state of a lease.
      *
      * @param ttlSeconds time left; negative if there is no such lease
-     * @param grantedSeconds its full time to live
-     * @param keys attached to it; empty unless requested
+     * @param grantedSeconds the lease's full time to live
+     * @param keys the keys attached to the lease; empty unless requested
      */
     public record LeaseInfo(Header header, long id, long ttlSeconds, long grantedSeconds, List<Bytes> keys) {
         public LeaseInfo {
@@ -49,7 +51,7 @@ public final class Leases {
     /**
      * All leases.
      *
-     * @param ids the ids in no particular order
+     * @param ids the lease IDs, in no particular order
      */
     public record LeaseList(Header header, List<Long> ids) {
         public LeaseList {
@@ -75,7 +77,7 @@ public final class Leases {
      * Grants a lease with an id of your own.
      *
      * @param ttlSeconds time to live without being renewed; the cluster may grant more
-     * @param id positive; fails with FAILED_PRECONDITION if there is such a lease
+     * @param id a positive lease ID; the call fails with FAILED_PRECONDITION if the ID is in use
      */
     public Lease grant(long ttlSeconds, long id) {
         return Calls.await(async.grant(ttlSeconds, id));

@@ -13,14 +13,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * An append-only sequence of records. Positions start at 1, have no gaps, and are not reused after a trim. A log needs the same
- * permissions as the key of the same name. Thread-safe; calls block and fail as those of {@link Kv} do.
+ * An append-only sequence of records. Positions start at 1, have no gaps, and are not reused after a trim. A log needs
+ * the same permissions as the key of the same name. Thread-safe; blocks and fails like {@link Kv}.
  *
- * <p>A client sends one request at a time to each log, with all the appends that have queued up meanwhile, in the order of
- * their calls. If a request fails, its appends fail, and those behind it are still sent. An append whose outcome is
- * {@link CairnException.Applied#UNKNOWN UNKNOWN} is applied at most once, and never after a later append of this client to
- * the same log, other than one in a transaction. That order needs {@link CairnClient.Builder#exactlyOnce}, which is the
- * default. Closing the client fails the appends that are still queued.
+ * <p>A client sends one request at a time to each log, with all the appends that have queued up meanwhile, in call
+ * order. If a request fails, its appends fail, but the appends queued behind it are still sent. An append whose outcome
+ * is {@link CairnException.Applied#UNKNOWN UNKNOWN} is applied at most once, and never after a later append of this
+ * client to the same log, unless the later append is part of a transaction. This ordering guarantee requires
+ * {@link CairnClient.Builder#exactlyOnce}, which is the default. Closing the client fails the appends that are still
+ * queued.
  *
  * <pre>{@code
  * Log orders = client.log("orders");
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
  * }</pre>
  */
 public final class Log {
-    /** As the position to read or follow from: the oldest record that is not trimmed. */
+    /** Pass this as the position to read or follow from to start at the oldest record that is not trimmed. */
     public static final long OLDEST = 0;
 
     private final String name;
@@ -62,9 +63,9 @@ public final class Log {
     /**
      * How much of a log is kept. The cluster trims the oldest records while any bound is exceeded; zero means no bound.
      *
-     * @param records the number of records
-     * @param bytes the sum of their lengths
-     * @param age the time since a record was appended
+     * @param records the maximum number of records
+     * @param bytes the maximum total length of the records
+     * @param age the maximum time since a record was appended
      */
     public record Retention(long records, long bytes, Duration age) {
         /** Keeps everything. */
@@ -103,13 +104,13 @@ public final class Log {
     }
 
     /**
-     * Returns every record once and in order, through failovers and outages of any length. For one thread, except that any
-     * may close it. It fails for good with a {@link CairnException}: TRIMMED if it falls behind the trim, WRONG_POSITION if it
-     * starts beyond the log's next position or the cluster is restored from a backup,
-     * PERMISSION_DENIED, or CANCELLED once it or its client is closed.
+     * Returns every record once and in order, through failovers and outages of any length. Only one thread may read
+     * from a follower, but any thread may close it. A follower fails permanently with a {@link CairnException}: TRIMMED
+     * if its next record has been trimmed, WRONG_POSITION if it starts beyond the log's next position or the cluster is
+     * restored from a backup, PERMISSION_DENIED, or CANCELLED once it or its client is closed.
      */
     public sealed interface Follower extends AutoCloseable permits LogFollower {
-        /** Waits for the next record. An interrupt loses none. */
+        /** Waits for the next record. No record is lost if the thread is interrupted. */
         LogRecord next() throws InterruptedException;
 
         /** Waits for the next record; empty if none arrives in time. */
@@ -140,8 +141,8 @@ public final class Log {
     }
 
     /**
-     * Appends all records at consecutive positions, or none, and returns the first position. Together they must fit in one
-     * request, or the call fails with TOO_LARGE.
+     * Appends all records atomically at consecutive positions and returns the first position. Together the records must
+     * fit in one request, or the call fails with TOO_LARGE.
      *
      * @throws IllegalArgumentException if there are no records
      */
@@ -170,23 +171,23 @@ public final class Log {
     }
 
     /**
-     * Reads, and then waits for new records. Returns at once.
+     * Returns a follower that reads the existing records and then waits for new records. This method does not block.
      *
-     * @param from {@link #OLDEST}, or a position up to the log's next one
+     * @param from {@link #OLDEST}, or a position up to the log's next position
      */
     public Follower follow(long from) {
         return new LogFollower(calls, name, from);
     }
 
     /**
-     * Removes the records before a position, if they are still there, and returns what is left. Fails with WRONG_POSITION
-     * beyond the log's next position.
+     * Removes the records before a position, if they are still there, and returns the log's remaining extent. Fails
+     * with WRONG_POSITION if the position is beyond the log's next position.
      */
     public Info trim(long before) {
         return Calls.await(async.trim(before));
     }
 
-    /** Replaces the log's retention, which takes effect at once, and returns what is left. */
+    /** Replaces the log's retention, which takes effect at once, and returns the log's remaining extent. */
     public Info retain(Retention retention) {
         return Calls.await(async.retain(retention));
     }
@@ -204,9 +205,10 @@ public final class Log {
     }
 
     /**
-     * The calls of {@link Log} under the contract of {@link Kv.Async}, with one exception: while the client's queue of appends
-     * is full, an append blocks its caller. It fails with OVERLOADED if the request timeout passes that way, or at once in a
-     * callback. A blocking append in a callback throws {@link IllegalStateException}.
+     * The calls of {@link Log} under the contract of {@link Kv.Async}, with one exception: while the client's queue of
+     * appends is full, an append blocks its caller. The append fails with OVERLOADED if the queue is still full after
+     * the request timeout, or immediately if it is called from a callback while the queue is full. A blocking append in
+     * a callback throws {@link IllegalStateException}.
      */
     public final class Async {
         private Async() {}

@@ -18,7 +18,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** The calls that all {@link Log}s of a client share. Thread-safe. */
 final class LogCalls {
-    /** How long a peer holds an idle follower's read. A follower of a peer that is cut off notices it after this long. */
+    /**
+     * How long a peer holds a long poll open while there are no new records. If the peer is cut off from the cluster,
+     * the log's follower notices after this time.
+     */
     private static final Duration WAIT = Duration.ofSeconds(2);
 
     private final Calls calls;
@@ -49,7 +52,7 @@ final class LogCalls {
                         .build());
     }
 
-    /** Bypasses the queue of reads, where it would hold a place while it waits. */
+    /** Sends a long poll. It bypasses the read queue, where it would occupy a slot while it waits for records. */
     CompletableFuture<ReadResponse> poll(String log, long from) {
         ReadRequest request = ReadRequest.newBuilder()
                 .setLog(log)

@@ -33,7 +33,7 @@ final class LogFollower implements Log.Follower {
     private volatile CompletableFuture<List<StoredRecord>> nextPage;
     private volatile boolean closed;
 
-    /** Of the first response; 0 until then. */
+    /** The cluster ID from the first response; 0 until that response arrives. */
     private final AtomicLong clusterId = new AtomicLong();
 
     LogFollower(LogCalls calls, String log, long from) {
@@ -113,7 +113,7 @@ final class LogFollower implements Log.Follower {
         return clusterId.get() != response.getClusterId();
     }
 
-    /** To go on would append the records of one history to those of another. */
+    /** The failure after a restore of the cluster. Continuing would mix the records of two different histories. */
     private CairnException restored(long next) {
         String message = "the cluster was restored or replaced; the next position of the log " + log + " is " + next;
         return new CairnException(Kind.WRONG_POSITION, Applied.NO, message, null);

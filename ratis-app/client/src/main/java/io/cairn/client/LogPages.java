@@ -10,7 +10,7 @@ import java.util.Spliterators;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** The records of a log up to its end at the first read; holds one page of them. */
+/** Iterates over a log's records, up to the log's end as of the first read. Holds one page in memory. */
 final class LogPages implements Iterator<LogRecord> {
     private final LogCalls calls;
     private final String log;

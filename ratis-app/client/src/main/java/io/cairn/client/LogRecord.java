@@ -8,7 +8,8 @@ import java.time.Instant;
 /**
  * A record and its place in the log.
  *
- * @param time the leader's time when it was appended, in whole milliseconds; never earlier than that of the record before
+ * @param time the leader's time when the record was appended, in whole milliseconds; never earlier than the time of the
+ *     previous record
  */
 public record LogRecord(long position, Instant time, Bytes value) {
     static LogRecord of(StoredRecord wire) {

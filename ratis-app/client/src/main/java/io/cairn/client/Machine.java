@@ -12,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The cluster's state machine, which peers load with {@code --state-machine}. Thread-safe.
  *
- * <p>A call that the machine rejects fails with {@link CairnException.Kind#REJECTED}, whose message is the machine's
- * reason. If it throws anything else, the kind is {@link CairnException.Kind#MACHINE_FAILED}. Neither changes anything.
+ * <p>A call that the state machine rejects fails with {@link CairnException.Kind#REJECTED}, and the exception's message
+ * is the reason for the rejection. If the state machine throws anything else, the kind is
+ * {@link CairnException.Kind#MACHINE_FAILED}. In both cases, the call changes nothing.
  *
  * <pre>{@code
  * client.machine().submit("transfer ana bo 5");
@@ -42,7 +43,10 @@ public final class Machine {
         return submit(Bytes.utf8(command));
     }
 
-    /** Runs a query on one peer, without a log entry. It is linearizable, unless this is a {@link #serializable()} copy. */
+    /**
+     * Runs a query on one peer, without writing to the Raft log. The query is linearizable, unless this is a
+     * {@link #serializable()} copy.
+     */
     public Bytes query(Bytes query) {
         return Calls.await(async.query(query));
     }
@@ -62,7 +66,7 @@ public final class Machine {
         return new Machine(async.calls, GetOptions.DEFAULTS.serializable(maxStaleness));
     }
 
-    /** The calls of {@link Machine}, by the rules of {@link Kv.Async}. */
+    /** The calls of {@link Machine} without blocking. Futures behave like those of {@link Kv.Async}. */
     public static final class Async {
         private final KvCalls calls;
         private final GetOptions consistency;

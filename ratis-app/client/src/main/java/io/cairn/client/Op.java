@@ -17,7 +17,7 @@ public final class Op {
     }
 
     /**
-     * Reads; returns a {@link Kv.GetResult}.
+     * Reads a range of keys; returns a {@link Kv.GetResult}.
      *
      * @throws IllegalArgumentException if the options bound staleness, which works only outside a transaction
      */
@@ -33,17 +33,17 @@ public final class Op {
         return get(KeyRange.key(key), GetOptions.DEFAULTS);
     }
 
-    /** Writes; returns a {@link Kv.PutResult}. */
+    /** Writes one key; returns a {@link Kv.PutResult}. */
     public static Op put(Bytes key, Bytes value, PutOptions options) {
         return new Op(RequestOp.newBuilder().setRequestPut(options.request(key, value)));
     }
 
-    /** Writes; returns a {@link Kv.PutResult}. */
+    /** Writes one key; returns a {@link Kv.PutResult}. */
     public static Op put(String key, String value) {
         return put(Bytes.utf8(key), Bytes.utf8(value), PutOptions.DEFAULTS);
     }
 
-    /** Deletes; returns a {@link Kv.DeleteResult}. */
+    /** Deletes a range of keys; returns a {@link Kv.DeleteResult}. */
     public static Op delete(KeyRange range, DeleteOptions options) {
         return new Op(RequestOp.newBuilder().setRequestDeleteRange(options.request(range)));
     }

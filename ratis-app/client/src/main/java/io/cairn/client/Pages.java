@@ -8,7 +8,7 @@ import java.util.Spliterators;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** The keys of a range at one revision; holds one page of them. */
+/** Iterates over the keys of a range at one revision. Holds one page in memory. */
 final class Pages implements Iterator<KeyValue> {
     private final Kv kv;
     private final KeyRange range;

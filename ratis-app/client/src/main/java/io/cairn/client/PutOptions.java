@@ -6,7 +6,7 @@ import io.cairn.common.Bytes;
 
 /** Options of a put. Immutable: every method returns a changed copy. */
 public final class PutOptions {
-    /** Attaches the key to no lease and does not return its previous value. */
+    /** The default options: the key gets no lease, and its previous value is not returned. */
     public static final PutOptions DEFAULTS = new PutOptions(PutRequest.getDefaultInstance());
 
     private final PutRequest template;

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RangeDelete {
     /**
-     * The smallest peer deletes this many keys of up to 150 bytes in one revision. Halved whenever a part is too large.
+     * The initial number of keys per part, which is halved whenever a part is too large. Even a peer with the minimum
+     * memory can delete this many keys of up to 150 bytes in one revision.
      */
     static final int PART_KEYS = 32_768;
 
@@ -87,7 +88,7 @@ final class RangeDelete {
         });
     }
 
-    /** Once a part is deleted, neither "not applied" nor "applied" is true of the whole. */
+    /** Fails the delete. Once a part is deleted, the outcome is UNKNOWN, because the range is only partly deleted. */
     private void fail(Throwable failure) {
         if (failure instanceof CairnException known && (deleted > 0 || known.applied() == Applied.YES)) {
             String message = "the range is partly deleted (at least " + deleted + " keys); repeat the delete: "

@@ -51,7 +51,10 @@ public final class Txn {
         return request;
     }
 
-    /** Whether etcd would reject it with "key not found" for an operation that it lacks, and Cairn never would. */
+    /**
+     * Whether a "key not found" error for this transaction can only mean that the server, such as etcd, does not
+     * support one of its operations.
+     */
     boolean needsCairn() {
         return contains(request, op -> op.getRequestCase().getNumber() > RequestOp.REQUEST_TXN_FIELD_NUMBER)
                 && !contains(

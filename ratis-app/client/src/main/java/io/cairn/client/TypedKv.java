@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Keys whose values have one type. Blocks and fails like {@link Kv}. Thread-safe if its {@link Codec} is. */
 public final class TypedKv<V> {
-    /** A key with this much contention needs a lock or a state machine. */
+    /** A key that is too contended to update in this many attempts needs a lock or a state machine. */
     private static final int UPDATE_ATTEMPTS = 1000;
 
     private final Kv kv;
@@ -40,8 +40,8 @@ public final class TypedKv<V> {
      * Updates a value atomically, keeping the key's lease. Retries on a concurrent write and fails with OVERLOADED
      * after 1,000 attempts. The request timeout applies to each read and write separately.
      *
-     * @param initial passed to {@code change} if the key does not exist
-     * @param change may be called several times
+     * @param initial the value passed to {@code change} if the key does not exist
+     * @param change the function that computes the new value; may be called several times
      * @return the value that was written
      */
     public V update(String key, V initial, UnaryOperator<V> change) {

@@ -30,7 +30,10 @@ public final class Watch implements AutoCloseable {
     private static final Executor AFTER_PAUSE =
             CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
 
-    /** Makes a peer that is cut off from the majority end the stream, so that the watch moves to another one. */
+    /**
+     * This header makes a peer that is cut off from the majority end the stream, so that the watch moves to another
+     * peer.
+     */
     private static final Metadata.Key<String> REQUIRE_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -155,7 +158,10 @@ public final class Watch implements AutoCloseable {
             }
         }
 
-        /** A peer that has never seen this token in use may consider it expired. */
+        /**
+         * Handles a cancellation by the peer. Tries one new login first if the token was rejected, because a peer that
+         * has never seen the token in use may consider it expired.
+         */
         private void canceled(WatchResponse response) {
             if (!reauthenticated && connections.mayReauthenticate(response.getCancelReason())) {
                 reauthenticated = true;

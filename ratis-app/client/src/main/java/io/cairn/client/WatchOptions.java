@@ -28,7 +28,7 @@ public record WatchOptions(long fromRevision, boolean prevKv) {
                 .setRangeEnd(range.wireEnd())
                 .setStartRevision(fromRevision)
                 .setPrevKv(prevKv)
-                // Lets an idle watch resume from a recent revision instead of its first one.
+                // Progress notifications let an idle watch resume from a recent revision instead of its start revision.
                 .setProgressNotify(true)
                 .build();
     }

@@ -27,8 +27,8 @@ public final class Watches {
         /**
          * Called once if the watch ends without being closed.
          *
-         * @param why its kind is COMPACTED if events that the watch still needed are gone, and CANCELLED if the client was
-         *     closed
+         * @param why the reason; its kind is COMPACTED if events that the watch still needed are gone, and CANCELLED if
+         *     the client was closed
          */
         void ended(CairnException why);
     }
@@ -36,7 +36,7 @@ public final class Watches {
     /**
      * Changes in the order of their revisions.
      *
-     * @param events at least one
+     * @param events the events; never empty
      */
     public record WatchEvents(Header header, List<WatchEvent> events) {
         public WatchEvents {
@@ -59,7 +59,7 @@ public final class Watches {
      * A put or delete of one key.
      *
      * @param deleted false for a put
-     * @param kv the key after the change; of a deleted one only key and modification revision are set
+     * @param kv the key after the change; for a deleted key, only the key and the modification revision are set
      * @param previous the key before the change, if requested and not compacted
      */
     public record WatchEvent(boolean deleted, KeyValue kv, Optional<KeyValue> previous) {
@@ -82,7 +82,7 @@ public final class Watches {
     }
 
     /**
-     * Starts a pull-based stream of changes; with {@link KeyRange#all()}, a log of all committed changes. Persist
+     * Starts a pull-based stream of changes; with {@link KeyRange#all()}, a stream of all committed changes. Persist
      * {@link WatchEvents#nextRevision()} together with the result of processing them, and resume there after a restart.
      */
     public ChangeStream tail(KeyRange range, WatchOptions options) {

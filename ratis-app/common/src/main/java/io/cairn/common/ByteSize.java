@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Sizes as etcdctl prints them: powers of 1000, two digits, {@code 25 kB}. */
+/** Parses and formats sizes. Formats them as etcdctl does, with powers of 1000 and two digits: {@code 25 kB}. */
 public final class ByteSize {
     private static final String[] UNITS = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
     private static final Pattern SIZE = Pattern.compile("(\\d{1,18})(?:([kmgt])ib|b)?");
@@ -14,9 +14,9 @@ public final class ByteSize {
     private ByteSize() {}
 
     /**
-     * Reads a size as a peer's settings have it: {@code 1048576}, {@code 64MiB} or {@code 8GiB}.
+     * Parses a size in the format of a peer's settings: {@code 1048576}, {@code 64MiB} or {@code 8GiB}.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if the text is not a valid size
      */
     public static long parse(String text) {
         Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
@@ -41,7 +41,7 @@ public final class ByteSize {
             unit++;
         }
         double value = Math.floor(bytes / scale * FIRST_TWO_DIGITS + 0.5) / FIRST_TWO_DIGITS;
-        // Half to even, like etcdctl: 20480 B are 20 kB.
+        // Ties are rounded to even, like etcdctl does: 20480 B is printed as 20 kB.
         return value < FIRST_TWO_DIGITS
                 ? String.format(Locale.ROOT, "%.1f %s", value, UNITS[unit])
                 : (long) Math.rint(value) + " " + UNITS[unit];

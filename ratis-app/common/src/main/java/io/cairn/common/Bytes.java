@@ -93,7 +93,10 @@ public final class Bytes implements Comparable<Bytes> {
         return Arrays.hashCode(array);
     }
 
-    /** The text if it is printable ASCII, otherwise {@code 0x} and hexadecimal digits. For logs, not for parsing. */
+    /**
+     * The text if it is printable ASCII, otherwise {@code 0x} and hexadecimal digits. For log messages, not for
+     * parsing.
+     */
     @Override
     public String toString() {
         for (byte b : array) {

@@ -5,7 +5,7 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes resources in the reverse order of their opening, each once. One that fails does not keep the others open. */
+/** Closes resources once each, in reverse order of opening. If one fails to close, the others are still closed. */
 public final class CloseStack implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CloseStack.class);
 
@@ -23,7 +23,7 @@ public final class CloseStack implements AutoCloseable {
         }
     }
 
-    /** Runs every step, and logs those that fail. */
+    /** Runs every step, and logs an error for each step that fails. */
     public static void inOrder(AutoCloseable... steps) {
         for (AutoCloseable step : steps) {
             try {

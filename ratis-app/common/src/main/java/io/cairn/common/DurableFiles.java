@@ -52,7 +52,7 @@ public final class DurableFiles {
     /**
      * Replaces a file so that it has either the old or the new contents, even after a power loss.
      *
-     * @param suffix added to the name for the temporary file, which a crash may leave behind
+     * @param suffix the suffix that forms the name of the temporary file, which a crash may leave behind
      */
     public static void replace(Path file, String suffix, byte[] bytes) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + suffix);
@@ -73,7 +73,7 @@ public final class DurableFiles {
         }
     }
 
-    /** Creates a directory and its missing parents, and syncs the parent of each. */
+    /** Creates a directory and its missing parents, and syncs the parent of each of these directories. */
     public static void createDirectories(Path directory) throws IOException {
         Path parent = parent(directory);
         if (!exists(parent)) {

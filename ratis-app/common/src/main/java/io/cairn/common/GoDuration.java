@@ -10,7 +10,7 @@ public final class GoDuration {
     /** Go accepts both the micro sign and the Greek letter mu. */
     private static final Pattern PART = Pattern.compile("(\\d++(?:\\.\\d*+)?|\\.\\d++)(ns|[uµμ]s|ms|s|m|h)");
 
-    /** A hundred years: longer than any wait, and a deadline in nanoseconds does not overflow. */
+    /** A hundred years: longer than any wait, but short enough that a deadline in nanoseconds does not overflow. */
     private static final BigDecimal MAX_NANOS =
             BigDecimal.valueOf(Duration.ofDays(36_500).toNanos());
 

@@ -17,7 +17,10 @@ public record HostPort(String host, int port, boolean secure) {
 
     public static final Pattern HOST_PORT = Pattern.compile("((?<name>[\\w.-]+)|\\[(?<ipv6>[^\\]]+)]):(?<port>\\d+)");
 
-    /** Text of this shape is an address or malformed; {@link InetAddress} would look up anything else in the DNS. */
+    /**
+     * Matches text that {@link InetAddress} treats as an IP address, valid or not. It looks up any other text in the
+     * DNS.
+     */
     public static final Pattern IP_LITERAL = Pattern.compile("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
 
     /** Throws {@link IllegalArgumentException} for an empty host or a port out of range. */
@@ -33,7 +36,8 @@ public record HostPort(String host, int port, boolean secure) {
     }
 
     /**
-     * The inverse of {@link #hostPort()}. {@link java.net.URI#getHost} would not do: it knows no names with an underscore.
+     * The inverse of {@link #hostPort()}. {@link java.net.URI#getHost} is unsuitable, because it does not accept host
+     * names with an underscore.
      *
      * @throws IllegalArgumentException if the text is not a host and a port
      */
@@ -51,7 +55,7 @@ public record HostPort(String host, int port, boolean secure) {
         return (secure ? "https://" : "http://") + hostPort();
     }
 
-    /** {@code 127.0.0.1:2379}, {@code [::1]:2379}. */
+    /** The address without a scheme: {@code 127.0.0.1:2379}, {@code [::1]:2379}. */
     public String hostPort() {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }
@@ -71,7 +75,9 @@ public record HostPort(String host, int port, boolean secure) {
         return address != null && address.isAnyLocalAddress();
     }
 
-    /** Whether all who can reach the other listening address can reach this one's host in the same way. */
+    /**
+     * Whether every client that can reach the other listening address can reach this address's host in the same way.
+     */
     public boolean isAsOpenAs(HostPort other) {
         return secure == other.secure && (wildcard() || host.equals(other.host) || other.loopback());
     }

@@ -10,14 +10,16 @@ import java.util.stream.Stream;
 /** Identifies this build of Cairn. */
 public final class Version {
     private static final String RESOURCE = "version.properties";
-    /** Fixed, because git's own abbreviation depends on the size of the clone. */
+    /**
+     * The length of the abbreviated commit hash. It is fixed, because git's default depends on the size of the clone.
+     */
     private static final int COMMIT_DIGITS = 10;
 
     private Version() {}
 
     /**
      * The release, with the commit as SemVer build metadata: {@code 0.1.0+1a2b3c4d5e}, followed by {@code .dirty} if
-     * the tree had uncommitted changes. Only the release if the build did not know its commit.
+     * the tree had uncommitted changes. Returns only the release if the build did not know its commit.
      */
     public static String current() {
         try (InputStream in = Version.class.getResourceAsStream(RESOURCE)) {

@@ -7,12 +7,12 @@ import java.util.regex.Pattern;
 
 /** Limits the number and the length of log lines that a remote party can cause. Thread-safe. */
 public final class WarningThrottle {
-    /** Enough to show who causes a problem; too few to push other lines out of a rotated log. */
+    /** Enough to show who causes a problem; too few to push other lines out of a rotated log file. */
     public static final int LINES_PER_WINDOW = 10;
 
     static final Duration WINDOW = Duration.ofMinutes(1);
 
-    /** Messages of exceptions may quote whole requests. */
+    /** The maximum length of a line. It is limited because exception messages may quote whole requests. */
     static final int LINE_CHARS_MAX = 500;
 
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
@@ -48,7 +48,7 @@ public final class WarningThrottle {
         return true;
     }
 
-    /** Returns the number of lines suppressed since the last one, or -1 to suppress this one too. */
+    /** Returns the number of lines suppressed since the last logged line, or -1 if this line is suppressed too. */
     private synchronized long admit() {
         long now = nanos.getAsLong();
         if (now - windowStart >= WINDOW.toNanos()) {

@@ -1,4 +1,4 @@
-/** What all modules share. Depends on no other module. */
+/** Utilities that all modules share. Depends on no other module. */
 @NullMarked
 package io.cairn.common;
 

@@ -9,7 +9,7 @@ import java.util.List;
  * @param longestMicros the exact maximum, not a bucket bound
  */
 public record ApplyGaps(List<Long> counts, long longestMicros) {
-    /** Dense around 10 ms, the target maximum for gaps during a snapshot. */
+    /** The upper bounds of the buckets. They are dense around 10 ms, the target maximum for gaps during a snapshot. */
     public static final List<Long> BOUNDS_MICROS =
             List.of(100L, 250L, 500L, 1_000L, 2_500L, 5_000L, 10_000L, 25_000L, 50_000L, 100_000L, 1_000_000L);
 

@@ -11,7 +11,7 @@ import java.util.Map;
  * The settings of a {@link Consensus}.
  *
  * @param name a label for operators; the peer's identity is stored in its data directory
- * @param dataDir holds the log, the store and the snapshots; created if it is missing
+ * @param dataDir the directory for the Raft log, the store and the snapshots; created if it is missing
  * @param electionTimeout shortest time without a leader after which this peer stands for election
  * @param slowRequest latency above which a request is logged as slow
  * @param maxLearners maximum number of learners while this peer is the leader
@@ -39,11 +39,14 @@ public record ConsensusOptions(
     /**
      * The peer port, which carries Raft and the other calls between peers.
      *
-     * @param kept whether no advertised address was given, so that the one in the member list stays
+     * @param kept whether no advertised address was given, so that the address in the member list is kept
      * @param open false if the port stays closed, which only the sole member of a cluster can afford
      */
     public record PeerAddress(HostPort listen, HostPort advertised, boolean kept, boolean open) {
-        /** Where other peers should find this one by its settings, which may not be where the cluster looks for it. */
+        /**
+         * This peer's address according to its settings, which may differ from the address that the cluster uses for
+         * it.
+         */
         public HostPort expected() {
             return kept && !listen.wildcard() ? listen : advertised;
         }
@@ -52,9 +55,9 @@ public record ConsensusOptions(
     /**
      * How an empty data directory finds its cluster.
      *
-     * @param members name to peer address, in the order given; includes this peer unless it joins
+     * @param members the peer addresses by member name, in the order given; includes this peer unless it joins
      * @param joining whether the cluster exists already
-     * @param token distinguishes clusters that were bootstrapped with the same addresses
+     * @param token the cluster token, which distinguishes clusters that were bootstrapped with the same addresses
      */
     public record InitialCluster(Map<String, HostPort> members, boolean joining, String token) {
         public InitialCluster {
@@ -65,9 +68,9 @@ public record ConsensusOptions(
     /**
      * When snapshots are taken. Whichever of the three triggers comes first applies.
      *
-     * @param raftLogMaxBytes bound on the log on disk, preallocation included
-     * @param everyBytes log bytes since the last snapshot that trigger the next
-     * @param everyEntries log entries since the last snapshot that trigger the next
+     * @param raftLogMaxBytes bound on the Raft log on disk, preallocation included
+     * @param everyBytes Raft log bytes since the last snapshot that trigger the next
+     * @param everyEntries Raft log entries since the last snapshot that trigger the next
      * @param maxAge age of the last snapshot that triggers the next, if anything changed
      * @param keep number of snapshots kept, at least 2
      * @param transferMaxRate bytes per second sent to other peers; 0 for no limit

@@ -2,10 +2,10 @@ package io.cairn.consensus;
 
 /** Free space on the store's disk. Thread-safe and cheap. */
 public interface DiskHeadroom {
-    /** Whether this peer and so many others are low on space that the store must not grow. */
+    /** Whether the store must not grow, because this peer and too many other peers are low on disk space. */
     boolean rejectsWrites();
 
-    /** Whether this peer reports a shortage, or worse. */
+    /** Whether this peer's free disk space is at the warning level or worse. */
     boolean isLow();
 
     /** Whether this many bytes are free. */

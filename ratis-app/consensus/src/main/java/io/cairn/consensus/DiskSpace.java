@@ -1,7 +1,8 @@
 package io.cairn.consensus;
 
 /**
- * A recent measurement of the data directory's disk. If it spans several disks, the one with the least free space.
+ * A recent measurement of the data directory's disk. If the directory spans several disks, this describes the disk with
+ * the least free space.
  *
  * @param freeBytes bytes that this process can still write without releasing its reserve
  * @param totalBytes size of the disk
@@ -19,13 +20,13 @@ public record DiskSpace(long freeBytes, long totalBytes, long reserveBytes, Leve
         OK,
         /** Reports the shortage. */
         LOW,
-        /** Takes snapshots and purges the log ahead of schedule. */
+        /** Takes snapshots and purges the Raft log ahead of schedule. */
         PURGING,
         /**
          * Yields leadership if possible. Unless a majority has space, the cluster rejects writes that grow the store.
          */
         REFUSING,
-        /** Rejects log entries as long as the others have a quorum without this peer. */
+        /** Rejects Raft log entries as long as the others have a quorum without this peer. */
         FULL
     }
 }

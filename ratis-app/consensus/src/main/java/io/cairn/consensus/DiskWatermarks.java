@@ -4,7 +4,7 @@ package io.cairn.consensus;
  * Free disk space thresholds, in bytes. Each is at most the previous one; 0 disables it.
  *
  * @param warnBytes below this, the peer warns
- * @param purgeBytes below this, the peer snapshots and purges the log early
+ * @param purgeBytes below this, the peer snapshots and purges the Raft log early
  * @param refuseBytes below this, the peer does not lead and does not count as having space for writes
  * @param reserveBytes size of a reserve file, released when free space is below both this and 16 MiB
  */

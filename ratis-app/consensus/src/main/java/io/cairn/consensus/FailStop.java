@@ -17,7 +17,9 @@ public interface FailStop {
         }
     }
 
-    /** Stop cause: a majority agrees on other data than this peer has. The next start fetches theirs. */
+    /**
+     * Stop cause: a majority agrees on data that differs from this peer's. The next start fetches the majority's data.
+     */
     final class OutvotedException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -43,7 +45,7 @@ public interface FailStop {
         }
     }
 
-    /** Stop cause: this peer's store is bad, and starting the peer again repairs it. */
+    /** Stop cause: this peer's store is damaged, and starting the peer again repairs it. */
     final class RepairableException extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 public interface LeaderTransfer {
     /** The outcome of a transfer. */
     enum Result {
-        /** The member leads now, as far as this peer knows. */
+        /** The target member is now the leader, as far as this peer knows. */
         DONE,
         /** This peer does not lead. */
         NOT_LEADER,

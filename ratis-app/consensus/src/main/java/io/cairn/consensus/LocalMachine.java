@@ -6,7 +6,7 @@ import io.cairn.store.command.Versions;
 /**
  * The state machine that this peer was started with.
  *
- * @param checksum the first digits of the SHA-256 of its file; empty in an embedding program
+ * @param checksum the first digits of the SHA-256 of the state machine's file; empty in an embedded peer
  */
 public record LocalMachine(StateMachine code, Versions.Machine id, String checksum) {
     /** @throws IllegalArgumentException if the machine's version is below 1 */

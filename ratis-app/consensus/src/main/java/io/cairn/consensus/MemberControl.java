@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 /** Changes cluster membership from any peer. Thread-safe; never blocks. */
 public interface MemberControl {
     /**
-     * Completes with a local state that reflects the change. If this peer is the one
-     * removed, that state may still list it. Fails with {@link MemberChangeException} or {@link UnavailableException}. May complete on an
-     * RPC thread or the apply thread, so callbacks need their own executor.
+     * Requests a change, and completes with a local cluster state that reflects it. If the change removes this peer,
+     * that state may still list it. Fails with {@link MemberChangeException} or {@link UnavailableException}. May
+     * complete on an RPC thread or the apply thread, so callbacks need their own executor.
      */
     CompletableFuture<ClusterState> change(MemberChange change);
 
@@ -19,7 +19,7 @@ public interface MemberControl {
     /**
      * A participant's progress as seen by the leader.
      *
-     * @param id unsigned
+     * @param id the unsigned member id
      * @param responsive whether it responded recently; if not, it counts as down
      * @param commit its last reported commit index, or 0 if none
      */
@@ -42,7 +42,10 @@ public interface MemberControl {
         /** Gives a learner a vote. */
         record Promote(long id) implements MemberChange {}
 
-        /** Replaces a member with a learner. A voter takes two changes, of which a failed request may have made one. */
+        /**
+         * Replaces a member with a learner. Replacing a voter takes two configuration changes, so a failed request may
+         * have made only the first.
+         */
         record Replace(long id, long by) implements MemberChange {}
 
         /** Updates a peer's address in the configuration and member table. The peer itself moves on restart. */
@@ -57,14 +60,14 @@ public interface MemberControl {
     final class MemberChangeException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        /** The names are part of the peer protocol and must not change. */
+        /** The reason for the rejection. The names are part of the peer protocol and must not change. */
         public enum Reason {
             ID_EXISTS,
             URL_EXISTS,
             TOO_MANY_LEARNERS,
             NOT_FOUND,
             NOT_A_LEARNER,
-            /** The learner has not started, or lacks too much of the log. */
+            /** The learner has not started, or lacks too much of the Raft log. */
             NOT_IN_SYNC,
             /** Too few members have started; the cluster could lose its quorum. */
             NOT_ENOUGH_STARTED,

@@ -14,28 +14,34 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
     /** The smallest limit that a peer works in. */
     public static final long LIMIT_MIN = 256 * MIB;
 
-    /** Applies if neither the operator nor a cgroup sets a limit. Three such peers fit on a laptop. */
+    /**
+     * The limit that applies if neither the operator nor a cgroup sets a limit. Three peers with this limit fit on a
+     * laptop.
+     */
     public static final long LIMIT_DEFAULT = 1024 * MIB;
 
     /** The plan for {@link #LIMIT_DEFAULT}. */
     public static final MemoryPlan DEFAULT = new MemoryPlan(LIMIT_DEFAULT, heapFor(LIMIT_DEFAULT));
 
-    /** Set aside for the JVM's classes and code before the rest is halved. scripts/lib/memory.sh sizes the heap alike. */
+    /** Memory for the JVM's classes and code. Half of the rest is heap; scripts/lib/memory.sh uses the same formula. */
     private static final long JVM_BYTES = 64 * MIB;
 
-    /** A write is copied on its way to the store, and several are on their way at once. */
+    /**
+     * The heap needed, as a multiple of the request size: a write is copied on its way to the store, and several writes
+     * are in flight at once.
+     */
     private static final int HEAP_PER_REQUEST = 24;
 
     /** A program's heap may have to hold three peers and the program itself. */
     private static final int PEERS_PER_SHARED_HEAP = 4;
 
-    /** Ratis keeps the position of each entry of the log on the heap. */
+    /** The heap that Ratis uses per Raft log entry to remember where the entry is stored. */
     private static final int LOG_INDEX_ENTRY_BYTES = 256;
 
-    /** The deadline of a lease on the leader. */
+    /** The heap that the leader uses to track the deadline of one lease. */
     private static final int LEASE_BYTES = 192;
 
-    /** A watch without its keys. */
+    /** The heap used by one watch, excluding its keys. */
     private static final int WATCH_BYTES = 512;
 
     /** The plan for this limit, with less heap if this JVM has less. */
@@ -63,75 +69,89 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
         return 2 * heapBytes + JVM_BYTES;
     }
 
-    /** Requests that were received, fully or in part, and have no response yet. */
+    /** The budget for requests that were received, fully or in part, and have no response yet. */
     public long requestBytes() {
         return heapBytes / 8;
     }
 
-    /** Responses that are being built, or that their clients have not read yet. Others are spooled to disk. */
+    /**
+     * The budget for responses that are being built, or that their clients have not read yet. Responses beyond it are
+     * spooled to disk.
+     */
     public long responseBytes() {
         return heapBytes / 8;
     }
 
-    /** The state of open connections and calls, on the heap. */
+    /** The heap budget for the state of open connections and calls. */
     public long connectionBytes() {
         return heapBytes / 8;
     }
 
-    /** Applying one log entry. The cluster uses the smallest value of its members; see {@link EntryLimit}. */
+    /**
+     * The budget for applying one Raft log entry. The cluster uses the smallest value of its members; see
+     * {@link EntryLimit}.
+     */
     public long entryBytes() {
         return Math.max(EntryLimit.BYTES_MIN, Math.min(heapBytes / 4, EntryLimit.BYTES_MAX));
     }
 
-    /** Commands that wait for this peer's proposer. They are copies of requests. */
+    /** The budget for commands that wait for this peer's proposer. They are copies of requests. */
     public long proposalBytes() {
         return heapBytes / 8;
     }
 
-    /** Batches of all peers that wait for the leader's log. */
+    /** The budget for the batches of all peers that wait to be appended to the leader's Raft log. */
     public long batchBytes() {
         return heapBytes / 8;
     }
 
-    /** The most entries that the log should hold, however small they are. */
+    /** The maximum number of entries that the Raft log should hold, however small they are. */
     public long logEntries() {
         return heapBytes / 8 / LOG_INDEX_ENTRY_BYTES;
     }
 
-    /** The size of a log file. Ratis keeps a few of them on the heap, where small entries take four times their size. */
+    /**
+     * The size of a Raft log segment. Ratis keeps a few segments on the heap, where small entries take four times their
+     * size.
+     */
     public long raftLogSegmentBytes() {
         return Long.highestOneBit(heapBytes / 40);
     }
 
-    /** The most leases of the cluster. */
+    /** The maximum number of leases in the cluster. */
     public long leases() {
         return heapBytes / 8 / LEASE_BYTES;
     }
 
-    /** The most watches of all clients together. */
+    /** The maximum number of watches across all clients. */
     public long watches() {
         return heapBytes / 8 / WATCH_BYTES;
     }
 
-    /** The keys of all watches, since one key may be as long as a request. */
+    /**
+     * The budget for the keys of all watches. They need their own budget, since one key may be as long as a request.
+     */
     public long watchKeyBytes() {
         return heapBytes / 32;
     }
 
-    /** Recent events, for watches that lag slightly. With their encodings they take two or three times this. */
+    /**
+     * The budget for recent events, kept for watches that lag slightly. With their encodings, the events take two or
+     * three times this size.
+     */
     public long watchWindowBytes() {
         return heapBytes / 120;
     }
 
     /**
-     * The store's memory, mostly outside the heap. In a small limit the JVM leaves little, so the share of the cache grows with the
-     * limit: from 1/64 at 256 MiB and 1/32 at 1 GiB up to a sixth.
+     * The store's memory, mostly outside the heap. Under a small limit, little is left after the JVM's needs, so the
+     * share of the cache grows with the limit: from 1/64 at 256 MiB and 1/32 at 1 GiB up to a sixth.
      */
     public long storeCacheBytes() {
         return Math.max(4 * MIB, limitBytes / Math.max(6, 32 * LIMIT_DEFAULT / limitBytes));
     }
 
-    /** The most that the store may keep of ranges that were read. */
+    /** The budget for the store's cache of ranges that were read. */
     public long rangeCacheBytes() {
         return heapBytes / 8;
     }

@@ -7,11 +7,11 @@ import io.cairn.consensus.raft.RaftState;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.util.concurrent.CompletableFuture;
 
-/** This peer's copy of the log, for status reports and for services that keep state on the leader. Thread-safe. */
+/** This peer's copy of the Raft log, for status reports and for services that keep state on the leader. Thread-safe. */
 public interface Replica {
     long memberId();
 
-    /** 0 until this peer has a cluster. */
+    /** The cluster id; 0 until this peer has a cluster. */
     long clusterId();
 
     Role role();
@@ -19,7 +19,10 @@ public interface Replica {
     /** The term, the leader, the commit index and the members. */
     RaftState raft();
 
-    /** The leader that this peer replicates from, or is; 0 if none is known, or if its disk is too full to follow one. */
+    /**
+     * The id of the leader, which may be this peer; 0 if no leader is known, or if this peer's disk is too full to
+     * follow one.
+     */
     long followedLeader();
 
     AppliedIndex appliedIndex();
@@ -36,7 +39,7 @@ public interface Replica {
     /** On the leader: milliseconds since a member last responded; a large number if it never did. */
     long silentMillis(long member);
 
-    /** The cluster's time, in epoch milliseconds; this peer's own while that is not known. */
+    /** The cluster's time, in epoch milliseconds; this peer's clock while the cluster's time is unknown. */
     long timeMillis();
 
     PeerNetwork network();
@@ -50,6 +53,6 @@ public interface Replica {
 
     AppliedRaftLog committed();
 
-    /** Reads the disk, so do not call it for every request. */
+    /** Returns this peer's status. Reads the disk, so do not call it for every request. */
     ReplicaStatus status();
 }

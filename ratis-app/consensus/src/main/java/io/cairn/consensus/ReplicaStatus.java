@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot the newest snapshot; null if there is none
  * @param toleratedFailures how many more voters may fail; -1 unless this peer is the leader
  * @param notReady why clients should use another peer, as a clause such as "knows no leader"; empty if it is ready
- * @param active as far as this peer has applied the log
- * @param supported the highest that this peer can run
+ * @param active the versions that are active as of the last entry that this peer has applied
+ * @param supported the highest versions that this peer can run
  * @param clockSkewMillis how far this peer's clock is ahead of the cluster's time; 0 if that is not known
  */
 public record ReplicaStatus(

@@ -4,8 +4,8 @@ package io.cairn.consensus;
 public enum Role {
     LEADER,
     FOLLOWER,
-    /** Also the role of a peer that has no cluster yet. */
+    /** A candidate in an election. Also the role of a peer that has no cluster yet. */
     CANDIDATE,
-    /** Replicates the log without a vote. etcd calls it a learner. */
+    /** Replicates the Raft log without a vote. etcd calls it a learner. */
     LISTENER
 }

@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** Snapshots of this peer and the log that they bound. Thread-safe. */
+/** Snapshots of this peer, which bound the size of the Raft log. Thread-safe. */
 public interface SnapshotControl {
     /**
      * A durable snapshot.
      *
-     * @param lastIncluded the last log entry that it covers
-     * @param revision the revision of its state
-     * @param bytes total size of its files, including shared ones
-     * @param createdMillis wall-clock time since the epoch
+     * @param lastIncluded the last Raft log entry that it covers
+     * @param revision the revision of the store in the snapshot
+     * @param bytes total size of the snapshot's files, including shared files
+     * @param createdMillis the wall-clock time of creation, in milliseconds since the epoch
      */
     record SnapshotMetadata(EntryId lastIncluded, long revision, long bytes, long createdMillis) {}
 
-    /** The log on disk: first and last index, bytes with preallocation. */
+    /** The Raft log on disk: its first and last index, and its size including preallocation. */
     record RaftLogExtent(long firstIndex, long lastIndex, long bytes) {}
 
     /**
@@ -26,38 +26,43 @@ public interface SnapshotControl {
      *
      * @param tookMicros time until the snapshot was durable
      * @param gaps apply gaps during that time
-     * @param before the log before the snapshot
-     * @param after the log after the purge
+     * @param before the Raft log before the snapshot
+     * @param after the Raft log after the purge
      */
     record SnapshotResult(
             SnapshotMetadata snapshot, long tookMicros, ApplyGaps gaps, RaftLogExtent before, RaftLogExtent after) {}
 
     /**
-     * A log segment and why it is still on disk.
+     * A Raft log segment and why it is still on disk.
      *
      * @param heldBy "open", "snapshot", "retained", "transfer" or "purging"
      * @param reason an explanation for operators
      */
     record SegmentStatus(RaftLogExtent extent, String heldBy, String reason) {}
 
-    /** Takes a snapshot now; completes when the log has been purged up to it. Fails with {@link UnavailableException}. */
+    /**
+     * Takes a snapshot now; completes when the Raft log has been purged up to it. Fails with
+     * {@link UnavailableException}.
+     */
     CompletableFuture<SnapshotResult> create();
 
-    /** Like {@link #create}, but leaves the purge to the schedule, which retains entries for whoever reads the log. */
+    /**
+     * Like {@link #create}, but leaves the purge to the schedule, which retains entries for whoever reads the Raft log.
+     */
     CompletableFuture<SnapshotMetadata> createWithoutPurge();
 
     /**
-     * Reads all snapshots. Sets those aside that are corrupt, and takes a new one. Blocks.
+     * Verifies all snapshots. Sets corrupt snapshots aside and takes a new snapshot to replace them. Blocks.
      *
-     * @param throttle told the size of each read; may block, or throw to give up
-     * @return a description of each one that was corrupt
-     * @throws IOException if one cannot be read or replaced
+     * @param throttle a callback that receives the size of each read; may block, or throw to abort
+     * @return a description of each corrupt snapshot
+     * @throws IOException if a snapshot cannot be read or replaced
      */
     List<String> verify(LongConsumer throttle) throws IOException;
 
     /** Finished snapshots, newest first. */
     List<SnapshotMetadata> list();
 
-    /** Every log segment on disk, oldest first. */
+    /** Every Raft log segment on disk, oldest first. */
     List<SegmentStatus> explainRaftLog();
 }

@@ -16,11 +16,14 @@ public final class UnavailableException extends RuntimeException {
         TOO_MANY_REQUESTS,
         /** The peer is stopping; nothing was done. */
         STOPPED,
-        /** The log is at its size limit, or the store at its quota; nothing was done. */
+        /** The Raft log is at its size limit, or the store at its quota; nothing was done. */
         NO_SPACE,
         /** The encoded command is over the limit; nothing was done. */
         TOO_LARGE,
-        /** The write was applied, but this peer missed its outcome because a snapshot install skipped the entry. */
+        /**
+         * The write was applied, but this peer missed its outcome because a snapshot install skipped the entry. Also
+         * reported for a membership change whose call to the leader failed; that change may or may not have been made.
+         */
         OUTCOME_LOST,
         /** The peer is still catching up; nothing was done. */
         NOT_READY,

@@ -8,20 +8,20 @@ import java.util.concurrent.CompletableFuture;
 public interface UpgradeControl {
     /**
      * @param target the highest versions that any member can run; equal to {@code active} if there is nothing to raise
-     * @param obstacles a sentence for each member that is in the way
+     * @param obstacles a sentence for each member that blocks the upgrade
      */
     record Plan(Versions active, Versions target, List<String> obstacles) {
         public Plan {
             obstacles = List.copyOf(obstacles);
         }
 
-        /** Whether there is something to raise, and nobody is in the way. */
+        /** Whether there is a version to raise, and no member blocks the upgrade. */
         public boolean isReady() {
             return obstacles.isEmpty() && !target.equals(active);
         }
     }
 
-    /** Asks all members and changes nothing. Fails with {@link UnavailableException}. */
+    /** Queries all members and returns a plan, without changing anything. Fails with {@link UnavailableException}. */
     CompletableFuture<Plan> plan();
 
     /** Makes a plan, and carries it out if it {@linkplain Plan#isReady is ready}. Fails with {@link UnavailableException}. */

@@ -15,13 +15,13 @@ public interface WriteTrace {
     /** The command was dequeued into a batch of this size. */
     void batched(int commands, int bytes);
 
-    /** A copy of its batch was sent to the leader of this term. */
+    /** A copy of the command's batch was sent to the leader of this term. */
     void sent(long term);
 
-    /** A leader accepted a copy. */
+    /** A leader accepted a copy of the batch. */
     void accepted();
 
-    /** Its entry was applied. On the apply thread. */
+    /** The command's entry was applied. Called on the apply thread. */
     void applied();
 
     void failed(UnavailableException.Reason reason);

@@ -26,10 +26,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A complete cluster inside this JVM, on free loopback ports, for tests, demos and development. Peers are named n1, n2
- * and so on. Methods that take a name throw {@link IllegalArgumentException} unless it is that of a running peer or,
- * for {@link #start(String)}, a stopped one. Several clusters can run at once. Thread-safe.
+ * and so on. Methods that take a name throw {@link IllegalArgumentException} unless it names a running peer. Only
+ * {@link #start(String)} and {@link #wipe} need a stopped peer instead. Several clusters can run at once. Thread-safe.
  *
- * <p>With Logback or slf4j-simple, a cluster sets the logger {@code org.apache.ratis} to WARN, unless it has a level.
+ * <p>With Logback or slf4j-simple, a cluster sets the logger {@code org.apache.ratis} to WARN, unless a level is
+ * already configured for that logger.
  *
  * <pre>{@code
  * try (CairnCluster cluster = CairnCluster.start(3)) {
@@ -70,7 +71,7 @@ public final class CairnCluster implements AutoCloseable {
         return builder().peers(peers).start();
     }
 
-    /** Returns a builder for a cluster with other than the default settings. */
+    /** Returns a builder for a cluster with custom settings. */
     public static Builder builder() {
         return new Builder();
     }
@@ -164,8 +165,8 @@ public final class CairnCluster implements AutoCloseable {
     }
 
     /**
-     * Simulates a crash: connections break, in-flight calls get no response, and leadership is not transferred. The peer
-     * takes no snapshot and loses what its store held in memory, so {@link #start(String)} replays the log.
+     * Simulates a crash: connections break, in-flight calls get no response, and leadership is not transferred. The
+     * peer takes no snapshot and loses what its store held in memory, so {@link #start(String)} replays the Raft log.
      */
     public void kill(String name) {
         isolate(name);
@@ -214,7 +215,7 @@ public final class CairnCluster implements AutoCloseable {
      * Advances a peer's lease clock. Leases that become due expire shortly afterwards, along with their locks and
      * leaderships. Only the {@link #leader} tracks lease expiry. Other timers are unaffected.
      *
-     * @param time 0 or more, in whole milliseconds
+     * @param time how far to advance the clock: 0 or more, in whole milliseconds
      */
     public void advanceClock(String name, Duration time) {
         if (time.isNegative()) {
@@ -272,7 +273,7 @@ public final class CairnCluster implements AutoCloseable {
         return started;
     }
 
-    /** Stops all peers in parallel, since none has to take over. Idempotent. */
+    /** Stops all peers in parallel, since no peer has to take over leadership. Idempotent. */
     @Override
     public void close() {
         closed = true;
@@ -304,8 +305,8 @@ public final class CairnCluster implements AutoCloseable {
     /** Configures a cluster. Not thread-safe. */
     public static final class Builder {
         /**
-         * A short election timeout speeds up tests, and peers in one JVM rarely miss heartbeats. Nor does a test need
-         * space set aside for the day that the disk is full.
+         * A short election timeout speeds up tests, and peers in one JVM rarely miss heartbeats. Tests also need no
+         * disk space reserved for recovering from a full disk.
          */
         private final Map<String, String> settings =
                 new LinkedHashMap<>(Map.of("election-timeout", "500ms", "disk-reserve-bytes", "0"));

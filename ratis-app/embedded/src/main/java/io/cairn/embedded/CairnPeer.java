@@ -64,7 +64,7 @@ public final class CairnPeer implements AutoCloseable {
     /**
      * Returns a builder for a peer.
      *
-     * @param name unique within the cluster
+     * @param name the peer's name, unique within the cluster
      * @param data the data directory, created if missing; keep it for as long as the peer belongs to the cluster
      */
     public static Builder builder(String name, Path data) {
@@ -81,7 +81,10 @@ public final class CairnPeer implements AutoCloseable {
         return config.api().clients().listen().stream().map(HostPort::hostPort).toList();
     }
 
-    /** The registry with this peer's metrics: the one passed to {@link Builder#metrics}, or else one of its own. They leave it when the peer closes. */
+    /**
+     * The registry with this peer's metrics: the one passed to {@link Builder#metrics}, or else a registry of the
+     * peer's own. The metrics are removed from it when the peer closes.
+     */
     public MetricRegistry metrics() {
         return metrics.mirror();
     }
@@ -123,8 +126,8 @@ public final class CairnPeer implements AutoCloseable {
 
     /**
      * Replicates a command of up to {@code max-request-bytes} (default: 1.5 MiB), which every peer's
-     * {@link StateMachine} applies in log order. The command is applied once, even across leader changes, and needs no
-     * permission. It is refused until the cluster has an active state machine.
+     * {@link StateMachine} applies in Raft log order. The command is applied once, even across leader changes, and
+     * needs no permission. It is refused until the cluster has an active state machine.
      *
      * @return the local state machine's result. Fails within about 7 seconds with a {@link CairnException}: of kind
      *     REJECTED with the machine's reason as its message, or MACHINE_FAILED with what the machine threw as its cause.
@@ -136,23 +139,25 @@ public final class CairnPeer implements AutoCloseable {
     }
 
     /**
-     * Runs {@link StateMachine#query} on this peer, once it has every command that was acknowledged before this call.
-     * Needs a majority, but writes nothing to the log.
+     * Runs {@link StateMachine#query} on this peer, once the peer has applied every command that was acknowledged
+     * before this call. Needs a majority, but writes nothing to the Raft log.
      *
-     * @return completes and fails like the result of {@link #submit}
+     * @return a future that completes and fails like the result of {@link #submit}
      */
     public CompletableFuture<Bytes> query(Bytes query) {
         return queries.run(() -> open().query(query));
     }
 
-    /** Like {@link #query}, but on this peer's state as it is. Needs no other peer, and may be stale without bound. */
+    /**
+     * Like {@link #query}, but on this peer's current local state. Needs no other peer, and may be stale without bound.
+     */
     public CompletableFuture<Bytes> querySerializable(Bytes query) {
         return queries.run(() -> open().querySerializable(query, null));
     }
 
     /**
-     * Like {@link #querySerializable(Bytes)}, but fails as UNAVAILABLE unless this peer can prove that it has every command
-     * that was acknowledged up to {@code maxStaleness} ago.
+     * Like {@link #querySerializable(Bytes)}, but fails with UNAVAILABLE unless this peer can prove that it has every
+     * command that was acknowledged more than {@code maxStaleness} ago.
      */
     public CompletableFuture<Bytes> querySerializable(Bytes query, Duration maxStaleness) {
         return queries.run(() -> open().querySerializable(query, maxStaleness));
@@ -234,8 +239,8 @@ public final class CairnPeer implements AutoCloseable {
         }
 
         /**
-         * Sets the registry in which the peer's metrics appear, under {@code cairn.<name>}, until it is closed. Peers
-         * with different names can share one.
+         * Sets the registry in which the peer's metrics appear, under {@code cairn.<name>}, until the peer is closed.
+         * Peers with different names can share a registry.
          */
         public Builder metrics(MetricRegistry registry) {
             this.registry = registry;
@@ -243,13 +248,13 @@ public final class CairnPeer implements AutoCloseable {
         }
 
         /**
-         * Sets a listener that receives true when this peer has become the leader, and false when it no longer is: the
-         * two alternate, and closing a leader waits up to 5 seconds for the last call before it hands over. A leader
-         * that is cut off notices only after about two election timeouts, when another may lead already; for mutual
-         * exclusion, use a lock and its guard.
+         * Sets a listener that receives true when this peer has become the leader, and false when it no longer is. The
+         * two values alternate. Closing a leader waits up to 5 seconds for the listener's last call before transferring
+         * leadership. A leader that is cut off notices only after about two election timeouts, when another peer may
+         * already be the leader; for mutual exclusion, use a lock and its guard.
          *
-         * <p>Listeners run one at a time on a thread of their own, where they may block and call the peer. What they
-         * throw is logged.
+         * <p>Listeners run one at a time on a thread of their own, where they may block and call the peer. Exceptions
+         * that they throw are logged.
          */
         public Builder onLeadership(Consumer<Boolean> listener) {
             this.onLeadership = listener;
@@ -258,8 +263,8 @@ public final class CairnPeer implements AutoCloseable {
 
         /**
          * Sets a listener that receives the reason when the peer had to stop: a lost disk, corrupt files, removal from
-         * the cluster, or a non-deterministic state machine. It runs once the peer has closed itself, or has tried to
-         * for 30 seconds, on the thread of {@link #onLeadership}.
+         * the cluster, or a non-deterministic state machine. The listener runs on the same thread as the
+         * {@link #onLeadership} listener, once the peer has closed itself or has tried to close for 30 seconds.
          */
         public Builder onStop(Consumer<String> listener) {
             this.onStop = listener;

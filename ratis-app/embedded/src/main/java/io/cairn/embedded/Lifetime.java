@@ -15,13 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time from a peer's start to its end, on the peer's only thread that is not a daemon. That thread keeps the JVM
+ * Tracks a peer's lifecycle, from start to shutdown, on the peer's only non-daemon thread. That thread keeps the JVM
  * alive and runs the program's listeners, one at a time, where they cannot hold up the peer. Thread-safe.
  */
 final class Lifetime implements FailStop {
     private static final Logger LOG = LoggerFactory.getLogger(CairnPeer.class);
 
-    /** Ratis announces new leaders, but not every loss of leadership. Far below the shortest election timeout. */
+    /**
+     * Leadership is polled because Ratis announces new leaders, but not every loss of leadership. The interval is far
+     * below the shortest election timeout.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
     /** How long a listener that does not return can delay {@link CairnPeer#close}. */
@@ -40,7 +43,7 @@ final class Lifetime implements FailStop {
     private final CountDownLatch released = new CountDownLatch(1);
     private volatile @Nullable Thread thread;
 
-    /** The term of the leadership that the listener knows of, or 0. Confined to the thread. */
+    /** The term of the leadership that the listener knows of, or 0. Confined to the lifecycle thread. */
     private long announcedTerm;
 
     Lifetime(String name, Consumer<Boolean> onLeadership, Consumer<String> onStop) {
@@ -51,7 +54,7 @@ final class Lifetime implements FailStop {
 
     /**
      * @param leadingTerm the term in which the peer leads, or 0
-     * @param halt ends a peer that has to stop
+     * @param halt the action that halts the peer after a fatal failure
      */
     void begin(LongSupplier leadingTerm, Runnable halt) {
         Thread own = new Thread(() -> run(leadingTerm), "cairn-" + name);
@@ -89,7 +92,10 @@ final class Lifetime implements FailStop {
         }
     }
 
-    /** Without a logging backend, a program whose peer stops would just end, with status 0. */
+    /**
+     * Records and reports a fatal failure. Without a logging backend it prints to stderr, because the program would
+     * otherwise exit silently with status 0.
+     */
     @Override
     public void stop(String what, Throwable cause) {
         String reason = what.equals(cause.getMessage()) ? what : what + ": " + cause;
@@ -116,7 +122,7 @@ final class Lifetime implements FailStop {
         return ending.getCount() == 0 || stopReason.get() != null;
     }
 
-    /** Begins the end. The listener is told of it soon. */
+    /** Begins the shutdown. If the peer leads, the leadership listener soon receives false. */
     void end() {
         ending.countDown();
     }
@@ -128,12 +134,15 @@ final class Lifetime implements FailStop {
         }
     }
 
-    /** Lets the JVM end. Call once the peer has closed its files. */
+    /** Lets the JVM exit. Call once the peer has closed its files. */
     void release() {
         released.countDown();
     }
 
-    /** Clears an interrupt, which would make the closing of files fail, or end the thread while the peer runs on. */
+    /**
+     * Waits for the latch, ignoring and clearing interrupts. An interrupt would make closing the files fail, or end the
+     * lifecycle thread while the peer is still running.
+     */
     private static boolean await(CountDownLatch latch, Duration timeout) {
         try {
             return latch.await(timeout.toNanos(), TimeUnit.NANOSECONDS);

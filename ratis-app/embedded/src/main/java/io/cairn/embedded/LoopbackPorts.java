@@ -29,7 +29,7 @@ final class LoopbackPorts implements AutoCloseable {
     private static final int END = 32_000;
     private static final int ATTEMPTS = 1_000;
 
-    /** Half of the range always stays available. */
+    /** The most ports to remember as given out, so that half of the range always stays available. */
     private static final int GIVEN_MAX = (END - LOWEST) / 2;
 
     /** Ports that this JVM gave out recently. New clusters avoid them, because a closed cluster may be opened again. */
@@ -59,7 +59,10 @@ final class LoopbackPorts implements AutoCloseable {
         throw new IllegalStateException("no free port between " + LOWEST + " and " + END);
     }
 
-    /** Locks before probing, because the probe would briefly occupy another cluster's port. */
+    /**
+     * Reserves a port if it is free. Takes the UDP lock first, because probing the TCP port could otherwise briefly
+     * occupy another cluster's port.
+     */
     boolean reserve(int port) {
         try {
             locks.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));

@@ -17,7 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
-/** Times one kind of call of the state machine, and reports its failures as the client does. Thread-safe. */
+/**
+ * Times one kind of call to the state machine (submit or query), and reports its failures as the client does.
+ * Thread-safe.
+ */
 final class MachineCalls {
     private final boolean writes;
     private final Timer latency;
@@ -36,7 +39,7 @@ final class MachineCalls {
         return new MachineCalls("query", false, metrics);
     }
 
-    /** The future fails with a {@link CairnException}, also if the call throws. */
+    /** Runs the call. The returned future fails with a {@link CairnException}, even if the call throws. */
     CompletableFuture<Bytes> run(Supplier<CompletableFuture<Outcome>> call) {
         Timer.Context timing = latency.time();
         CompletableFuture<Bytes> result = new CompletableFuture<>();

@@ -20,7 +20,7 @@ final class MirroredRegistry extends MetricRegistry implements AutoCloseable {
 
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"(.*?)\"(?:,|$)");
 
-    /** Separators and patterns in Graphite, JMX and file names. */
+    /** Characters that may act as separators or wildcards in Graphite, JMX and file names. */
     private static final Pattern UNSAFE = Pattern.compile("[^\\w-]");
 
     private final MetricRegistry mirror;
@@ -45,7 +45,10 @@ final class MirroredRegistry extends MetricRegistry implements AutoCloseable {
         return UNSAFE.matcher(text).replaceAll("_");
     }
 
-    /** Reporters choose a timer's unit. Ratis labels its metrics with this peer's ids, which the prefix replaces. */
+    /**
+     * Returns a metric's dotted name. Drops a timer's unit suffix, because reporters choose the unit, and Ratis's peer
+     * and group labels, because the prefix identifies the peer.
+     */
     private String dotted(String name, Metric metric) {
         String family = MetricName.family(name);
         StringBuilder dotted = new StringBuilder(prefix)
@@ -77,7 +80,10 @@ final class MirroredRegistry extends MetricRegistry implements AutoCloseable {
         return super.remove(name);
     }
 
-    /** A gauge of a peer that is starting or closing may throw, which would cost the program a whole report. */
+    /**
+     * Returns null if the gauge throws, as it may while the peer starts or closes. The exception would otherwise abort
+     * the program's whole metrics report.
+     */
     private static @Nullable Object valueOf(Gauge<?> gauge) {
         try {
             return gauge.getValue();
@@ -86,7 +92,10 @@ final class MirroredRegistry extends MetricRegistry implements AutoCloseable {
         }
     }
 
-    /** The program's listeners run on the peer's threads, and must not be able to stop it. */
+    /**
+     * Changes the program's registry and catches exceptions: the registry's listeners run on the peer's threads, and
+     * must not be able to stop the peer.
+     */
     private void update(String name, Runnable change) {
         try {
             change.run();

@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps Apache Ratis from logging over a hundred lines for each peer of a test. SLF4J cannot set levels, so this knows
- * two of its backends. It changes one logger, and only if the program has not given that one a level.
+ * Keeps Apache Ratis from logging over a hundred lines for each peer of a test. SLF4J cannot set levels, so this class
+ * configures two backends directly: Logback and slf4j-simple. It changes only Ratis's logger, and only if the program
+ * has not set a level for it.
  */
 final class RatisLogging {
     private static final String RATIS = "org.apache.ratis";

@@ -34,7 +34,10 @@ final class CairnExtension implements BeforeAllCallback, AfterAllCallback, Param
         }
     }
 
-    /** JUnit closes what is in its store only since 5.13. A nested class cannot remove the enclosing class's cluster. */
+    /**
+     * Closes the cluster explicitly, because JUnit closes the values in its store only since 5.13. A nested class
+     * cannot remove the enclosing class's cluster.
+     */
     @Override
     public void afterAll(ExtensionContext context) {
         CairnCluster own = store(context).remove(CairnCluster.class, CairnCluster.class);

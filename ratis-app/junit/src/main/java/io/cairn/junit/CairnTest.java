@@ -39,8 +39,8 @@ public @interface CairnTest {
     int peers() default 1;
 
     /**
-     * The state machine that the peers run: a class with a constructor without parameters. Each peer gets a new instance
-     * at each start. Default: none.
+     * The state machine that the peers run: a class with a no-argument constructor. Each peer gets a new instance at
+     * each start. Default: none.
      */
     Class<? extends StateMachine> stateMachine() default StateMachine.class;
 

@@ -24,14 +24,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Runs a state machine on Cairn's real store, without a network, and with a clock that moves only when it is told to.
+ * Runs a state machine on Cairn's real store, without a network, and with a clock that moves only when the test
+ * advances it.
  *
- * <p>Everything runs twice: on an instance that lives as long as the tester, and in a second store on a new instance for
- * each call, as on a peer that keeps restarting. If the two differ in a change, a result or the class of an exception, the
- * method throws an {@link AssertionError} that shows the difference. So does a method during which a timer throws.
+ * <p>Everything runs twice: on an instance that lives as long as the tester, and in a second store on a new instance
+ * for each call, as on a peer that keeps restarting. If the two runs differ in a change, a result or the class of an
+ * exception, the method throws an {@link AssertionError} that shows the difference. A method also throws an
+ * {@link AssertionError} if a timer throws while it runs.
  *
- * <p>There are no permissions, and no limit on the size of a command. Its changes must fit the smallest peer's entry
- * limit. Not thread-safe.
+ * <p>There are no permissions, and no limit on the size of a command. A command's changes must fit within the lowest
+ * limit that a peer can have for one Raft log entry. Not thread-safe.
  *
  * <pre>{@code
  * try (MachineTester bank = MachineTester.of(Bank::new)) {
@@ -43,7 +45,7 @@ import java.util.function.Supplier;
  * }</pre>
  */
 public final class MachineTester implements AutoCloseable {
-    /** Fixed, so that tests are repeatable. */
+    /** The clock's initial time. It is fixed so that tests are repeatable. */
     private static final Instant START = Instant.parse("2020-01-01T00:00:00Z");
 
     private final Versions.Machine latest;
@@ -69,7 +71,7 @@ public final class MachineTester implements AutoCloseable {
     /**
      * Creates a tester without data, whose clock shows 2020-01-01T00:00:00Z.
      *
-     * @param machines returns a new instance each time
+     * @param machines a factory that returns a new instance of the state machine each time
      */
     public static MachineTester of(Supplier<? extends StateMachine> machines) {
         StateMachine first = machines.get();
@@ -77,7 +79,8 @@ public final class MachineTester implements AutoCloseable {
     }
 
     /**
-     * Like {@link #of}, but as in a cluster that is being upgraded, until {@link #finalizeUpgrade}.
+     * Like {@link #of}, but simulates a cluster in the middle of an upgrade: the given version stays active until
+     * {@link #finalizeUpgrade}.
      *
      * @param version what {@link Transaction#version} returns; from 1 to the machine's own version
      */
@@ -94,7 +97,7 @@ public final class MachineTester implements AutoCloseable {
      * Applies a command without a user, then the timers that it has made due. Throws whatever the machine throws, such
      * as a {@link Rejection}; the command has then changed nothing.
      *
-     * @throws IllegalStateException if the command changes more than a log entry may
+     * @throws IllegalStateException if the command changes more data than one Raft log entry may change
      */
     public Bytes submit(Bytes command) {
         return execute(new Operation.Submit(command));
@@ -105,7 +108,7 @@ public final class MachineTester implements AutoCloseable {
         return submit(Bytes.utf8(command)).text();
     }
 
-    /** Like {@link #submit(Bytes)}, for this {@link Transaction#user}. */
+    /** Like {@link #submit(Bytes)}, on behalf of a user, whom the state machine sees as {@link Transaction#user}. */
     public Bytes submitAs(String user, Bytes command) {
         return execute(new Command.UserCommand(new Principal(user, 0), new Operation.Submit(command)));
     }
@@ -132,9 +135,9 @@ public final class MachineTester implements AutoCloseable {
     }
 
     /**
-     * Moves the clock, and runs each timer on the way at exactly its time.
+     * Advances the clock, and runs each timer that becomes due at exactly its scheduled time.
      *
-     * @param duration 0 or more
+     * @param duration how far to advance the clock; 0 or more
      */
     public void advance(Duration duration) {
         if (duration.isNegative()) {
@@ -147,7 +150,7 @@ public final class MachineTester implements AutoCloseable {
         }
     }
 
-    /** What the clock shows. */
+    /** The current time of the tester's clock. */
     public Instant time() {
         return time;
     }
@@ -185,7 +188,10 @@ public final class MachineTester implements AutoCloseable {
         return result;
     }
 
-    /** Otherwise a machine that reads the system's clock would mostly get the same time twice. */
+    /**
+     * Waits for the system clock to tick. Otherwise a state machine that reads that clock would usually get the same
+     * time in both runs, and go undetected.
+     */
     private static void awaitNextMillisecond() {
         long now = System.currentTimeMillis();
         while (System.currentTimeMillis() == now) {
@@ -193,7 +199,7 @@ public final class MachineTester implements AutoCloseable {
         }
     }
 
-    /** The lists can differ in length only after a call that differs. */
+    /** Fails if the two runs made different calls. The lists can differ in length only after a call that differs. */
     private void requireEqual(List<TracedMachine.Call> expected, List<TracedMachine.Call> actual) {
         for (int i = 0; i < Math.min(expected.size(), actual.size()); i++) {
             if (!expected.get(i).equals(actual.get(i))) {

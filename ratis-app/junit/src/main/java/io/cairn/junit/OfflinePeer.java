@@ -26,12 +26,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A store in a temporary directory, which applies each command as an entry of its own. */
+/** A store in a temporary directory, which applies each command as a separate Raft log entry. */
 final class OfflinePeer implements AutoCloseable {
     private static final long ID = 1;
     private static final StoreOptions OPTIONS = new StoreOptions(8 << 20, 8 << 20);
 
-    /** An entry runs up to a thousand timers, so only a timer that keeps scheduling itself for now needs this many. */
+    /**
+     * An entry runs up to a thousand timers, so only a timer that keeps rescheduling itself for the current instant
+     * needs this many entries.
+     */
     private static final int ENTRIES_PER_INSTANT_MAX = 1000;
 
     private final CloseStack resources = new CloseStack();
@@ -72,7 +75,7 @@ final class OfflinePeer implements AutoCloseable {
         return executed.outcomes().get(0);
     }
 
-    /** Returns what a command with the same result or exception would. */
+    /** Runs a query, and wraps its result or exception in the same outcome as for a command. */
     Outcome query(Bytes query) {
         try (View view = store.view()) {
             return new Outcome.MachineResult(0, machine.query(query, view.machineKeys()));
@@ -81,7 +84,7 @@ final class OfflinePeer implements AutoCloseable {
         }
     }
 
-    /** Runs the timers that are due by then, and returns the first failure among them. */
+    /** Runs the timers that are due by the given time, and returns the first failure among them. */
     Optional<AssertionError> advanceTo(Instant time) {
         int entriesAtThisTime = 0;
         for (long due = store.nextDueMillis(); due <= time.toEpochMilli(); due = store.nextDueMillis()) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Passes each call to the instance that a supplier gives it then, and notes what came of it. */
+/** Forwards each call to an instance obtained from a supplier for that call, and records the call's effect. */
 final class TracedMachine implements StateMachine {
     private final String name;
     private final Supplier<? extends StateMachine> machines;
@@ -26,8 +26,8 @@ final class TracedMachine implements StateMachine {
     }
 
     /**
-     * @param effect what was changed and returned, or thrown. The message of a defect is left out, since it may name an
-     *     object's identity
+     * @param effect what was changed and returned, or thrown. The message of an exception other than a rejection is
+     *     left out, since it may contain an object's identity hash
      */
     record Call(String method, Bytes argument, String effect) {
         @Override
@@ -72,7 +72,7 @@ final class TracedMachine implements StateMachine {
         return name;
     }
 
-    /** Whatever is active: the tester has checked the machine's version. */
+    /** Accepts any active version, because the tester has already checked the state machine's version. */
     @Override
     public int version() {
         return Integer.MAX_VALUE;
@@ -100,14 +100,14 @@ final class TracedMachine implements StateMachine {
         }
     }
 
-    /** The calls since the last time. */
+    /** Returns and clears the recorded calls. */
     List<Call> takeCalls() {
         List<Call> taken = List.copyOf(calls);
         calls.clear();
         return taken;
     }
 
-    /** The first failure of a timer since the last time. */
+    /** Returns the first timer failure since the previous call of this method, and clears it. */
     Optional<AssertionError> takeTimerFailure() {
         Optional<AssertionError> taken = Optional.ofNullable(timerFailure);
         timerFailure = null;

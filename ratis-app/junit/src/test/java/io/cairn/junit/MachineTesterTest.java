@@ -148,12 +148,19 @@ class MachineTesterTest {
     }
 
     @Test
-    void shouldPassUserAndVersionAndShareOnlySharedKeys() {
+    void shouldPassUserAndVersion() {
         assertEquals("ana1", tester.submitAs("ana", "who"));
         tester.finalizeUpgrade();
         assertEquals("2", tester.submit("who"));
-        assertThrows(IllegalArgumentException.class, () -> MachineTester.atVersion(3, Scripted::new));
+    }
 
+    @Test
+    void shouldRejectAVersionThatTheMachineDoesNotHave() {
+        assertThrows(IllegalArgumentException.class, () -> MachineTester.atVersion(3, Scripted::new));
+    }
+
+    @Test
+    void shouldShareOnlySharedKeys() {
         tester.put("k", text("v"));
         tester.submit("copy");
         assertEquals(Optional.of(text("v")), tester.get("copy"));

@@ -22,12 +22,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves etcd's API from a {@link Consensus}. Its owner calls {@link #open} before the log starts, {@link #start}
- * once the log has joined its cluster, {@link #serve} once it has caught up, and at the end {@link #stop} and {@link #close}.
+ * Serves etcd's API from a {@link Consensus}. Its owner calls {@link #open} before the Raft node starts, {@link #start}
+ * once the peer has joined its cluster, {@link #serve} once the peer has caught up, and at the end {@link #stop} and
+ * {@link #close}.
  */
 public final class ApiServer implements AutoCloseable {
     /**
-     * What the process provides, and closes after the server.
+     * The dependencies that the hosting process provides, and closes after it has closed the server.
      *
      * @param tls the credentials for the client port; null for plaintext
      */
@@ -43,7 +44,7 @@ public final class ApiServer implements AutoCloseable {
 
     private final CloseStack resources;
 
-    /** What {@link #stop} closes. */
+    /** The resources that {@link #stop} closes. */
     private final CloseStack frontend;
 
     private final PeerInfo info;
@@ -93,7 +94,7 @@ public final class ApiServer implements AutoCloseable {
         return info;
     }
 
-    /** The way into the log that enforces the quotas. */
+    /** Returns the entry point for proposals to the Raft log, which enforces the quotas. */
     public Proposals proposals() {
         return backend.housekeeping().proposals();
     }

@@ -9,14 +9,14 @@ import io.cairn.server.integrity.FullChecks;
 import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.server.space.Housekeeping;
 
-/** What a peer does for etcd's API whether or not clients are connected. */
+/** The parts of etcd's API that run on a peer whether or not clients are connected. */
 record Backend(
         ReplicatedStore replicated,
         PeerLeases leases,
         WatchPump watches,
         Housekeeping housekeeping,
         FullChecks checks) {
-    /** @param resources receives everything that has to be closed */
+    /** @param resources the stack that receives everything that has to be closed */
     static Backend open(ReplicatedStore replicated, ApiOptions options, ApiServer.Host host, CloseStack resources) {
         FailStop failStop = host.failStop();
         PeerLeases leases = resources.push(new PeerLeases(replicated, host.consensus(), failStop));

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One running peer: the log, and what is served from it. Started once, stopped once. */
+/** One running peer: its Raft node and the services on top of it. It can be started once and stopped once. */
 public final class Peer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
 
@@ -194,7 +194,7 @@ public final class Peer implements AutoCloseable {
         }
     }
 
-    /** Whether its client port is open. */
+    /** Whether this peer's client port is open. */
     boolean serves() {
         return api.serves();
     }
@@ -206,7 +206,7 @@ public final class Peer implements AutoCloseable {
     /** The term in which this peer leads, once it has applied the entries of earlier terms; otherwise 0. */
     public long leadingTerm() {
         RaftState raft = node.replica().raft();
-        // In this order, so that a leader who just learned of a newer term does not claim it.
+        // Read the term first, so that a leader that has just learned of a newer term does not claim to lead in it.
         long term = raft.term();
         return raft.leadsReady() ? term : 0;
     }
@@ -269,7 +269,7 @@ public final class Peer implements AutoCloseable {
         close();
     }
 
-    /** Call after {@link #close}. Whether nothing touches the files of its store any more. */
+    /** Whether the store's files are no longer in use. Call after {@link #close}. */
     boolean isReleased() {
         return replicated.store().isReleased();
     }

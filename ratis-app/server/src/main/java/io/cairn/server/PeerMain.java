@@ -36,7 +36,10 @@ public final class PeerMain {
     /** Out of disk space; a restart succeeds once space has been freed. */
     private static final int EXIT_NO_SPACE = 5;
 
-    /** Shorter than a restart, and still spares the name service most reconnection attempts. */
+    /**
+     * How long DNS lookups are cached: shorter than a peer's restart, but long enough that most reconnection attempts
+     * need no lookup.
+     */
     private static final String NAME_CACHE_SECONDS = "1";
 
     private static final AtomicReference<@Nullable Peer> RUNNING = new AtomicReference<>();
@@ -59,8 +62,8 @@ public final class PeerMain {
     }
 
     /**
-     * The JVM would keep a restarted peer's former address for 30 s, and a failed lookup for 10 s. It reads these settings
-     * at its first lookup.
+     * By default, the JVM caches a restarted peer's former address for 30 s, and a failed lookup for 10 s. It reads
+     * these settings at its first lookup.
      */
     private static void shortenNameCache() {
         Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);

@@ -80,7 +80,10 @@ final class PortCheck {
         }
     }
 
-    /** The exception's text depends on the locale, so a second attempt on any port tells the causes apart. */
+    /**
+     * Returns advice for a failed bind. The exception's text depends on the locale, so a second bind, to any free port,
+     * distinguishes a port in use from an address that is not local.
+     */
     private static String advice(HostPort endpoint) {
         try (ServerSocket anyPort = new ServerSocket()) {
             anyPort.bind(new InetSocketAddress(endpoint.host(), 0));

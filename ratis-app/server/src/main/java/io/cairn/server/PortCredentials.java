@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The credentials of all ports of one peer.
  *
- * @param client null if the client port has no TLS
- * @param peer null if peers talk without TLS
- * @param peerTls uses the peer credentials; null without them
+ * @param client the client port's credentials; null if the client port has no TLS
+ * @param peer the peer port's credentials; null if peers talk without TLS
+ * @param peerTls the TLS endpoint that uses the peer port's credentials; null if there are none
  */
 public record PortCredentials(
         @Nullable LiveCredentials client,

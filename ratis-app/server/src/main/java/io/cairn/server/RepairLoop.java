@@ -11,14 +11,17 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a peer, and starts it again when its store is found damaged, which repairs it. One thread runs it. */
+/** Runs a peer, and restarts it when its store is found damaged; the restart repairs the store. Runs on one thread. */
 public final class RepairLoop {
     private static final Logger LOG = LoggerFactory.getLogger(RepairLoop.class);
 
     /** A store that fails again and again, yet is intact when it is verified, must not keep the peer restarting. */
     static final Duration RESTART_INTERVAL_MIN = Duration.ofMinutes(1);
 
-    /** For a damaged peer to close its ports and files, which takes less than a second unless the disk hangs. */
+    /**
+     * The time that a damaged peer gets to close its ports and files. This takes less than a second unless the disk
+     * hangs.
+     */
     static final Duration HALT_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration HALT_POLL_INTERVAL = Duration.ofMillis(10);
@@ -37,7 +40,7 @@ public final class RepairLoop {
     private final FailStop exit;
     private final Clock clock;
 
-    /** @param exit ends the process, for the faults that a restart does not repair */
+    /** @param exit the handler that ends the process after a fault that a restart does not repair */
     public RepairLoop(Starter starter, FailStop exit, Clock clock) {
         this.starter = starter;
         this.exit = exit;
@@ -68,7 +71,10 @@ public final class RepairLoop {
         }
     }
 
-    /** Returns whether the peer has let go of its files. If not, only the end of the process makes a repair safe. */
+    /**
+     * Halts the peer and returns whether it has released its files. If it has not, a repair is safe only after the
+     * process has exited.
+     */
     private boolean halt(Running peer, Throwable cause) throws InterruptedException {
         LOG.error("repairing this peer, which serves nothing meanwhile: {}", cause.getMessage(), cause);
         CompletableFuture<Void> halted =

@@ -41,7 +41,7 @@ final class ServerPorts {
     private final Gateway gateway;
     private final ClientServer client;
 
-    /** @param resources receives everything that has to be closed */
+    /** @param resources the stack that receives everything that has to be closed */
     ServerPorts(Services services, PeerNetwork network, ApiOptions options, ApiServer.Host host, CloseStack resources)
             throws IOException {
         ServiceContext context = services.context();
@@ -77,7 +77,10 @@ final class ServerPorts {
         resources.push(() -> drain(Duration.ZERO));
     }
 
-    /** Peers started on one machine with etcd-style flags compete for the default port, so another may be used instead. */
+    /**
+     * Peers started on one machine with etcd-style flags compete for the default port, so a free port is used instead
+     * if the default one is taken.
+     */
     private static void listen(HttpEndpoints http, HttpOptions options) throws IOException {
         for (HostPort endpoint : options.listen()) {
             try {

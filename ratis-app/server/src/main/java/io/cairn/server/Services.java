@@ -79,7 +79,7 @@ final class Services {
     private final GrpcServices grpc;
     private final Arrivals arrivals = new Arrivals();
 
-    /** @param resources receives everything that has to be closed */
+    /** @param resources the stack that receives everything that has to be closed */
     Services(Backend backend, PeerInfo peer, ApiOptions options, ApiServer.Host host, CloseStack resources)
             throws IOException {
         this.backend = backend;
@@ -199,7 +199,7 @@ final class Services {
         return context;
     }
 
-    /** Of the client port. */
+    /** The budgets of the client port. */
     PortBudgets budgets() {
         return budgets;
     }

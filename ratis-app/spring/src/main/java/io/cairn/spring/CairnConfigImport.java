@@ -41,7 +41,7 @@ final class CairnConfigImport
         return new ConfigData(List.of(source));
     }
 
-    /** Spring imports equal resources only once. */
+    /** The keys of one import. Equality is by location, because Spring imports equal resources only once. */
     static final class Keys extends ConfigDataResource {
         private final ConfigDataLocation location;
         private final CairnProperties cluster;

@@ -31,7 +31,10 @@ public final class CairnHealthAutoConfiguration {
         /** The key that etcd's own health check reads. It need not exist. */
         private static final KeyRange ANY = KeyRange.key("health");
 
-        /** A failed login is of the same kind, but leaves the application unable to do anything. */
+        /**
+         * The error for a missing permission. It is matched by text because a failed login has the same kind, but
+         * leaves the application unable to do anything.
+         */
         private static final String MAY_NOT_READ = "etcdserver: permission denied";
 
         private final CairnClient client;

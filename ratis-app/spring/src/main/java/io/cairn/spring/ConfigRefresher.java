@@ -21,7 +21,7 @@ final class ConfigRefresher implements SmartLifecycle {
     /** Retry delay. Every failure is logged. */
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
-    /** Bounded because a listener may ignore interrupts. */
+    /** How long stopping waits for each thread. Bounded because a listener may ignore interrupts. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Supplier<CairnClient> client;
@@ -29,7 +29,7 @@ final class ConfigRefresher implements SmartLifecycle {
     private final ApplicationEventPublisher events;
     private volatile List<Thread> threads = List.of();
 
-    /** @param client called only if there is an import */
+    /** @param client the supplier of the client; called only if there is an import */
     ConfigRefresher(
             Supplier<CairnClient> client, ConfigurableEnvironment environment, ApplicationEventPublisher events) {
         this.client = client;
@@ -71,7 +71,7 @@ final class ConfigRefresher implements SmartLifecycle {
         }
     }
 
-    /** Reads everything after each change: settings are few, and compacted history needs no special case. */
+    /** Rereads all imported keys after each change: settings are few, and compacted history needs no special case. */
     private void refreshAndWait(CairnClient cluster, CairnPropertySource source) throws InterruptedException {
         CairnConfigChangedEvent change = source.reload(cluster);
         if (!change.names().isEmpty()) {

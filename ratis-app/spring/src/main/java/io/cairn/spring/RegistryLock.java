@@ -60,7 +60,7 @@ final class RegistryLock implements Lock {
         return tryLock(Duration.ofNanos(unit.toNanos(time)));
     }
 
-    /** False also when this thread had the lock and has lost it. */
+    /** Returns false on timeout, and also if this thread held the lock and has lost it. */
     private boolean tryLock(Duration timeout) throws InterruptedException {
         SharedLock lock = registry.use(name);
         int uses = 1;

@@ -46,7 +46,7 @@ public record Authority(Authority.Issued own) {
 
     private static final String SIGNATURE = "SHA256withECDSA";
 
-    /** Public CAs are required to use 64 bits; collisions are negligible either way. */
+    /** Public CAs are required to use 64 random bits in serial numbers; collisions are negligible either way. */
     private static final int SERIAL_BITS = 127;
 
     private static final SecureRandom RANDOM = new SecureRandom();

@@ -10,11 +10,11 @@ import javax.naming.ldap.Rdn;
  * The contents of a certificate to issue.
  *
  * @param subject a distinguished name, such as {@code CN=root}
- * @param hosts the host names and IP addresses that it is valid for
- * @param uses its permitted uses
+ * @param hosts the host names and IP addresses that the certificate is valid for
+ * @param uses the certificate's permitted uses
  */
 public record Profile(String subject, List<String> hosts, Set<Use> uses, Instant from, Instant until) {
-    /** A subject must not be empty when there are no hosts. */
+    /** The subject for a client without a user name. A subject must not be empty when there are no hosts. */
     private static final String ANONYMOUS = "O=Cairn client";
 
     /** Certificates are backdated by this much, so that they are valid immediately despite clock skew. */
@@ -31,7 +31,7 @@ public record Profile(String subject, List<String> hosts, Set<Use> uses, Instant
         uses = Set.copyOf(uses);
     }
 
-    /** Valid for both server and client use, because peers connect to each other. */
+    /** Returns a profile that is valid for both server and client use, because peers connect to each other. */
     public static Profile ofPeer(String name, List<String> hosts, Duration validity) {
         return valid(commonName(name), hosts, Set.of(Use.SERVER, Use.CLIENT), validity);
     }

@@ -22,22 +22,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A point in the past as a user names it. Options may have this type. {@link Object#toString} gives a text that is parsed
- * to the same revision or instant, at any later time and in any zone.
+ * A point in the past, given by a user as a revision or a time. Command-line options may have this type.
+ * {@link Object#toString} returns text that parses to the same revision or instant, at any later time and in any zone.
  */
 public sealed interface Moment {
-    /** For the help of an option. */
+    /** The accepted forms of a moment, for the help text of an option. */
     String FORMS = "a revision, 14:05, 2026-12-24T14:05:30, the same with a zone (Z, +01:00), or -10m";
 
     /**
      * The revision that this moment stands for in a cluster.
      *
-     * @param listener told which revision a time is
-     * @throws ToolException if the cluster cannot tell
+     * @param listener the listener that is told which revision a time resolved to
+     * @throws ToolException if the cluster cannot resolve the time to a revision
      */
     long revisionIn(CairnClient client, ToolListener listener);
 
-    /** @param revision at least 1 */
+    /** @param revision the revision, at least 1 */
     record Revision(long revision) implements Moment {
         @Override
         public long revisionIn(CairnClient client, ToolListener listener) {
@@ -53,7 +53,8 @@ public sealed interface Moment {
     /**
      * A time that is not in the future.
      *
-     * @param assumedZone present if the user named no zone; a command must then print {@link #describe}
+     * @param assumedZone the zone that was assumed because the user named none; if it is present, a command must print
+     *     {@link #describe}
      */
     record Time(Instant instant, Optional<ZoneId> assumedZone) implements Moment {
         private static final Pattern AGO = Pattern.compile("-(\\d.*)|(\\d.*) ago");
@@ -76,7 +77,7 @@ public sealed interface Moment {
             }
         }
 
-        /** Such as {@code 2026-12-24T14:05:00+01:00 (assuming the zone Europe/Berlin)}. */
+        /** Describes the time, for example {@code 2026-12-24T14:05:00+01:00 (assuming the zone Europe/Berlin)}. */
         public String describe() {
             return assumedZone
                     .map(zone -> DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(instant.atZone(zone))
@@ -108,7 +109,7 @@ public sealed interface Moment {
                     parts.group(3) == null ? Optional.of(zone) : Optional.empty());
         }
 
-        /** When daylight saving time begins or ends, an hour is skipped or repeated. */
+        /** Converts a local time to an instant. Rejects times that a daylight saving change skips or repeats. */
         private static Instant onlyInstant(LocalDateTime local, ZoneId zone) {
             List<OffsetDateTime> meanings = zone.getRules().getValidOffsets(local).stream()
                     .map(local::atOffset)
@@ -125,9 +126,9 @@ public sealed interface Moment {
     }
 
     /**
-     * Parses one of the {@link #FORMS}. A time without a date is of today, and one without a zone is local.
+     * Parses one of the {@link #FORMS}. The date defaults to today, and the zone to the local zone.
      *
-     * @param clock gives the present and the local zone
+     * @param clock the source of the current time and the local zone
      * @throws IllegalArgumentException with a line for the user, if the text is malformed, ambiguous or in the future
      */
     static Moment parse(String text, Clock clock) {

@@ -25,7 +25,7 @@ public final class Retry {
     /**
      * Returns the call's result, retrying through outages of up to ten minutes.
      *
-     * @param call may be repeated, even if it succeeded and only the response was lost
+     * @param call the call to make; it may be repeated even if it succeeded and only the response was lost
      * @throws CairnException if the failure is permanent
      */
     public <T> T untilResponse(Supplier<T> call) throws InterruptedException {
@@ -61,13 +61,13 @@ public final class Retry {
         });
     }
 
-    /** Whether a server refused a request for its size or its number of operations, so that a smaller one may succeed. */
+    /** Whether a server refused a request for its size or operation count, so that a smaller request may succeed. */
     public static boolean exceedsLimit(CairnException failure) {
         return failure.kind() == Kind.TOO_LARGE
                 || String.valueOf(failure.getMessage()).contains("too many operations");
     }
 
-    /** A member that is behind does not know the newest revisions yet. */
+    /** Whether to retry. A "future revision" error is retried too, because the member may only be lagging. */
     private static boolean isRetryable(CairnException failure) {
         return failure.isTransient() || failure.kind() == Kind.FUTURE_REVISION;
     }

@@ -29,12 +29,12 @@ public final class ToolException extends RuntimeException {
         this.badArguments = badArguments;
     }
 
-    /** The request is wrong whatever the state of the cluster or the backups. */
+    /** Creates the exception for a request that is invalid regardless of the state of the cluster or the backups. */
     public static ToolException badArguments(String line) {
         return new ToolException(line, null, true);
     }
 
-    /** Whether {@link #badArguments} made it. */
+    /** Whether this exception was created by {@link #badArguments}. */
     public boolean hasBadArguments() {
         return badArguments;
     }
@@ -46,7 +46,7 @@ public final class ToolException extends RuntimeException {
         return unknown ? message + "; it is not known whether the write was applied" : message;
     }
 
-    /** The message, with the reason that the JDK expresses only by the type of the exception. */
+    /** Returns the exception's message, adding the reason where the JDK expresses it only by the exception type. */
     public static String describe(IOException e) {
         if (e instanceof AccessDeniedException) {
             return e.getMessage() + ": permission denied for the user " + System.getProperty("user.name");

@@ -7,13 +7,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * A contiguous range of keys, following etcd's convention for {@code range_end}.
  *
- * @param start first key
- * @param end exclusive; null if unbounded. The range is empty unless end is above start
+ * @param start the first key
+ * @param end the exclusive end; null if unbounded. The range is empty unless the end is above the start
  */
 public record KeyRange(Bytes start, @Nullable Bytes end) {
     private static final Bytes OPEN_END = Bytes.unsafeWrap(new byte[] {0});
 
-    /** {@code rangeEnd} empty: just {@code key}; one zero byte: all keys from {@code key} on; else half open. */
+    /**
+     * Returns only {@code key} if {@code rangeEnd} is empty, all keys from {@code key} on if it is a single zero byte,
+     * and otherwise the half-open range from {@code key} to {@code rangeEnd}.
+     */
     public static KeyRange of(Bytes key, Bytes rangeEnd) {
         if (rangeEnd.isEmpty()) {
             return single(key);

@@ -4,7 +4,10 @@ import io.cairn.common.Bytes;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Read access to keys and their values. Valid only on the thread that it was passed to, and until that call returns. */
+/**
+ * Read access to keys and their values. An instance is valid only during the call that received it, and only on that
+ * call's thread.
+ */
 public interface Keys {
     /** Returns the key's value, or null if the key does not exist. */
     @Nullable

@@ -2,7 +2,7 @@ package io.cairn.statemachine;
 
 import io.cairn.common.Bytes;
 
-/** Keys that a command may change. The command reads its own writes; others see them once it has returned. */
+/** Keys that a command may change. The command reads its own writes; other readers see them after it returns. */
 public interface MutableKeys extends Keys {
     /**
      * Writes a key.

@@ -9,7 +9,7 @@ public final class Rejection extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** @param reason cut off after {@link #REASON_LENGTH_MAX} characters */
+    /** @param reason the reason for the caller; truncated to {@link #REASON_LENGTH_MAX} characters */
     public Rejection(String reason) {
         super(reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX)), null, false, false);
     }

@@ -6,8 +6,9 @@ import io.cairn.common.Bytes;
  * Executes an application's commands. Its state is what it writes through the {@link Transaction}, which Cairn stores,
  * snapshots and backs up.
  *
- * <p>Every peer runs every command in log order and must produce the same changes and result. A machine must therefore
- * depend only on its arguments, not on the clock, randomness, files, the network or mutable fields.
+ * <p>Every peer runs every command in the order of the Raft log and must produce the same changes and result. A state
+ * machine must therefore depend only on its arguments, not on the clock, randomness, files, the network or mutable
+ * fields.
  */
 @FunctionalInterface
 public interface StateMachine {
@@ -15,19 +16,19 @@ public interface StateMachine {
      * Runs one command on the apply thread, blocking all other writes in the cluster. Never called concurrently within
      * a peer.
      *
-     * <p>Whatever it throws undoes the command and is reported to the submitter, and must be thrown on every peer alike.
-     * The exception is a {@link VirtualMachineError}: running out of heap or stack differs between peers, so it stops
-     * this peer.
+     * <p>Anything that this method throws undoes the command and is reported to the submitter, and must be thrown
+     * identically on every peer. A {@link VirtualMachineError} stops this peer instead, because peers do not all run
+     * out of heap or stack at the same point.
      *
-     * @param command as it was submitted
+     * @param command the command as it was submitted
      * @return the result, delivered only to the submitter
      * @throws Rejection if the command is not acceptable
      */
     Bytes apply(Bytes command, Transaction transaction);
 
     /**
-     * Responds to a query from the state after one log entry. Runs on one peer only, concurrently with other queries and
-     * with {@link #apply}, and writes nothing to the log.
+     * Responds to a query from the state after one Raft log entry. Runs on one peer only, concurrently with other
+     * queries and with {@link #apply}, and writes nothing to the Raft log.
      *
      * @throws Rejection if the query is not acceptable
      */
@@ -36,16 +37,16 @@ public interface StateMachine {
     }
 
     /**
-     * Runs a timer of {@link Transaction#schedule}, by the rules of {@link #apply}. If it throws, its changes are undone,
-     * the peers log a warning, and the timer is not run again.
+     * Runs a timer that was set with {@link Transaction#schedule}, under the same rules as {@link #apply}. If this
+     * method throws, its changes are undone, the peers log a warning, and the timer is not run again.
      */
     default void onTimer(Bytes id, Transaction transaction) {
         throw new Rejection("this state machine has no timers");
     }
 
     /**
-     * Identifies this machine for the life of its cluster: a peer with another one refuses to start. By default the name
-     * of the class; override it to rename the class.
+     * Identifies this state machine for the life of its cluster: a peer whose state machine has a different name
+     * refuses to start. Defaults to the class name; override this method to keep the name when renaming the class.
      */
     default String name() {
         // The names of lambdas and proxies continue with a part that differs between runs.
@@ -54,7 +55,10 @@ public interface StateMachine {
         return generated < 0 ? name : name.substring(0, generated);
     }
 
-    /** At least 1. Raise it whenever a command gets a different effect; see {@link Transaction#version}. */
+    /**
+     * The version of this state machine, at least 1. Raise it whenever the effect of a command changes; see
+     * {@link Transaction#version}.
+     */
     default int version() {
         return 1;
     }

@@ -6,8 +6,9 @@ import java.time.Instant;
 /**
  * What a {@link StateMachine} can read and change in one command. All changes take effect together, or none does.
  *
- * <p>Its keys are the machine's own: no client can read or write them, and they have no history. A command that changes
- * more than a log entry may hold in memory is rejected as a whole, even if it catches the exception.
+ * <p>The keys of this interface are private to the state machine: no client can read or write them, and they have no
+ * history. A command whose changes exceed the memory limit of a Raft log entry is rejected as a whole, even if it
+ * catches the exception.
  */
 public interface Transaction extends MutableKeys {
     /** The keys of the key-value store, which clients read, write and watch. A put detaches its key from any lease. */
@@ -21,21 +22,25 @@ public interface Transaction extends MutableKeys {
      */
     long append(String log, Bytes record);
 
-    /** The time of the command's log entry, in whole milliseconds. The same on every peer; never decreases. */
+    /** The time of the command's Raft log entry, in whole milliseconds. The same on every peer; never decreases. */
     Instant time();
 
-    /** The authenticated user who submitted the command. Empty without one, for an embedding program, and for timers. */
+    /**
+     * The authenticated user who submitted the command. Empty if the submitter is not authenticated, for commands of
+     * the embedding program, and for timers.
+     */
     String user();
 
     /**
      * The {@link StateMachine#version} that is active in the cluster. New code must behave as the old code did until
-     * this has been raised.
+     * the active version has been raised.
      */
     int version();
 
     /**
-     * Has {@link StateMachine#onTimer} called once, with the first later log entry whose time is not before {@code at}.
-     * Replaces a timer with the same id. Timers are replicated, and are late while the cluster is down or has an alarm.
+     * Schedules one call of {@link StateMachine#onTimer}, in the first later Raft log entry whose time is not before
+     * {@code at}. Replaces any timer with the same id. Timers are replicated, and are delayed while the cluster is down
+     * or has an alarm.
      */
     void schedule(Bytes id, Instant at);
 

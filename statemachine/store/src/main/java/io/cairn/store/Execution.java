@@ -63,10 +63,10 @@ import org.slf4j.LoggerFactory;
 public final class Execution {
     private static final Logger LOG = LoggerFactory.getLogger(Execution.class);
 
-    /** Overhead of an operation in a transaction: as decoded, its change and its outcome. */
+    /** The heap overhead of an operation in a transaction: the decoded operation, its change and its outcome. */
     private static final long OPERATION_BYTES = 512;
 
-    /** The rest wait for the next entry, so that a backlog does not hold up the clients' commands. */
+    /** Further due timers wait for the next entry, so that a backlog does not delay the clients' commands. */
     private static final int TIMERS_PER_ENTRY_MAX = 1000;
 
     private final Overlay state;
@@ -82,15 +82,15 @@ public final class Execution {
     private Versions versions;
     private Access access;
 
-    /** The start of the current command. */
+    /** The savepoint at the start of the current command. */
     private Overlay.Savepoint savepoint;
-    /** Who sent the current command; empty if unauthenticated. */
+    /** The user who sent the current command; empty if unauthenticated. */
     private String user = "";
 
     /**
-     * @param entry the metadata before the entry, with the entry's position and time
-     * @param access reflects the users and roles before the entry
-     * @param stateMachine runs application commands; null if there is none
+     * @param entry the metadata before the entry, but with the entry's ID and time
+     * @param access the authorizer for the users and roles before the entry
+     * @param stateMachine the state machine that runs application commands; null if there is none
      */
     Execution(
             Overlay state,
@@ -133,12 +133,12 @@ public final class Execution {
         return clusterMetadata;
     }
 
-    /** Reflects the entry's changes to users and roles so far. */
+    /** Returns an authorizer that reflects the entry's changes to users and roles so far. */
     Access access() {
         return access;
     }
 
-    /** @param lastRevision no command begins once the state has it */
+    /** @param lastRevision the revision at which to stop; no command begins once the state has reached it */
     List<Outcome> execute(Batch batch, long lastRevision) {
         List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
         for (Command command : batch.commands()) {
@@ -151,9 +151,9 @@ public final class Execution {
     }
 
     /**
-     * Runs what is due at the entry's time. Call before its batches.
+     * Fires the timers and record expiries that are due at the entry's time. Call before executing the entry's batches.
      *
-     * @param lastRevision no timer fires once the state has it
+     * @param lastRevision the revision at which to stop; no timer fires once the state has reached it
      */
     void fireTimers(long lastRevision) {
         if (AlarmRules.allowsExpiry(clusterMetadata)) {
@@ -169,7 +169,7 @@ public final class Execution {
             return;
         }
         for (Timers.Timer timer : queue.due(nowMillis, TIMERS_PER_ENTRY_MAX)) {
-            // Half of the budget is left to the clients.
+            // Half of the entry's memory budget is reserved for the clients' commands.
             boolean full = budget.used() > budget.limit().bytes() / 2;
             if (full || state.revision() >= lastRevision || !fire(queue, timer, action)) {
                 break;
@@ -178,7 +178,7 @@ public final class Execution {
         queue.advance();
     }
 
-    /** Returns false if the entry has no space for the timer, which then stays due. */
+    /** Returns false if the entry has too little budget left for the timer, which then stays due. */
     private boolean fire(Timers queue, Timers.Timer timer, Consumer<Bytes> action) {
         if (!queue.take(timer)) {
             return true;
@@ -202,7 +202,7 @@ public final class Execution {
         return atomically(command, () -> runOnce(authorize(command)));
     }
 
-    /** @param subject named in the log if the step has a bug */
+    /** @param subject the command or timer whose type is logged if the step fails because of a bug */
     private Outcome atomically(Object subject, Supplier<Outcome> step) {
         savepoint = state.begin();
         budget.begin();
@@ -246,7 +246,7 @@ public final class Execution {
         return command instanceof UserCommand userCommand ? userCommand.command() : command;
     }
 
-    /** Checks sessions before alarms, so a logged retry gets the original outcome even if space has since run out. */
+    /** Checks sessions before alarms, so that a retry gets the original outcome even if space has since run out. */
     private Outcome runOnce(Command command) {
         if (command instanceof SessionWrite once) {
             return sessions.write(once.id(), user, () -> orAborted(() -> run(once.write())));
@@ -324,7 +324,7 @@ public final class Execution {
         List<Outcome> outcomes = new ArrayList<>(plan.operations().size());
         Iterator<TxnPlan> nested = plan.nested().iterator();
         for (Operation operation : plan.operations()) {
-            // An operation takes a few bytes in the entry, and nested transactions hold a hundred thousand.
+            // An operation takes only a few bytes in the entry, but nested transactions can hold 100,000 of them.
             budget.take(OPERATION_BYTES);
             outcomes.add(operation instanceof Txn ? run(nested.next()) : operate(operation));
         }
@@ -350,7 +350,7 @@ public final class Execution {
         throw new FaultException("unsupported command or operation: " + operation.getClass());
     }
 
-    /** A retention may be set without space, since that frees some, but it must not create a log then. */
+    /** A retention may be set during a NOSPACE alarm, since it frees space, but must not create a log then. */
     private Outcome write(Operation.LogWrite write) {
         if (write instanceof Operation.Retain
                 && clusterMetadata.alarmed(Alarm.Type.NOSPACE)

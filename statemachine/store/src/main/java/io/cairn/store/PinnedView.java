@@ -57,7 +57,7 @@ public final class PinnedView implements View {
     private final Rows rows;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** Takes over one retained reference of the pin. */
+    /** Takes ownership of one reference to the RocksDB snapshot, which the caller has already retained. */
     PinnedView(Published published) {
         this.pin = published.pin();
         this.metadata = published.metadata();

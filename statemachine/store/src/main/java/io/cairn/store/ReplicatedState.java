@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * All that consensus knows of the {@link Store}: it applies entries, takes and installs snapshots, and reads the metadata of the
- * cluster. It cannot read the users' data.
+ * The consensus layer's interface to the {@link Store}. It applies entries, takes and installs snapshots, and reads the
+ * cluster metadata, but gives no access to the users' data.
  *
  * <p>Methods marked "apply thread" must not run concurrently with each other; all others are thread-safe. If a method throws a
  * {@link io.cairn.store.model.FaultException}, the peer must stop.
@@ -23,7 +23,8 @@ public interface ReplicatedState extends AutoCloseable {
         /**
          * Opens the state in a directory, and creates it if it is missing. After a failure, the caller may try again.
          *
-         * @throws IOException if another process has it open, it cannot be read, or this build does not know its format
+         * @throws IOException if another process has the state open, it is unreadable, or its format is unknown to this
+         *     build
          */
         ReplicatedState open(Path directory) throws IOException;
     }
@@ -35,10 +36,10 @@ public interface ReplicatedState extends AutoCloseable {
     ClusterState cluster();
 
     /**
-     * Runs the timers that are due, executes an entry's batches in order, skipping duplicate and stale ones, and then publishes the
-     * resulting state. Apply thread.
+     * Fires the timers that are due, executes an entry's batches in order, skipping duplicate and stale batches, and
+     * then publishes the resulting state. Apply thread.
      *
-     * @param timeMillis the entry's time since the epoch; if an earlier entry had a later time, that applies
+     * @param timeMillis the entry's time since the epoch; if an earlier entry had a later time, the later time is used
      * @return the result of each batch, in order
      */
     List<BatchResult> apply(EntryId entryId, long timeMillis, List<Batch> batches);
@@ -46,12 +47,14 @@ public interface ReplicatedState extends AutoCloseable {
     /** Applies an entry that changes the members. Apply thread. */
     void applyConfiguration(EntryId entryId, Configuration configuration);
 
-    /** Tells readers of an entry that changes nothing. Never moves backwards. Apply thread. */
+    /**
+     * Advances the entry ID that readers see, for an entry that changes nothing. Never moves backwards. Apply thread.
+     */
     void advance(EntryId entryId);
 
     /**
-     * The time from which an entry may fire a timer or expire a record, in milliseconds since the epoch; {@link Long#MAX_VALUE} if
-     * there is none, or while an alarm holds them back. Cheap.
+     * The time from which an entry may fire a timer or expire a record, in milliseconds since the epoch;
+     * {@link Long#MAX_VALUE} if nothing is scheduled, or while an alarm suspends what is scheduled. Cheap.
      */
     long nextDueMillis();
 
@@ -59,7 +62,8 @@ public interface ReplicatedState extends AutoCloseable {
     Map<Long, Long> entryLimits();
 
     /**
-     * Links and copies the files of a state at or after the published one into a new directory. They are not synced.
+     * Links or copies the database files into a new directory, without syncing them. The files hold the published state
+     * or a later state.
      *
      * @throws IOException on failure; an unusable directory may be left behind
      */

@@ -54,8 +54,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicated state, in one RocksDB. Each applied entry is written as one batch that includes the entry's position,
- * so a crash always recovers to a consistent state at a known position.
+ * The replicated state, in one RocksDB database. Each applied entry is written as one batch that includes the entry's
+ * ID, so recovery after a crash always yields a consistent state at a known entry.
  *
  * <p>Methods marked "apply thread" must not run concurrently with each other; all others are thread-safe. If any method
  * throws a {@link io.cairn.store.model.FaultException}, the process must stop.
@@ -67,7 +67,7 @@ public final class Store implements ReplicatedState {
     private final long entryBytesMax;
     private final Generations generations;
 
-    /** Databases that an install has replaced, and that are not deleted yet. */
+    /** The number of databases that a snapshot install has replaced and that are not deleted yet. */
     private final AtomicInteger retiring = new AtomicInteger();
 
     private final RecentRejections rejections = new RecentRejections();
@@ -75,11 +75,11 @@ public final class Store implements ReplicatedState {
     private final RecentChecksums checksums = new RecentChecksums();
     private final ReadOptions lookups = new ReadOptions();
     private Database database;
-    /** The metadata in the database; differs from the published metadata only in its position. */
+    /** The metadata in the database; differs from the published metadata only in the ID of the last entry. */
     private StoreMetadata metadata;
 
     private Access access;
-    // Every entry needs these two and few change them, so they are kept in memory.
+    // Every entry needs these two values and few entries change them, so they are kept in memory.
     private EntryLimit entryLimit;
     private volatile long nextDueMillis;
 
@@ -105,13 +105,16 @@ public final class Store implements ReplicatedState {
     /**
      * Opens the store in a directory, creating it if necessary.
      *
-     * @throws IOException when another process has it open, it cannot be read, or it has a format that this build does not run at
+     * @throws IOException if another process has the store open, it is unreadable, or this build does not support its
+     *     format
      */
     public static Store open(Path directory, StoreOptions options) throws IOException {
         return open(directory, options, EntryLimit.BYTES_MIN);
     }
 
-    /** For tests: assumes this {@link EntryLimit} of members that have not published theirs. */
+    /**
+     * For tests: assumes {@code entryBytesMax} as the {@link EntryLimit} of members that have not published a limit.
+     */
     static Store open(Path directory, StoreOptions options, long entryBytesMax) throws IOException {
         Generations generations = Generations.open(directory);
         boolean create = !Generations.hasTables(generations.live());
@@ -164,7 +167,7 @@ public final class Store implements ReplicatedState {
         use(machine, call -> {});
     }
 
-    /** @param calls told of each command and timer, just before the machine gets it */
+    /** @param calls a listener that is notified just before each command or timer is passed to the state machine */
     public void use(StateMachine machine, Consumer<CallId> calls) {
         stateMachine = machine;
         machineCalls = calls;
@@ -186,8 +189,8 @@ public final class Store implements ReplicatedState {
     }
 
     /**
-     * Applies an entry only until a timer or command has made the given revision. The rest of the entry is lost, so
-     * the store can then seed a new cluster, but not follow this log any further. Apply thread.
+     * Applies an entry only until a timer or command has created the given revision. The rest of the entry is lost, so
+     * the store can then seed a new cluster, but cannot apply further entries of this Raft log. Apply thread.
      */
     public void applyUpTo(long revision, EntryId entryId, long timeMillis, List<Batch> batches) {
         apply(entryId, timeMillis, batches, revision);
@@ -316,7 +319,7 @@ public final class Store implements ReplicatedState {
         }
     }
 
-    /** Position of the newest published state: the last applied entry, whether it changed anything or not. */
+    /** The ID of the last entry applied to the newest published state, whether or not it changed anything. */
     public EntryId published() {
         return current().metadata().lastEntry();
     }
@@ -363,7 +366,7 @@ public final class Store implements ReplicatedState {
         }
     }
 
-    /** The running checksums, which are equal on peers that have applied an entry and all earlier ones alike. */
+    /** The running checksums, which are equal on peers that applied an entry and all earlier entries identically. */
     public RecentChecksums checksums() {
         return checksums;
     }
@@ -458,12 +461,12 @@ public final class Store implements ReplicatedState {
         }
     }
 
-    /** The size of the store on disk, and its upkeep. */
+    /** Gives access to the store's size on disk and to its maintenance operations. */
     public Tables tables() {
         return new Tables(this);
     }
 
-    /** What the logs and the state machine hold in the newest published state. Costs one lookup. */
+    /** The amount of data in the logs and the state machine, in the newest published state. Costs one lookup. */
     public UserDataUsage usage() {
         try (PinnedView view = pinned()) {
             return view.usage();
@@ -498,7 +501,7 @@ public final class Store implements ReplicatedState {
         lookups.close();
     }
 
-    /** Call after {@link #close}. Whether the last view is closed too, so that nothing touches the directory any more. */
+    /** Whether the last view is closed too, so that nothing uses the directory any more. Call after {@link #close}. */
     public boolean isReleased() {
         return database.isClosed() && retiring.get() == 0;
     }
@@ -518,9 +521,10 @@ public final class Store implements ReplicatedState {
     /** Wakes the readers that wait at the end of a log. */
     public interface AppendListener {
         /**
-         * Called like {@link PublishListener#published}.
+         * Called under the same rules as {@link PublishListener#published}.
          *
-         * @param logs those that may have grown; null if a snapshot or a change of permissions may concern any reader
+         * @param logs the logs that may have grown; null if a snapshot install or a change of permissions may affect
+         *     any reader
          */
         void appended(@Nullable Set<String> logs);
     }

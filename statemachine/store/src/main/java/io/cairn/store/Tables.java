@@ -11,7 +11,10 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.rocksdb.RocksDBException;
 
-/** The RocksDB tables of a {@link Store}: their size, and the upkeep that runs beside the apply thread. Thread-safe. */
+/**
+ * The RocksDB tables of a {@link Store}: their size, and the maintenance that runs concurrently with the apply thread.
+ * Thread-safe.
+ */
 public final class Tables {
     private static final Set<Family> ALL = EnumSet.allOf(Family.class);
 
@@ -20,7 +23,10 @@ public final class Tables {
     /** The families whose tables count against the quota. */
     private static final Set<Family> QUOTA_TABLES = EnumSet.of(Family.HISTORY, Family.INDEX, Family.LEASE, Family.META);
 
-    /** Without the meta family: each entry overwrites the same few rows, and a flush drops the old ones. */
+    /**
+     * The families whose memtables count against the quota. The meta family is excluded, because each entry overwrites
+     * the same few rows and a flush drops the old versions.
+     */
     private static final Set<Family> QUOTA_MEMTABLES = EnumSet.of(Family.HISTORY, Family.INDEX, Family.LEASE);
 
     private static final String TABLE_BYTES = "rocksdb.live-sst-files-size";
@@ -34,8 +40,9 @@ public final class Tables {
     }
 
     /**
-     * What counts against the quota: the uncompacted keys, on disk and in memtables, and the live {@link Store#usage}. Excludes
-     * the latest family, which only speeds up reads and may hold second copies of values, so that a quota holds as much data as in etcd. Quick.
+     * The bytes that count against the quota: the uncompacted keys, on disk and in memtables, and the live
+     * {@link Store#usage}. Excludes the "latest" column family, which only speeds up reads and may hold second copies
+     * of values, so that a quota holds as much data as in etcd. Cheap.
      */
     public long bytes() {
         return quotaBytes(TABLE_BYTES);
@@ -52,7 +59,7 @@ public final class Tables {
                 + store.usage().bytes();
     }
 
-    /** All tables and memtables, with all copies and whatever is dead. */
+    /** The size of all tables and memtables, including duplicate values and obsolete rows. */
     public long bytesOnDisk() {
         return sum(TABLE_BYTES, ALL) + sum(MEMTABLE_BYTES, ALL);
     }
@@ -85,7 +92,7 @@ public final class Tables {
      * Like {@link #collectGarbage(int)}, but does nothing while events of compacted revisions are still unread.
      *
      * @param delivered the revision up to which events have been read
-     * @return -1 if such events are still unread
+     * @return the number of rows examined, or -1 if events of compacted revisions are still unread
      */
     public int collectGarbage(int maxRows, LongSupplier delivered) {
         try (PinnedView view = store.pinned();
@@ -95,10 +102,11 @@ public final class Tables {
     }
 
     /**
-     * Checks the checksum of every block, and throws a {@link io.cairn.store.model.FaultException} for a damaged one. Reads past the block cache and, where the file system allows it, past the page cache. Keeps
-     * neither dead rows nor dead tables on the disk.
+     * Verifies the checksum of every block, and throws a {@link io.cairn.store.model.FaultException} if a block is
+     * damaged. Bypasses the block cache and, where the file system allows it, the page cache. Does not keep obsolete
+     * rows or tables from being deleted.
      *
-     * @param throttle told the size of each table that was read; may block, or throw to give up
+     * @param throttle a callback that receives the size of each table that was read; may block, or throw to abort
      */
     public void verify(LongConsumer throttle) {
         Database verified;

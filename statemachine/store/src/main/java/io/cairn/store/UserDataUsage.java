@@ -15,29 +15,29 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much the logs and the state machine hold. Kept up to date in a row of its own, as six varints, so that the quota
- * can count what is live rather than what RocksDB has not yet dropped.
+ * The amount of data in the logs and the state machine. Kept up to date in a dedicated row, as six varints, so that the
+ * quota counts only live data, and not obsolete data that RocksDB has yet to drop.
  *
  * @param logs the number of logs that were ever written
- * @param records in all logs, not counting trimmed ones
- * @param recordBytes the sum of their lengths
- * @param machineKeys the state machine's own keys
- * @param timers the state machine's pending timers
- * @param machineBytes the lengths of its keys and values, and of the rows of its timers
+ * @param records the number of records in all logs, excluding trimmed records
+ * @param recordBytes the total length of the records
+ * @param machineKeys the number of the state machine's own keys
+ * @param timers the number of the state machine's pending timers
+ * @param machineBytes the total length of the state machine's keys, values and timer rows
  */
 public record UserDataUsage(
         long logs, long records, long recordBytes, long machineKeys, long timers, long machineBytes) {
     public static final UserDataUsage NONE = new UserDataUsage(0, 0, 0, 0, 0, 0);
 
-    /** About what a log's head and its expiry timer take. */
+    /** The approximate size of a log's head row and its expiry timer. */
     private static final long PER_LOG = 256;
 
-    /** About what RocksDB adds to a row. Without it, empty records would be free. */
+    /** RocksDB's approximate overhead per row. Without it, empty records would not count against the quota. */
     private static final long PER_ROW = 16;
 
     private static final Bytes KEY = UserDataRows.USAGE.key();
 
-    /** What counts against the quota. */
+    /** The bytes that count against the quota. */
     public long bytes() {
         return PER_LOG * logs + PER_ROW * (records + machineKeys + timers) + recordBytes + machineBytes;
     }
@@ -60,7 +60,7 @@ public record UserDataUsage(
                 .toArray();
     }
 
-    /** Call at the end of an entry. Costs a lookup for each changed row that is not a chunk. */
+    /** Updates the usage row at the end of an entry. Costs a lookup for each changed row that is not a log chunk. */
     static void update(TableOverlay entry, RowTable stored) {
         if (entry.changes().isEmpty()) {
             return;
@@ -77,7 +77,7 @@ public record UserDataUsage(
         }
     }
 
-    /** A log's head stands for its chunks. */
+    /** Returns the usage of one row. A log's head row accounts for all of the log's chunks. */
     private static UserDataUsage of(Bytes key, byte @Nullable [] row) {
         if (row == null) {
             return NONE;

@@ -35,14 +35,14 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of the state after one entry, unaffected by later ones. Keeps its database open until its owner closes it,
- * exactly once. Thread-safe.
+ * A snapshot of the state after one entry, unaffected by later entries. Keeps its database open until its owner closes
+ * the view, which must happen exactly once. Thread-safe.
  */
 public interface View extends AutoCloseable {
     /** The store's revision; 1 before the first change. */
     long revision();
 
-    /** Revisions below it are gone; -1 before the first compaction. */
+    /** The oldest revision that can be read; -1 before the first compaction. */
     long compactedRevision();
 
     /** The last entry that is in this view. */
@@ -55,16 +55,17 @@ public interface View extends AutoCloseable {
     int checksum();
 
     /**
-     * {@link Outcome.Range}, or {@link Outcome.Rejected} for a compacted or future revision. Holds up to twice the result
-     * on the heap; use {@link #scan} where a client decides its size.
+     * Reads a range. Returns an {@link Outcome.Range}, or {@link Outcome.Rejected} for a compacted or future revision.
+     * Holds up to twice the result on the heap; use {@link #scan} where a client controls the size of the result.
      */
     Outcome range(Range range);
 
     /**
-     * Like {@link #range}, but holds nothing: the outcome has no key-values.
+     * Like {@link #range}, but streams the key-values instead of holding them, so the outcome has no key-values.
      *
-     * @param candidates receives key-values in key order, and may throw. The result is the first {@link Range#resultsMax}
-     *     of them by {@link Range#comparator}. They keep their values if they are sorted by them
+     * @param candidates a consumer that receives key-values in key order, and may throw. The result of the range is the
+     *     first {@link Range#resultsMax} candidates by {@link Range#comparator}. When sorting by value, the candidates
+     *     include their values even if only keys were requested
      */
     Outcome scan(Range range, Consumer<KeyValue> candidates);
 
@@ -76,7 +77,8 @@ public interface View extends AutoCloseable {
     Outcome page(PageRequest page);
 
     /**
-     * Counts some thousand keys that are not counted yet, so that the first range of a client need not. Changes no result.
+     * Counts a few thousand keys that have not been counted yet, so that a client's first range request does not have
+     * to count them. Does not affect any result.
      *
      * @return false if there is nothing to count for now
      */
@@ -101,13 +103,13 @@ public interface View extends AutoCloseable {
     Object usersAndRoles();
 
     /**
-     * etcd's HashKV over the history up to a revision.
+     * Computes etcd's HashKV over the history up to a revision.
      *
-     * @param revision 0: the current one
+     * @param revision the last revision to hash; 0 for the current revision
      */
     HashResult hash(long revision);
 
-    /** CRC-32C over all that a client can read, equal on peers that are at the same entry. Reads everything. */
+    /** A CRC-32C over all data that a client can read, equal on peers at the same entry. Reads the whole store. */
     default int stateHash() {
         return stateHash(bytes -> {});
     }
@@ -115,26 +117,26 @@ public interface View extends AutoCloseable {
     /**
      * Like {@link #stateHash()}. Adds nothing to the block cache.
      *
-     * @param throttle told the size of each row that was read; may block, or throw to give up
+     * @param throttle a callback that receives the size of each row that was read; may block, or throw to abort
      */
     int stateHash(LongConsumer throttle);
 
-    /** Costs one lookup. */
+    /** The amount of data in the logs and the state machine. Costs one lookup. */
     UserDataUsage usage();
 
-    /** The caller must close it before the view. */
+    /** Starts an export of the logs and the state machine's data. The caller must close the export before the view. */
     UserDataExport exportUserData();
 
     /** A cursor over all retained changes. The caller must close it before the view. */
     HistoryCursor history();
 
-    /** Usable until the view is closed. */
+    /** The users and roles, usable until the view is closed. */
     AuthView auth();
 
-    /** Usable until the view is closed. */
+    /** The logs, usable until the view is closed. */
     LogView logs();
 
-    /** Usable until the view is closed. */
+    /** The creation times of revisions, usable until the view is closed. */
     RevisionTimes times();
 
     /** The keys of the state machine, for a query. They must not be used once the view is closed. */
@@ -147,24 +149,24 @@ public interface View extends AutoCloseable {
      * compacted revision itself, only events that are still the newest for their key may remain.
      *
      * @param from the first revision; yields {@link Events.Compacted} if some of its events may already be deleted
-     * @param to inclusive; capped at {@link #revision}
+     * @param to the last revision, inclusive; capped at {@link #revision}
      */
     Events events(long from, long to, Events.Limits limits);
 
-    /** Visits the events of a revision that {@link Events.Large} has named, in order. */
+    /** Visits, in order, the events of a revision that was reported as {@link Events.Large}. */
     void events(long revision, Consumer<Event> visitor);
 
     /**
-     * The key as it was before the revision of an event of this view; null when there was none or it is compacted
-     * away. Costs two lookups.
+     * Returns the key-value as it was before the revision of an event of this view; null if the key did not exist or
+     * that version is compacted. Costs two lookups.
      */
     @Nullable
     KeyValue previous(Event event);
 
     /**
-     * The changes of a key that compaction has left, newest first. Costs a lookup for each.
+     * Returns the changes of a key that remain after compaction, newest first. Costs one lookup per change.
      *
-     * @param revision the newest one of interest; there are no changes if it is compacted
+     * @param revision the newest revision to include; the result is empty if this revision is compacted
      */
     List<KeyChange> changes(Bytes key, long revision, int limit);
 

@@ -130,15 +130,19 @@ class LeaseTest {
     }
 
     @Test
-    void shouldRejectDuplicateAndMissingLeases() {
+    void shouldRejectMissingLeases() {
         assertEquals(Reason.LEASE_NOT_FOUND, refused(fixture.applyOne(leased("a", 4))));
         assertEquals(
                 Reason.LEASE_NOT_FOUND,
                 refused(fixture.applyOne(new Txn(List.of(), List.of(put("a", "1"), leased("b", 4)), List.of()))));
         assertEquals(List.of(), fixture.all());
+    }
+
+    @Test
+    void shouldRejectDuplicateLeases() {
         fixture.apply(new LeaseGrant(4, 60));
         assertEquals(Reason.LEASE_EXISTS, refused(fixture.applyOne(new LeaseGrant(4, 5))));
-        assertEquals(List.of(new Lease(4, 60, 4)), leases());
+        assertEquals(List.of(new Lease(4, 60, 2)), leases());
     }
 
     @Test

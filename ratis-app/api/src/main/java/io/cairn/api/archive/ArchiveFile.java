@@ -13,26 +13,30 @@ import java.util.zip.CRC32C;
 
 /**
  * A file of the archive, as its name describes it; see docs/backup-format.md. Its content is one
- * {@link CommittedEntries}. Names sort by the last index, so a listing can begin at the file that has a given entry.
+ * {@link CommittedEntries}. Names sort by the last index, so a listing can begin at the file that contains a given
+ * entry.
  *
- * @param revision the store has reached it after the last entry; exact, except in the middle of a backlog
- * @param time likewise for the store's time
+ * @param revision the store's revision after the last entry; an earlier revision if the file was written in the middle
+ *     of a backlog
+ * @param time the store's time at the same entry as {@code revision}
  * @param crc32c the CRC-32C of the content
  */
 public record ArchiveFile(long clusterId, long firstIndex, long lastIndex, long revision, Instant time, int crc32c) {
-    /** The end of each name. */
+    /** The suffix of every archive file name. */
     public static final String SUFFIX = ".log";
 
-    /** Twice what an archiver writes at most, since the largest entry may follow an almost full file. */
+    /**
+     * The maximum file size: twice an archiver's size limit, since the largest entry may follow an almost full file.
+     */
     public static final int BYTES_MAX = 48 << 20;
 
     private static final Pattern NAME =
             Pattern.compile("(0\\d{18})_([1-9]\\d{0,17})_(0|[1-9]\\d{0,18})_(0|[1-9]\\d{0,17})_([0-9a-f]{8})\\.log");
 
     /**
-     * Describes a file.
+     * Describes the file that holds the given entries.
      *
-     * @param entries at least one
+     * @param entries the file's entries; at least one
      * @param content the entries, serialized
      */
     public static ArchiveFile of(CommittedEntries entries, byte[] content) {
@@ -45,7 +49,7 @@ public record ArchiveFile(long clusterId, long firstIndex, long lastIndex, long 
                 crc32c(content));
     }
 
-    /** Empty if this is not the name of such a file. */
+    /** Parses a file name. Returns empty if it is not the name of an archive file. */
     public static Optional<ArchiveFile> parse(long clusterId, String name) {
         Matcher parts = NAME.matcher(name);
         try {
@@ -63,7 +67,10 @@ public record ArchiveFile(long clusterId, long firstIndex, long lastIndex, long 
         }
     }
 
-    /** Sorts before the names of all files that end at this index or later, and after all others. */
+    /**
+     * Returns a prefix that sorts before the names of all files that end at this index or later, and after all other
+     * names.
+     */
     public static String namePrefix(long lastIndex) {
         return String.format(Locale.ROOT, "%019d", lastIndex);
     }
@@ -76,7 +83,8 @@ public record ArchiveFile(long clusterId, long firstIndex, long lastIndex, long 
     /**
      * The entries of this file.
      *
-     * @throws IOException if the content is damaged, cut, or that of another file; the message does not name the file
+     * @throws IOException if the content is damaged, truncated, or from another file; the message does not name the
+     *     file
      */
     public CommittedEntries decode(byte[] content) throws IOException {
         if (crc32c(content) != crc32c) {

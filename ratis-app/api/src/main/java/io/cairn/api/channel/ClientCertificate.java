@@ -12,7 +12,7 @@ import java.util.List;
 /** A certificate chain and the private key of its first certificate. */
 record ClientCertificate(List<X509Certificate> chain, PrivateKey key) {
 
-    /** @throws IOException if a file is missing or invalid, or the two do not belong together */
+    /** @throws IOException if a file is missing or invalid, or the key does not match the certificate */
     static ClientCertificate read(Path certificate, Path keyFile) throws IOException {
         List<X509Certificate> chain = PemFile.read(certificate).certificates();
         PublicKey publicKey = chain.get(0).getPublicKey();

@@ -17,7 +17,7 @@ public record Endpoint(String text, String scheme, String host, int port) {
         String scheme = trimmed.startsWith("https://") ? "https" : trimmed.startsWith("http://") ? "http" : "";
         String authority = scheme.isEmpty() ? trimmed : trimmed.substring(scheme.length() + "://".length());
         try {
-            // URI knows no host names with an underscore, so it checks one with a letter in its place.
+            // URI rejects host names with an underscore, so underscores are replaced with a letter for validation.
             URI uri = new URI("http://" + authority.replace('_', 'x'));
             if (uri.getHost() != null
                     && uri.getRawAuthority().length() == authority.length()
@@ -32,12 +32,12 @@ public record Endpoint(String text, String scheme, String host, int port) {
         throw new IllegalArgumentException("endpoint " + text + ": want host:port");
     }
 
-    /** Begins a channel to this endpoint. */
+    /** Returns a builder for a channel to this endpoint. */
     public NettyChannelBuilder channel() {
         return host.contains("_") ? HostResolver.channel(this) : NettyChannelBuilder.forAddress(host, port);
     }
 
-    /** @param preferred the default if the endpoint has no scheme */
+    /** @param preferred whether to use TLS if the endpoint has no scheme */
     public boolean isSecure(boolean preferred) {
         return scheme.isEmpty() ? preferred : scheme.equals("https");
     }

@@ -32,7 +32,9 @@ final class PemFile {
     private static final int OCTET_STRING = 0x04;
     private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
 
-    /** In DER, this bit marks a length that is given in further bytes; the other bits count them. */
+    /**
+     * In DER, this bit marks a length that is given in further bytes; the other bits give the number of those bytes.
+     */
     private static final int LONG_LENGTH = 0x80;
 
     private final Path path;
@@ -51,7 +53,7 @@ final class PemFile {
         }
     }
 
-    /** In file order; never empty. */
+    /** Returns the certificates in file order; never empty. */
     List<X509Certificate> certificates() throws IOException {
         List<X509Certificate> all = new ArrayList<>();
         try {
@@ -86,7 +88,10 @@ final class PemFile {
         }
     }
 
-    /** PKCS#8 is the older formats plus an algorithm identifier, which is also the first element of a public key. */
+    /**
+     * Extracts the algorithm identifier, which is the first element of an encoded public key. PKCS#8 consists of this
+     * identifier and a PKCS#1 or SEC 1 key.
+     */
     private static byte[] algorithmOf(PublicKey key) {
         byte[] der = key.getEncoded();
         int start = (der[1] & LONG_LENGTH) == 0 ? 2 : 2 + (der[1] & (LONG_LENGTH - 1));

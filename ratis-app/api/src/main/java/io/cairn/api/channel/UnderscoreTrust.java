@@ -15,8 +15,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies servers as the JDK does, but compares a host name with an underscore itself: the JDK finds no certificate
- * valid for such a name, whereas etcd's clients do.
+ * Verifies servers as the JDK does, but does its own matching of host names that contain an underscore: the JDK finds
+ * no certificate valid for such a name, whereas etcd's clients do.
  */
 final class UnderscoreTrust extends X509ExtendedTrustManager {
     /** The type of a subject alternative name, as numbered in RFC 5280, section 4.2.1.6. */
@@ -24,7 +24,7 @@ final class UnderscoreTrust extends X509ExtendedTrustManager {
 
     private final X509ExtendedTrustManager jdk;
 
-    /** @param authorities null for the system trust store */
+    /** @param authorities the trusted CA certificates; null for the system trust store */
     UnderscoreTrust(@Nullable List<X509Certificate> authorities) throws SSLException {
         try {
             TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -53,7 +53,7 @@ final class UnderscoreTrust extends X509ExtendedTrustManager {
             return;
         }
         jdk.checkServerTrusted(chain, authType);
-        // gRPC leaves the port in what it cannot parse as a host.
+        // gRPC does not strip the port from an address that it cannot parse.
         requireName(chain[0], host.replaceFirst(":\\d+$", ""));
     }
 

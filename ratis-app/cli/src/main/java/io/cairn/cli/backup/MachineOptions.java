@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options for replaying a log as the peers applied it. */
+/** Options for replaying a Raft log as the peers applied it. */
 final class MachineOptions {
     @Option(
             names = "--state-machine",

@@ -83,7 +83,7 @@ final class NewClusterOptions {
         return one;
     }
 
-    /** The data directories that were created. */
+    /** Returns a table of the data directories that were created. */
     static Table table(List<RestoredMember> members) {
         Table table = new Table("name", "data dir", "source revision", "state hash");
         members.forEach(member -> table.row(member.name(), member.directory(), member.sourceRevision(), hash(member)));

@@ -56,7 +56,7 @@ final class Bench {
             for (int i = 0; i < plan.clients(); i++) {
                 clients.add(new BenchClient(plan, operations.get(i), recorder, i).start());
             }
-            // Ends soon after the run, because every request has a deadline.
+            // The wait ends soon after the run does, because every request has a deadline.
             clients.forEach(CompletableFuture::join);
             return recorder.result();
         });

@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * One closed loop: sends the next request when the last one completes. Runs in the callbacks of its connection,
- * without a thread. With a fixed rate, latency counts from when the request was due, so that a stall is not hidden.
+ * One closed-loop client, which sends the next request when the previous request completes. Runs in the callbacks of
+ * its connection, without a thread of its own. With a fixed rate, latency counts from when the request was due, so that
+ * a stall is not hidden.
  */
 final class BenchClient {
     private final Supplier<CompletableFuture<?>> operation;
@@ -62,7 +63,10 @@ final class BenchClient {
         });
     }
 
-    /** Requests on a broken connection fail at once; without a pause this would be a busy loop. */
+    /**
+     * Pauses before the next request. Requests on a broken connection fail at once, which would otherwise cause a busy
+     * loop.
+     */
     private void afterError() {
         CompletableFuture.delayedExecutor(BenchRecorder.ERROR_PAUSE_MILLIS, TimeUnit.MILLISECONDS)
                 .execute(this::next);

@@ -14,15 +14,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Writes every key of the key space once, in large transactions. Retries those that fail. */
+/** Writes every key of the key space once, in large transactions. Retries transactions that fail. */
 final class BenchFill {
     /** Puts per transaction, the most that etcd accepts. */
     private static final int PUTS_MAX = 128;
 
-    /** Values per transaction. Leaves room for the keys within the default request limit of 1.5 MiB. */
+    /** The bytes of values per transaction. Leaves room for the keys within the default request limit of 1.5 MiB. */
     private static final int VALUE_BYTES_MAX = 1 << 20;
 
-    /** Enough to outlast a change of leader; only a cluster that is gone needs more. */
+    /** The attempts per transaction, enough to outlast a leader change; only a cluster that is down needs more. */
     private static final int TRIES_MAX = 60;
 
     private static final long TRY_AGAIN_MILLIS = 500;
@@ -73,7 +73,7 @@ final class BenchFill {
         }
     }
 
-    /** Blocks until all keys are there. */
+    /** Blocks until all keys are written. */
     Filled run(List<? extends Channel> channels) {
         long start = System.nanoTime();
         CompletableFuture<?>[] clients = new CompletableFuture<?>[plan.clients()];

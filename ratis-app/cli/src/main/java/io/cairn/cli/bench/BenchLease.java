@@ -31,7 +31,7 @@ final class BenchLease implements StreamObserver<LeaseKeepAliveResponse> {
                 .thenApply(granted -> new BenchLease(channel, granted.getID()));
     }
 
-    /** The caller sets the deadline. */
+    /** Sends one renewal. The caller must set a deadline on the returned future. */
     CompletableFuture<Void> renew() {
         if (!renewal.isCompletedExceptionally()) {
             renewal = new CompletableFuture<>();

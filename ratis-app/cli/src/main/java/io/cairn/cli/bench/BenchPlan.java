@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param endpoints the endpoints that the connections are spread over, round robin
  * @param clients number of requests in flight
- * @param conns number of connections that they share
+ * @param conns number of connections that the clients share
  * @param warmup time before the measurement
  * @param duration the duration of the measurement
- * @param valueSize bytes
+ * @param valueSize the size of each value in bytes
  * @param keySpace number of keys
  * @param keyPrefix prefix of all keys
  * @param rate requests per second, 0 for as many as possible
  * @param serializable whether reads may be stale
  * @param timeout the timeout of one request
- * @param tls null for plaintext
- * @param credentials null to send no token
+ * @param tls the TLS context; null for plaintext
+ * @param credentials the user and password to log in with; null to send no token
  */
 record BenchPlan(
         Kind kind,
@@ -41,12 +41,12 @@ record BenchPlan(
     /** More connections would cost the load generator more than they gain. */
     static final int DEFAULT_CONNS_MAX = 16;
 
-    /** Whether the keys must be there before. */
+    /** Whether the workload reads keys, which must then exist before the run. */
     boolean reads() {
         return kind == Kind.get || kind == Kind.mixed || kind == Kind.range || kind == Kind.list;
     }
 
-    /** The operation to measure; in lower case, as typed. */
+    /** The operation to measure, in lower case as the user types it. */
     enum Kind {
         /** Puts of random keys. */
         put,

@@ -40,8 +40,8 @@ final class BenchRecorder {
     }
 
     /**
-     * Records a response, unless it came during the warm-up or too late. With a fixed rate, what counts is when its
-     * request was due: otherwise the slowest requests would be left out.
+     * Records a response, unless it came during the warm-up or after the run. With a fixed rate, the time when the
+     * request was due decides instead; otherwise the slowest requests would be left out.
      */
     void record(Status status, long sinceNanos) {
         long now = System.nanoTime();
@@ -58,7 +58,7 @@ final class BenchRecorder {
         }
     }
 
-    /** The root cause of a failed connection tells more than gRPC's message. */
+    /** Describes a failure. Prefers the root cause, which says more about a failed connection than gRPC's message. */
     static String why(Status status) {
         Throwable root = status.getCause();
         while (root != null && root.getCause() != null) {
@@ -78,7 +78,7 @@ final class BenchRecorder {
      *
      * @param micros latencies of successful requests
      * @param errors number of failed requests
-     * @param lastError why the last of them failed
+     * @param lastError why the last failed request failed
      */
     record Result(BenchPlan plan, Histogram micros, long errors, String lastError) {
         private static final double[] PERCENTILES = {50, 90, 99, 99.9};

@@ -19,12 +19,12 @@ import java.util.SplittableRandom;
 
 /** Creates the requests of a run. */
 final class BenchRequests {
-    /** Fixed, so that every run sends the same. */
+    /** The seed is fixed, so that every run sends the same values. */
     private static final long SEED = 20_26;
 
     private static final int RANGE_KEYS = 1000;
 
-    /** As kubectl and informers ask for. */
+    /** The page size that kubectl and Kubernetes informers request. */
     private static final int PAGE_KEYS = 500;
 
     private final BenchPlan plan;
@@ -48,18 +48,18 @@ final class BenchRequests {
                 .build();
     }
 
-    /** 1,000 keys, or all if there are fewer. */
+    /** A request for a range of 1,000 keys, or for all keys if there are fewer. */
     RangeRequest range(int key) {
         int first = Math.max(0, Math.min(key, plan.keySpace() - RANGE_KEYS));
         return get(first).toBuilder().setRangeEnd(key(first + RANGE_KEYS)).build();
     }
 
-    /** The server also has to count all keys after the page. */
+    /** A request for the first page of all keys. The server also has to count all keys after the page. */
     RangeRequest firstPage() {
         return get(0).toBuilder().setRangeEnd(afterKeys()).setLimit(PAGE_KEYS).build();
     }
 
-    /** The page after this one, at the same revision. */
+    /** A request for the page after the given page, at the same revision. */
     static RangeRequest nextPage(RangeRequest request, RangeResponse page) {
         ByteString last = page.getKvs(page.getKvsCount() - 1).getKey();
         return request.toBuilder()

@@ -12,12 +12,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Watches of the same keys, each on its own stream. Signals when all have received a revision. Thread-safe. */
 final class BenchWatchers {
-    /** As many as the nodes of a mid-sized cluster that follow one configuration. */
+    /** The number of watches, as if every node of a mid-sized cluster followed one configuration. */
     static final int COUNT = 100;
 
     private final Map<Long, Delivery> deliveries = new ConcurrentHashMap<>();
 
-    /** Events can arrive before the response to their put, so the writer counts as one more party. */
+    /**
+     * Tracks the delivery of one revision. Events can arrive before the response to their put, so the writer is counted
+     * in addition to the watches.
+     */
     private record Delivery(AtomicInteger missing, CompletableFuture<Void> done) {
         Delivery() {
             this(new AtomicInteger(COUNT + 1), new CompletableFuture<>());

@@ -75,7 +75,10 @@ final class BenchWorkload {
         };
     }
 
-    /** With more connections than clients, each client takes turns among several. */
+    /**
+     * Supplies the channels of a client. With more connections than clients, each client rotates among several
+     * connections.
+     */
     private Supplier<Channel> channelsOf(int client) {
         if (channels.size() <= plan.clients()) {
             return () -> channel(client);

@@ -55,7 +55,7 @@ public abstract class CliCommand implements Callable<Integer> {
         return globals().format() == Format.JSON;
     }
 
-    /** etcdctl rejects tables of keys and values only after it has sent the request. */
+    /** Rejects the table format for keys and values up front. etcdctl rejects it only after sending the request. */
     protected final void rejectTableFormat() {
         if (globals().format() == Format.TABLE) {
             throw new CliException(ExitCode.BAD_FEATURE, "table not supported as output format");
@@ -105,7 +105,7 @@ public abstract class CliCommand implements Callable<Integer> {
         return (Root) spec.root().userObject();
     }
 
-    /** The outermost command, which holds what all others share. */
+    /** The top-level command, which holds the options and the console that all subcommands share. */
     public interface Root {
         GlobalOptions globals();
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Connection settings for a cluster. All commands connect through this; only {@code bench} opens its own channels.
  *
  * @param user name or name:password; null for no authentication
- * @param password null to take it from {@code user} or prompt for it
+ * @param password the password; null to take it from {@code user} or prompt for it
  * @param authorities CA file; empty for none
  * @param certificate client certificate file; empty for none
  * @param key private key file; empty if and only if the certificate is
@@ -36,7 +36,7 @@ public record ClusterAccess(
     }
 
     CairnClient connect(Duration commandTimeout, Duration dialTimeout) {
-        // A session per run would double the log entries and evict applications' sessions.
+        // Use no session: one session per run would double the Raft entries and evict applications' sessions.
         return connect(commandTimeout, dialTimeout, false);
     }
 
@@ -57,7 +57,7 @@ public record ClusterAccess(
         }
     }
 
-    /** Null without a user. May prompt for the password. */
+    /** Returns the login credentials, or null if no user is given. May prompt for the password. */
     public @Nullable UserPassword credentials() {
         return UserPassword.of(user, password);
     }

@@ -19,7 +19,10 @@ public final class GlobalOptions {
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(2);
 
-    /** The first request includes loading the network libraries, which takes a busy machine more than 5 s. */
+    /**
+     * The request timeout of unattended commands. The first request also loads the network libraries, which can take
+     * more than 5 s on a busy machine.
+     */
     private static final Duration UNATTENDED_COMMAND_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration UNATTENDED_DIAL_TIMEOUT = Duration.ofSeconds(10);

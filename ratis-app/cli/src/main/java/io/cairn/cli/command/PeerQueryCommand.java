@@ -24,7 +24,7 @@ public abstract class PeerQueryCommand<T> extends ClientCommand {
         this.table = new Table(columns);
     }
 
-    /** The call, given an endpoint. */
+    /** Returns the function that queries one endpoint. */
     protected abstract Function<String, CompletableFuture<T>> call(CairnClient client);
 
     /** Adds one response to both output formats. */

@@ -28,7 +28,7 @@ public final class Peers {
 
     private Peers() {}
 
-    /** All members, ordered by name; just the endpoints if no peer that responds knows any. */
+    /** Returns all members, ordered by name. If no responding peer knows any members, returns just the endpoints. */
     public static List<Peer> all(CairnClient client) {
         Map<String, MemberList> lists = lists(client);
         if (members(lists).isEmpty()) {
@@ -40,8 +40,8 @@ public final class Peers {
     }
 
     /**
-     * A member cannot publish a new client URL without a majority. So if it does not respond at the listed one, an
-     * endpoint at which it has responded takes that one's place.
+     * Finds the endpoint of a member. A member cannot publish a new client URL without a majority, so if it does not
+     * respond at its listed URL, an endpoint at which it has responded is used instead.
      */
     private static CompletableFuture<Peer> locate(CairnClient client, Peer listed, Map<String, MemberList> lists) {
         List<String> responded = lists.entrySet().stream()
@@ -82,7 +82,7 @@ public final class Peers {
         throw new CliException(failures);
     }
 
-    /** The connected peer, or all of them. */
+    /** Returns all members if {@code cluster} is set, and otherwise the connected peer. */
     public static List<Peer> chosen(CairnClient client, boolean cluster) {
         return cluster ? all(client) : List.of(connected(client));
     }
@@ -123,7 +123,7 @@ public final class Peers {
         return peers.stream().map(Peer::endpoint).toList();
     }
 
-    /** The successful responses, by what they are from and in that order. */
+    /** Maps each source to its successful response, in the order of the sources. */
     public static <K, T> Map<K, T> successes(List<K> sources, List<Response<T>> responses) {
         Map<K, T> values = new LinkedHashMap<>();
         for (int i = 0; i < sources.size(); i++) {
@@ -154,7 +154,7 @@ public final class Peers {
                 .orElse("");
     }
 
-    /** By endpoint; lacks those that do not respond. */
+    /** The member list of each endpoint that responds. */
     private static Map<String, MemberList> lists(CairnClient client) {
         return successes(
                 client.endpoints(), query(client.endpoints(), client.members().async()::listAt));
@@ -207,9 +207,9 @@ public final class Peers {
     /**
      * A member and where to reach it.
      *
-     * @param name empty if unknown
-     * @param id 0 if unknown
-     * @param endpoint empty if its peer has never started
+     * @param name the member's name; empty if unknown
+     * @param id the member ID; 0 if unknown
+     * @param endpoint the member's client endpoint; empty if its peer has never started
      */
     public record Peer(String name, long id, String endpoint) {
         /** The display name; the id if the peer has never started. */
@@ -232,7 +232,7 @@ public final class Peers {
 
         record Failure<T>(String error) implements Response<T> {}
 
-        /** Empty for a success. */
+        /** The error message; empty for a success. */
         String error();
 
         /** Waits for the call, which has its own deadline. */
@@ -247,7 +247,7 @@ public final class Peers {
             }
         }
 
-        /** Whether the peer was reached, and itself gave the error. */
+        /** Whether the peer was reached and returned the error itself. */
         default boolean isRejection() {
             return error().startsWith("etcdserver: ") || error().startsWith("cairn: ");
         }

@@ -1,4 +1,4 @@
-/** What all commands share: base classes, global options, and access to a cluster or a data directory. */
+/** What all commands share: base classes, global options, and access to a cluster. */
 @NullMarked
 package io.cairn.cli.command;
 

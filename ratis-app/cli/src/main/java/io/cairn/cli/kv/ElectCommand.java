@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
             "With a proposal, campaigns and then stays leader until interrupted"
         })
 public final class ElectCommand extends SessionCommand {
-    /** How long a dead leader keeps its place, as in etcd's clients. */
+    /** How long a dead leader keeps its leadership, as in etcd's clients. */
     private static final Duration TTL = Duration.ofSeconds(60);
 
     private static final int NAME_AND_PROPOSAL = 2;
@@ -55,7 +55,10 @@ public final class ElectCommand extends SessionCommand {
         });
     }
 
-    /** Reads the leader again after every change under the name: it is the oldest candidate left. */
+    /**
+     * Prints the leader, which is the oldest remaining candidate, and reads it again after every change under the
+     * election's name.
+     */
     private int observe(CairnClient client) throws InterruptedException {
         GetResult shown = LeaderElections.of(client).leader(name());
         showLeader(shown);

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Parameters;
 
-/** A command that takes a key, an interval, a prefix, or all keys from one on. */
+/** A command that takes a key, an interval, a prefix, or all keys from a given key on. */
 abstract class KeyRangeCommand extends ClientCommand {
     static final int KEY_AND_END = 2;
 

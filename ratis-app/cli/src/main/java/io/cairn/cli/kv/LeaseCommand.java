@@ -200,10 +200,10 @@ public final class LeaseCommand extends CommandGroup {
 
     @Command(name = "keep-alive", description = "Keeps leases alive (renew)")
     static final class KeepAlive extends OneLease {
-        /** Renewals per TTL, as in etcd's clients: two may fail. */
+        /** The number of renewals per TTL, as in etcd's clients, so that two renewals may fail. */
         private static final int RENEWALS = 3;
 
-        /** Between retries while the cluster is unavailable. */
+        /** The pause between retries while the cluster is unavailable. */
         private static final Duration PAUSE = Duration.ofMillis(500);
 
         @Option(names = "--once", description = "renew once and exit")
@@ -236,7 +236,7 @@ public final class LeaseCommand extends CommandGroup {
          * Renews the lease until it is lost. Retries while the cluster is unavailable, but no longer than the lease
          * lives.
          *
-         * @return why it ended
+         * @return the failure that ended the renewals
          */
         static CairnException keep(Supplier<Lease> renewal, Consumer<Lease> show, Clock clock)
                 throws InterruptedException {

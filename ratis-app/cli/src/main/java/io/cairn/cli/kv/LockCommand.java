@@ -56,7 +56,7 @@ public final class LockCommand extends SessionCommand {
         });
     }
 
-    /** The next holder must not run at the same time as this command. */
+    /** Stops the child command first, because it must not run at the same time as the lock's next holder. */
     @Override
     int terminated() {
         command.stop();
@@ -87,7 +87,7 @@ public final class LockCommand extends SessionCommand {
         /** Time for a command to clean up after SIGTERM. */
         private static final Duration GRACE = Duration.ofSeconds(30);
 
-        /** Limit after SIGKILL: unreaped orphans never appear to exit. */
+        /** How long to wait after SIGKILL. The wait is limited because unreaped orphans never appear to exit. */
         private static final Duration AFTER_KILL = Duration.ofSeconds(5);
 
         private static final int BUFFER = 8 << 10;
@@ -98,7 +98,7 @@ public final class LockCommand extends SessionCommand {
         /**
          * Runs the command and returns its exit code.
          *
-         * @throws InterruptedException if it was stopped, perhaps before it started
+         * @throws InterruptedException if the command was stopped, perhaps before it started
          */
         int run(ProcessBuilder builder, PrintStream out) throws IOException, InterruptedException {
             try {
@@ -120,7 +120,7 @@ public final class LockCommand extends SessionCommand {
             return started;
         }
 
-        /** Waits until a stop in progress has finished. */
+        /** Throws if the command was stopped, after waiting for a stop that is in progress. */
         private synchronized void failIfStopped() throws InterruptedException {
             if (stopped) {
                 throw new InterruptedException("the command was stopped");
@@ -159,7 +159,10 @@ public final class LockCommand extends SessionCommand {
             }
         }
 
-        /** Copies without delay. When the output is closed, closes the command's pipe too, so that it notices. */
+        /**
+         * Copies the command's output without delay. When the destination is closed, closes the command's pipe too, so
+         * that the command notices.
+         */
         private static void copy(InputStream from, PrintStream to) throws IOException {
             byte[] buffer = new byte[BUFFER];
             for (int n = from.read(buffer); n >= 0; n = from.read(buffer)) {

@@ -19,7 +19,10 @@ import picocli.CommandLine.Parameters;
 
 /** A command that holds a lock or leads an election until it is interrupted, and then releases it. */
 abstract class SessionCommand extends ClientCommand {
-    /** A responsive cluster releases the lock sooner. Otherwise the lock expires with its lease. */
+    /**
+     * How long to wait for the lock's release on termination. If the cluster does not respond in this time, the lock
+     * expires with its lease.
+     */
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(10);
 
     @Parameters(arity = "0..*", hidden = true)

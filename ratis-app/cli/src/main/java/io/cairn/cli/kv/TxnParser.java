@@ -15,7 +15,10 @@ import picocli.CommandLine;
 
 /** Parses transactions in the syntax of etcdctl. */
 public final class TxnParser {
-    /** Possessive quantifiers: backtracking would cost stack for each character of a value. */
+    /**
+     * Matches one word. The quantifiers are possessive, because backtracking would use stack for each character of a
+     * value.
+     */
     private static final Pattern WORD = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*+\"|'[^']*+'|[^'\"\\s]\\S*+");
 
     private static final int NAME_AND_KEY = 2;

@@ -31,7 +31,10 @@ final class AppendCommand extends ClientCommand {
             description = "appended all or none; default: each line of standard input")
     private List<String> records = new ArrayList<>();
 
-    /** Advances with each batch, so that no other writer gets between two of them. */
+    /**
+     * The expected position of the next record. It advances with each batch, so that no other writer can append between
+     * two batches.
+     */
     @Option(
             names = "--expect",
             paramLabel = "POSITION",
@@ -73,7 +76,7 @@ final class AppendCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    /** The cluster's limit for a request may be lower than a batch. */
+    /** Appends the lines, and splits them into smaller batches if they exceed the cluster's request limit. */
     private void appendInParts(Log log, List<Bytes> lines) {
         try {
             append(log, lines);

@@ -14,7 +14,10 @@ final class InputRecords {
     /** No peer can be configured to take a larger request. */
     static final int RECORD_BYTES_MAX = 10 << 20;
 
-    /** Also the size of a batch: large enough to hide the round trip, small enough for the peers if all lines are empty. */
+    /**
+     * The read size, which is also the size of a batch: large enough to amortize the round trip, and small enough for
+     * the peers to accept even if all lines are empty.
+     */
     private static final int READ_BYTES = 32 << 10;
 
     private final InputStream in;

@@ -16,7 +16,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "read", description = "Prints the records of a log, one on each line")
 final class ReadCommand extends ClientCommand {
-    /** How soon a closed pipe is noticed. Checking flushes, so not after every record. */
+    /**
+     * How many records are printed between checks for a closed pipe. A check flushes the output, so it is not made
+     * after every record.
+     */
     private static final int RECORDS_PER_FLUSH = 256;
 
     @Parameters(paramLabel = "NAME", description = "the log")
@@ -59,7 +62,7 @@ final class ReadCommand extends ClientCommand {
     }
 
     private void follow(Log log) throws InterruptedException {
-        // A follower would wait for ever at a mistyped endpoint.
+        // Fail early on a mistyped endpoint, where following the log would wait forever.
         log.info();
         try (Log.Follower follower = log.follow(from)) {
             for (long shown = 0; shown < limit; shown++) {

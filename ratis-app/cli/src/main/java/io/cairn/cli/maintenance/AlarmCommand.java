@@ -19,7 +19,7 @@ public final class AlarmCommand extends CommandGroup {
     public static final String CORRUPT_PROBLEM =
             "members had different data and no majority agreed, so writes are refused and nothing was deleted";
 
-    /** scripts/dev/test/outage.sh follows this. */
+    /** The advice for the CORRUPT alarm. scripts/dev/test/outage.sh follows these steps. */
     public static final String CORRUPT_ADVICE =
             "start every member and run `cairn check`: if all agree, the alarm clears. If it confirms a majority with the"
                     + " right data, `cairn alarm disarm` and another `cairn check` repair the others. Otherwise run `cairn backup"

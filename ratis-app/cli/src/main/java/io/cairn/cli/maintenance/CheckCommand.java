@@ -32,7 +32,7 @@ public final class CheckCommand extends ClientCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
-    /** Outlasts the repair of a peer, which may be the only endpoint. */
+    /** How long to wait without news of the check. Outlasts the repair of a peer, which may be the only endpoint. */
     private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
 
     private final Clock clock = Clock.SYSTEM;
@@ -48,7 +48,7 @@ public final class CheckCommand extends ClientCommand {
         return conclude(check);
     }
 
-    /** Follows a later check if that supersedes this one. */
+    /** Waits for the check to end. If a later check supersedes it, waits for the later check instead. */
     private FullCheck await(CairnClient client, long index) throws InterruptedException {
         long heardAt = clock.nanoTime();
         long shownAt = heardAt;

@@ -77,7 +77,7 @@ public final class SnapshotCommand extends CommandGroup {
             return exitCode;
         }
 
-        /** Snapshots cost disk bandwidth, so the leader takes its own last. */
+        /** Orders the leader last, because taking a snapshot costs disk bandwidth. */
         private static List<Peer> leaderLast(CairnClient client, List<Peer> peers) {
             if (peers.size() < 2) {
                 return peers;

@@ -1,4 +1,4 @@
-/** Commands for snapshots, the log, alarms, defragmentation and hashes. */
+/** Commands for snapshots, the Raft log, alarms, defragmentation and hashes. */
 @NullMarked
 package io.cairn.cli.maintenance;
 

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Prints on standard error how a new member catches up. The cluster does the work, so this can be interrupted and
- * started again.
+ * Prints the progress of a new member's catch-up on standard error. The cluster does the work, so the command can be
+ * interrupted and run again.
  */
 final class CatchUpProgress {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -39,7 +39,8 @@ final class CatchUpProgress {
     /**
      * Waits until the member has caught up.
      *
-     * @param done checked once a second; a missing leader is retried
+     * @param done whether the member has caught up; checked once a second, and retried after transient failures such as
+     *     a missing leader
      */
     void await(long id, String name, BooleanSupplier done) {
         long deadline = System.nanoTime() + timeout.toNanos();

@@ -53,14 +53,17 @@ record ClusterHealth(List<MemberHealth> all) {
                 .toList();
     }
 
-    /** Number of current and future voters except one. This is what etcd's strict reconfiguration check counts. */
+    /**
+     * The number of current and future voters, excluding the given member. This is what etcd's strict reconfiguration
+     * check counts.
+     */
     int futureVoters(long without) {
         return (int) all.stream()
                 .filter(s -> s.id() != without && !s.member().learner())
                 .count();
     }
 
-    /** Number of those that have started. */
+    /** The number of current and future voters that have started, excluding the given member. */
     int started(long without) {
         return (int) all.stream()
                 .filter(s -> s.id() != without && !s.member().learner() && s.started())
@@ -68,7 +71,7 @@ record ClusterHealth(List<MemberHealth> all) {
     }
 
     /**
-     * A member and its current part in the cluster.
+     * A member and its current role in the cluster.
      *
      * @param voter whether it counts in majorities; a new member does so only once its peer has caught up
      * @param responsive whether it responds to the leader
@@ -92,24 +95,24 @@ record ClusterHealth(List<MemberHealth> all) {
     /**
      * The voters of one configuration.
      *
-     * @param responding how many of them respond to the leader
+     * @param responding the number of voters that respond to the leader
      */
     record Quorum(int voters, int responding) {
         int majority() {
             return voters / 2 + 1;
         }
 
-        /** How many more may fail before writes stop; negative if they have stopped. */
+        /** How many more voters may fail before writes stop; negative if writes have already stopped. */
         int tolerates() {
             return responding - majority();
         }
 
-        /** With one voter more. */
+        /** Returns this quorum with one more voter. */
         Quorum with(boolean responsive) {
             return new Quorum(voters + 1, responding + (responsive ? 1 : 0));
         }
 
-        /** With one voter less. */
+        /** Returns this quorum with one voter fewer. */
         Quorum without(boolean wasResponsive) {
             return new Quorum(voters - 1, responding - (wasResponsive ? 1 : 0));
         }

@@ -22,7 +22,7 @@ abstract class MemberChange extends MembershipChange {
 
     abstract MemberList change(CairnClient client, long id);
 
-    /** Finds the member and checks whatever etcdctl checks after that. */
+    /** Returns the member's ID. Subclasses add the argument checks that etcdctl makes after finding the member. */
     long id(CairnClient client) {
         return Peers.memberId(client, onlyArg());
     }

@@ -117,7 +117,10 @@ final class MemberReplaceCommand extends MembershipChange {
         return id;
     }
 
-    /** Tries to swap the two. The cluster rejects this while the new member lacks too much of the log. */
+    /**
+     * Tries to replace the old member with the new member. The cluster rejects this while the new member lacks too much
+     * of the Raft log.
+     */
     private static boolean swapped(CairnClient client, long leaving, long by) {
         try {
             client.members().replace(leaving, by);

@@ -61,7 +61,7 @@ abstract class MembershipChange extends ClientCommand {
         return ExitCode.OK;
     }
 
-    /** Adds the reason to etcd's message, which has none. */
+    /** Prints why the change was rejected, because etcd's message gives no reason. */
     private void explain(CairnClient client) {
         try {
             String refusal = plan(client).refusal();
@@ -69,7 +69,7 @@ abstract class MembershipChange extends ClientCommand {
                 console().error(refusal);
             }
         } catch (CairnException | CliException unknown) {
-            // The error itself has been printed.
+            // The error has already been printed, so only the explanation is lost.
             return;
         }
     }

@@ -122,7 +122,7 @@ final class MembershipPlanner {
                 refusal);
     }
 
-    /** @param urls the others will reach the peer at the first one */
+    /** @param urls the new peer URLs; the other members will reach the peer at the first URL */
     Plan update(MemberHealth member, List<String> urls) {
         String what = "update " + member.label();
         String listed = "its peer URLs become " + String.join(",", urls);

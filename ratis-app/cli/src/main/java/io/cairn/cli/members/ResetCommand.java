@@ -38,7 +38,10 @@ final class ResetCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    /** Later starts need none of them, so they may have been dropped from the peer's settings. */
+    /**
+     * The flags for a first start. Later starts do not need them, so they may have been dropped from the peer's
+     * settings.
+     */
     private static String joinFlags(MemberList members, Recovery.Reset reset) {
         String cluster = members.members().stream()
                 .filter(member -> !member.name().isEmpty())

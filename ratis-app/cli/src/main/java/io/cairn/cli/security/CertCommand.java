@@ -78,7 +78,9 @@ public final class CertCommand extends CommandGroup {
             return directory.resolve(name);
         }
 
-        /** Writes the key first. In either order, a peer that reloads in between keeps its old pair. */
+        /**
+         * Writes a key and then its certificate. In either order, a peer that reloads in between keeps its old pair.
+         */
         final void write(String name, Issued issued) throws IOException {
             replace(file(name + ".key"), Pem.text(issued.key()), OWNER_ONLY);
             replace(file(name + ".pem"), Pem.text(List.of(issued.certificate())));

@@ -68,7 +68,7 @@ record ClusterDiagnosis(
                 connectivity);
     }
 
-    /** Each peer that responded, once, under the name and id that it gave. */
+    /** Returns the status of each peer that responded, once per peer, under the name and ID that the peer reported. */
     private static Map<Peer, PeerStatus> running(List<String> endpoints, List<Response<PeerStatus>> responses) {
         Map<Peer, PeerStatus> running = new LinkedHashMap<>();
         Set<Long> seen = new HashSet<>();
@@ -82,9 +82,11 @@ record ClusterDiagnosis(
     }
 
     /**
-     * A peer that restarts without a majority cannot replay its log, so its member list may be old or empty.
+     * Returns the members that did not respond. A peer that restarts without a majority cannot replay its Raft log, so
+     * its member list may be old or empty.
      *
-     * @param configured the members according to the log, which then decide; empty to trust the list
+     * @param configured the member IDs according to the Raft log, which take precedence over the member list; empty to
+     *     trust the list
      */
     private static Map<Peer, Response<PeerStatus>> unreachable(
             List<Peer> listed, List<Response<PeerStatus>> responses, Set<Long> configured) {
@@ -130,7 +132,7 @@ record ClusterDiagnosis(
         return clusters;
     }
 
-    /** Empty if the leader cannot be queried, which is the bigger problem. */
+    /** The active alarms; empty if the leader cannot be queried, which is the bigger problem. */
     private static List<Alarm> alarms(CairnClient client) {
         try {
             return client.maintenance().alarms().alarms();
@@ -176,7 +178,7 @@ record ClusterDiagnosis(
                         + " cluster's members and token");
     }
 
-    /** For a cluster without findings. */
+    /** The summary to print for a cluster without findings. */
     String summary() {
         String leader = leading().map(PeerStatus::name).orElse("unknown");
         return (peers.size() == 1 ? "1 member" : peers.size() + " members") + ", leader " + leader + ", "
@@ -282,8 +284,9 @@ record ClusterDiagnosis(
     }
 
     /**
-     * What all ready members find overdue, in the words of the one that knows of the most recent. A member that is not ready may
-     * not even know that there is a schedule.
+     * Returns the findings about tasks that all ready members report as overdue, each as worded by the member that
+     * reports the lowest age. Members that are not ready are ignored, because they may not even know that there is a
+     * schedule.
      */
     private List<Finding> overdue() {
         List<PeerStatus> all =
@@ -301,7 +304,7 @@ record ClusterDiagnosis(
                 .toList();
     }
 
-    /** According to the member that has applied the most. */
+    /** Describes the last complete check of all data, according to the member with the highest applied index. */
     private Optional<String> lastCheck() {
         return reportedStatuses().stream()
                 .max(Comparator.comparingLong(PeerStatus::applied))

@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 /**
  * Which members reach each other's peer ports.
  *
- * @param probes by the member that made them; lacks members that do not respond or are too old to probe
+ * @param probes the probe results, by the member that probed; omits members that do not respond or whose version is too
+ *     old to probe
  */
 record Connectivity(Map<Peer, Probes> probes) {
     static Connectivity of(CairnClient client, List<Peer> running) {
@@ -32,7 +33,7 @@ record Connectivity(Map<Peer, Probes> probes) {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether another member reaches its peer port. */
+    /** Whether any other member can reach the given member's peer port. */
     boolean isReached(Peer member) {
         return probes.keySet().stream()
                 .filter(other -> !other.equals(member))
@@ -40,7 +41,10 @@ record Connectivity(Map<Peer, Probes> probes) {
                 .anyMatch(Probe::isSuccess);
     }
 
-    /** Why the first member that tried did not reach its peer port, as a clause to append; empty if none failed. */
+    /**
+     * Why another member could not reach the given member's peer port, as a clause to append to a message. Reports only
+     * the first failure; empty if no probe failed.
+     */
     String failureToReach(Peer member) {
         return failures(member).stream()
                 .findFirst()
@@ -74,7 +78,10 @@ record Connectivity(Map<Peer, Probes> probes) {
                 .findFirst();
     }
 
-    /** The address that the cluster knows, if the member has another one and no member reaches it at the known one. */
+    /**
+     * The address that the cluster has for a member, if the member now advertises a different address and cannot be
+     * reached at the old address.
+     */
     private Optional<String> formerAddress(Peer member) {
         return probe(member, member)
                 .filter(own -> !own.isSuccess() && !isReached(member))

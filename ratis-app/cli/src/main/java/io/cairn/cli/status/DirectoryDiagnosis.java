@@ -16,8 +16,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * As {@link ClusterDiagnosis}, for the data directories of stopped peers. Those that are not given may be on other
- * machines, so they do not count as lost.
+ * Like {@link ClusterDiagnosis}, but for the data directories of stopped peers. Directories that are not given may be
+ * on other machines, so they do not count as lost.
  */
 record DirectoryDiagnosis(RecoveryReport report) {
     /** The default of --disk-refuse-bytes; a data directory does not record its peer's flags. */
@@ -32,7 +32,7 @@ record DirectoryDiagnosis(RecoveryReport report) {
         }
     }
 
-    /** @param freeBytes the free space of the disk under a directory */
+    /** @param freeBytes returns the free space of the disk that holds a directory */
     List<Finding> findings(ToLongFunction<File> freeBytes) {
         List<Finding> findings = new ArrayList<>();
         for (DirectoryReport directory : report.directories()) {
@@ -76,7 +76,7 @@ record DirectoryDiagnosis(RecoveryReport report) {
                                 .collect(Collectors.joining(" ")) + "`";
     }
 
-    /** For directories without findings. */
+    /** The summary to print for directories without findings. */
     String summary() {
         List<String> missing = report.lostVoters();
         return "the data of "

@@ -12,7 +12,7 @@ import java.time.temporal.ChronoUnit;
  * @param advice what to do
  */
 record Finding(String member, String problem, String advice) {
-    /** A time as findings state it: in whole seconds. */
+    /** Formats a duration for a finding, in whole seconds. */
     static String seconds(Duration duration) {
         return GoDuration.format(duration.truncatedTo(ChronoUnit.SECONDS));
     }

@@ -16,12 +16,12 @@ public final class CliException extends RuntimeException {
         this(ExitCode.ERROR, line);
     }
 
-    /** The arguments are wrong. */
+    /** Creates the exception for invalid arguments. */
     public static CliException badArguments(String line) {
         return new CliException(ExitCode.BAD_ARGS, line);
     }
 
-    /** An argument failed the validation that threw this exception. */
+    /** Creates the exception for an invalid argument, with the message of the failed validation. */
     public static CliException badArguments(IllegalArgumentException invalid) {
         return badArguments(String.valueOf(invalid.getMessage()));
     }

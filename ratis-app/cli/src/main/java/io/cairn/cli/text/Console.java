@@ -40,7 +40,9 @@ public record Console(InputStream in, PrintStream out, PrintStream err) {
         err.print('\n');
     }
 
-    /** Flushes and fails if the output was lost. Commands that run until interrupted end this way. */
+    /**
+     * Flushes the output, and fails if it could not be written. This ends long-running commands whose output is closed.
+     */
     public void deliver() {
         err.flush();
         if (out.checkError()) {

@@ -1,6 +1,6 @@
 package io.cairn.cli.text;
 
-/** Exit codes of the process, the same as etcdctl's where it has one. */
+/** Exit codes of the process. They match etcdctl's wherever etcdctl has an equivalent. */
 public final class ExitCode {
     public static final int OK = 0;
     public static final int ERROR = 1;

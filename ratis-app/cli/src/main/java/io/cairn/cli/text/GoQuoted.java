@@ -15,7 +15,7 @@ public final class GoQuoted {
         this.at = start;
     }
 
-    /** The text and the position after the closing quote. */
+    /** The value of a literal, and the position after its closing quote. */
     public record Part(String value, int end) {}
 
     /** Reads the literal at {@code start}. Throws {@link IllegalArgumentException} if there is none. */

@@ -23,7 +23,7 @@ public final class KvJson {
                 .putUnlessEmpty("raft_term", header.term());
     }
 
-    /** A response, which begins with its header. */
+    /** Starts the JSON object of a response with the header field. */
     public static Json withHeader(Header header) {
         return new Json().put("header", header(header));
     }

@@ -7,7 +7,7 @@ import java.util.HexFormat;
 public final class Printable {
     private Printable() {}
 
-    /** Writes all but visible ASCII as {@code \x0a}. */
+    /** Escapes backslashes and all bytes other than visible ASCII, in the form {@code \x0a}. */
     public static String of(byte[] name) {
         StringBuilder text = new StringBuilder();
         for (byte b : name) {

@@ -81,7 +81,7 @@ public final class Table {
         return widths;
     }
 
-    /** @param joints the left one, those between columns, the right one */
+    /** @param joints three border characters: the left end, the joint between columns, and the right end */
     private static String border(int[] widths, String joints) {
         return Arrays.stream(widths)
                 .mapToObj(width -> "─".repeat(width + 2))

@@ -13,7 +13,10 @@ public final class VersionText {
                 .put("machine_version", versions.machineVersion());
     }
 
-    /** For example {@code 2}, or {@code 1 -> 2} and {@code 2, machine 3 -> 4} for a peer that can run more than is active. */
+    /**
+     * Formats versions for a table cell, for example {@code 2}. For a peer that supports a higher version than the
+     * active version, for example {@code 1 -> 2} or {@code 2, machine 3 -> 4}.
+     */
     public static String cell(VersionInfo active, VersionInfo supported) {
         String cluster = step(active.cluster(), supported.cluster());
         return supported.machineVersion() == 0

@@ -76,7 +76,10 @@ public final class HistoryCommand extends ClientCommand {
         return authors;
     }
 
-    /** The store's times come first, since {@code --at} goes by them. Where it has none, a peer may remember one. */
+    /**
+     * Returns the time of each revision. The store's times take precedence, because {@code --at} uses them. If the
+     * store has no time for a revision, the peer that received the write may remember it.
+     */
     private static Map<Long, Instant> times(CairnClient client, Set<Long> revisions, Map<Long, Author> authors) {
         Map<Long, Instant> times = new HashMap<>();
         authors.forEach((revision, author) -> times.put(revision, author.time()));

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
             "Peers keep this log only while the command runs."
         })
 public final class RequestsCommand extends ClientCommand {
-    /** Feels live, and empties the buffers of the peers before most loads fill them. */
+    /** Short enough for the output to feel live, and to drain the peers' buffers before most workloads fill them. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "only requests that touch keys with this prefix")
@@ -75,7 +75,7 @@ public final class RequestsCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    /** Returns how many it printed. */
+    /** Prints the requests, and returns how many were printed. */
     private long show(Map<Peer, RequestLog> logs, long atMost) {
         List<Line> lines = new ArrayList<>();
         logs.forEach((peer, log) -> {

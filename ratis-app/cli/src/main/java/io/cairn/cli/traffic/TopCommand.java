@@ -157,10 +157,10 @@ public final class TopCommand extends ClientCommand {
     }
 
     /**
-     * A row of {@code cairn top}. Requests, errors and bytes are per second, because each peer measures a period of its
-     * own.
+     * A row of {@code cairn top}. Requests, errors and bytes are per second, because each peer measures over its own
+     * period.
      *
-     * @param timed requests in {@code total}
+     * @param timed the number of requests whose latencies are summed in {@code total}
      */
     record LoadRate(
             Bytes name,

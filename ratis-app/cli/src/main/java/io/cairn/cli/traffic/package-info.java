@@ -1,4 +1,4 @@
-/** Commands for load statistics, request logs and key history. */
+/** Commands for load statistics, live request listings and key history. */
 @NullMarked
 package io.cairn.cli.traffic;
 

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** A command that takes changes back. */
+/** A command that undoes changes to keys. */
 abstract class RevertingCommand extends ClientCommand {
     @Option(names = "--plan", description = "only show what would be done")
     private boolean dryRun;

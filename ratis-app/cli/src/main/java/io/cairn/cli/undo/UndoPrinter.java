@@ -51,7 +51,10 @@ final class UndoPrinter implements UndoListener {
         progress.update(() -> "compared " + count + " keys");
     }
 
-    /** Outside a plan, keys that lose nothing are only counted: thousands of them would hide the others. */
+    /**
+     * Prints the result for a key. Except in a dry run, keys that were restored or already reverted are only counted:
+     * they lose no data, and thousands of them would hide the other keys.
+     */
     @Override
     public void reverted(Bytes key, RevertResult result) {
         keys++;
@@ -66,7 +69,9 @@ final class UndoPrinter implements UndoListener {
         }
     }
 
-    /** Flushes, so that a run that is killed has reported what it overwrote, but for its last transaction. */
+    /**
+     * Flushes the output, so that a killed run has reported all keys that it overwrote, except in its last transaction.
+     */
     @Override
     public void transactionEnded() {
         console.flush();

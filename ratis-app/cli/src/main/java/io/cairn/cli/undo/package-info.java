@@ -1,4 +1,4 @@
-/** Commands that compare two states of the keys, and take changes back with ordinary transactions. */
+/** Commands that compare two states of the keys, and undo changes with ordinary transactions. */
 @NullMarked
 package io.cairn.cli.undo;
 

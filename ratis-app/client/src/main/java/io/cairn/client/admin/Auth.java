@@ -42,7 +42,7 @@ public final class Auth {
     /**
      * Whether authentication is on.
      *
-     * @param revision grows with every change of users, roles and permissions
+     * @param revision the auth revision, which grows with every change to users, roles and permissions
      */
     public record AuthStatus(Header header, boolean enabled, long revision) {}
 
@@ -85,7 +85,9 @@ public final class Auth {
             }
         }
 
-        /** Empty for a kind that this version does not know: it permits nothing. */
+        /**
+         * Returns empty for a permission type that this version does not know, since such a permission allows nothing.
+         */
         static Optional<Permission> of(io.cairn.api.etcd.Permission wire) {
             KeyRange range = new KeyRange(Wire.fromWire(wire.getKey()), Wire.fromWire(wire.getRangeEnd()));
             return switch (wire.getPermType()) {
@@ -162,7 +164,7 @@ public final class Auth {
         return Calls.await(async.roles());
     }
 
-    /** Adds a permission to a role. Replaces the one that the role has for the same range, if any. */
+    /** Adds a permission to a role. Replaces the role's existing permission for the same range, if any. */
     public Header grantPermission(String role, Permission permission) {
         return Calls.await(async.grantPermission(role, permission));
     }

@@ -12,7 +12,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** A directory of backups. Names of unfinished ones begin with a dot. */
+/** A directory of backups. The names of unfinished backups begin with a dot. */
 record BackupRoot(Path path) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -32,7 +32,7 @@ record BackupRoot(Path path) {
         return Partial.in(path);
     }
 
-    /** Pads the revision, so that names sort by it. */
+    /** Renames a complete backup to its final name. The revision is zero-padded, so that names sort by revision. */
     Path publish(Path complete, long revision) throws IOException {
         Path target = path.resolve(String.format(Locale.ROOT, "%019d_%s", revision, TIME.format(Instant.now())));
         if (Files.exists(target)) {
@@ -71,7 +71,7 @@ record BackupRoot(Path path) {
             this.partialDir = partialDir;
         }
 
-        /** Creates it under a name that no other process uses. */
+        /** Creates the directory under a name that no other process uses. */
         static Partial in(Path root) throws IOException {
             String name = ".saving-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
             Partial partial = new Partial(createDirectory(root.resolve(name)));
@@ -89,7 +89,8 @@ record BackupRoot(Path path) {
         }
 
         /**
-         * Renames it first, so that a thread that still writes cannot add files to a directory that is being deleted.
+         * Deletes the directory. Renames it first, so that a thread that still writes cannot add files to a directory
+         * that is being deleted.
          */
         private void abandon() {
             Path abandoned = partialDir.resolveSibling(partialDir.getFileName() + "-abandoned");
@@ -97,7 +98,7 @@ record BackupRoot(Path path) {
                 DurableFiles.rename(partialDir, abandoned);
                 DurableFiles.delete(abandoned);
             } catch (IOException complete) {
-                // Either it was published, or deletion failed and cannot be reported during shutdown.
+                // Either the backup was published, or deletion failed and cannot be reported during shutdown.
                 return;
             }
         }
@@ -107,7 +108,7 @@ record BackupRoot(Path path) {
             try {
                 Runtime.getRuntime().removeShutdownHook(shutdownHook);
             } catch (IllegalStateException shuttingDown) {
-                // The shutdown hook deletes it.
+                // The shutdown hook deletes the directory.
                 return;
             }
             DurableFiles.delete(partialDir);

@@ -24,7 +24,7 @@ final class BackupWriter implements AutoCloseable {
     static final String FILES = "files";
     private static final String STATE = "state";
 
-    /** Keeps a peer from naming files outside the directory. */
+    /** Valid file names. The pattern keeps a peer from naming files outside the backup's directory. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]*");
 
     private final BackupRoot root;
@@ -93,7 +93,7 @@ final class BackupWriter implements AutoCloseable {
         return partialDir.resolve(FILES).resolve(file.getName());
     }
 
-    /** Opens the next file that will be sent. An empty one is complete at once. */
+    /** Opens the next file that will be sent. An empty file is complete at once. */
     private void next() throws IOException {
         for (BackupFile file = missing.peek(); file != null; file = missing.peek()) {
             sum.reset();

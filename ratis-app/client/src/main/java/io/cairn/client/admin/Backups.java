@@ -71,7 +71,7 @@ public final class Backups {
      * time. Blocks until it is done. Files that an earlier backup in {@code root} already has are hard-linked instead
      * of sent. A backup that fails or is interrupted by the end of the process is deleted.
      *
-     * @param root created if missing; must be on a single file system
+     * @param root the parent directory of the backups; created if missing, and must be on a single file system
      * @throws IOException if the files cannot be written
      * @throws CairnException if the peer fails or exceeds the timeout
      */
@@ -124,11 +124,14 @@ public final class Backups {
     }
 
     /**
-     * Reads about a MiB of the committed log from the peer at {@code endpoint}, which must reach a majority. Blocks.
+     * Reads about 1 MiB of committed Raft log entries from the peer at {@code endpoint}, which must reach a majority.
+     * Blocks.
      *
-     * @param clusterId if the peer's is another, it returns no entries
-     * @param firstIndex from 1; if that entry was purged, the oldest that is left comes first
-     * @param archivedAge how long ago the caller had stored all acknowledged writes, for the peer to report
+     * @param clusterId the expected cluster ID; a peer of another cluster returns no entries
+     * @param firstIndex the index of the first entry to read, at least 1; if that entry was purged, the result starts
+     *     at the oldest remaining entry
+     * @param archivedAge the time since the caller's archive last held all acknowledged writes, which the peer reports
+     *     in its status
      * @return a serialized {@code CommittedEntries} of admin.proto
      * @throws CairnException if the peer fails or exceeds the timeout
      */

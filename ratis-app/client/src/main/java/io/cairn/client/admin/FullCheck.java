@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The progress or the result of a check in which every member reads all of its data, and hashes it after the same entry.
+ * The progress or the result of a check in which every member reads all of its data and hashes it as of the same Raft
+ * log entry.
  *
  * @param index the index of that entry; 0 if there has been no check
- * @param ended whether every member has reported, or none has worked on the check for a while
+ * @param ended whether every member has reported, or no member has worked on the check for a while
  * @param complete whether every member has read all of its data, and all hashes are equal
  */
 public record FullCheck(long index, boolean ended, boolean complete, List<MemberResult> members) {
@@ -17,31 +18,31 @@ public record FullCheck(long index, boolean ended, boolean complete, List<Member
         members = List.copyOf(members);
     }
 
-    /** Where a member stands in a check. */
+    /** The status of one member in a check. */
     public enum Result {
-        /** It has not reported, and is not working on the check. */
+        /** The member has not reported, and is not working on the check. */
         ABSENT,
-        /** It is reading its data. */
+        /** The member is reading its data. */
         WORKING,
-        /** A majority of the voters has its hash. */
+        /** A majority of the voters has the same hash as the member. */
         CONFIRMED,
-        /** No hash differs from its own, but too few members have reported. */
+        /** No reported hash differs from the member's hash, but too few members have reported. */
         UNCONFIRMED,
-        /** A majority of the voters has another hash. */
+        /** A majority of the voters agrees on a hash that differs from the member's hash. */
         OUTVOTED,
         /** Hashes differ, and none has a majority. */
         DISPUTED,
-        /** Its store has a block that cannot be read. */
+        /** The member's store has a block that cannot be read. */
         DAMAGED
     }
 
     /**
-     * One member's part.
+     * One member's progress or result.
      *
-     * @param name empty until the member has published it
-     * @param hash CRC-32C of its state; empty unless it has reported one
-     * @param readBytes so far, while it is working
-     * @param note what it is doing, why it is absent, or what it found; may be empty
+     * @param name the member's name; empty until the member has published it
+     * @param hash the CRC-32C of the member's state; empty until the member has reported it
+     * @param readBytes the number of bytes read so far, while the member is working
+     * @param note what the member is doing, why it is absent, or what it found; may be empty
      */
     public record MemberResult(long id, String name, Result result, OptionalInt hash, long readBytes, String note) {
         private static MemberResult of(MemberCheck wire) {

@@ -33,12 +33,12 @@ public final class Maintenance {
     /**
      * A condition that restricts what the cluster accepts.
      *
-     * @param memberId the member that raised it; unsigned
+     * @param memberId the ID of the member that raised the alarm, unsigned
      * @param type {@code NOSPACE} or {@code CORRUPT}, as in etcd
      */
     public record Alarm(long memberId, String type) {}
 
-    /** Active alarms, or those that a call has just cleared. */
+    /** The active alarms, or the alarms that a call has just cleared. */
     public record AlarmList(Header header, List<Alarm> alarms) {
         public AlarmList {
             alarms = List.copyOf(alarms);
@@ -62,8 +62,8 @@ public final class Maintenance {
     /**
      * What finalizing an upgrade has changed, or would change.
      *
-     * @param after equal to {@code before} if there is nothing to raise
-     * @param obstacles a sentence for each member that is in the way
+     * @param after the versions after finalizing; equal to {@code before} if there is nothing to raise
+     * @param obstacles one sentence for each member that blocks the upgrade
      */
     public record Upgrade(VersionInfo before, VersionInfo after, List<String> obstacles) {
         public Upgrade {
@@ -96,27 +96,25 @@ public final class Maintenance {
         return Calls.await(async.defragment(endpoint, timeout));
     }
 
-    /**
-     * Begins a {@link FullCheck}, which supersedes one that is running, and returns its index.
-     */
+    /** Begins a {@link FullCheck}, which supersedes any running check, and returns the new check's Raft log index. */
     public long beginCheck() {
         return Calls.await(async.beginCheck());
     }
 
-    /** Returns the newest check that the peer which responds knows of. Needs no leader. */
+    /** Returns the newest check known to the responding peer. Needs no leader. */
     public FullCheck describeCheck() {
         return Calls.await(async.describeCheck());
     }
 
-    /** Tells what {@link #finalizeUpgrade} would do, and which members are in the way. */
+    /** Reports what {@link #finalizeUpgrade} would change, and which members block the upgrade. */
     public Upgrade planUpgrade() {
         return Calls.await(async.planUpgrade());
     }
 
     /**
-     * Raises the cluster version and the state machine's version to what all members can run. Older builds and older
-     * versions of the machine cannot come back afterwards. Safe to repeat. Fails with {@code FAILED_PRECONDITION} if a
-     * member is in the way.
+     * Raises the cluster version and the state machine's version to the highest versions that all members support.
+     * Afterwards, peers cannot be rolled back to older builds or to older versions of the state machine. Safe to
+     * repeat. Fails with {@code FAILED_PRECONDITION} if a member blocks the upgrade.
      */
     public Upgrade finalizeUpgrade() {
         return Calls.await(async.finalizeUpgrade());
@@ -143,7 +141,7 @@ public final class Maintenance {
             return calls.read(MaintenanceGrpc.getAlarmMethod(), request, map);
         }
 
-        /** See {@link Maintenance#disarm()}. Cancelling it does not stop a request that was already sent. */
+        /** See {@link Maintenance#disarm()}. Cancelling the future does not stop a request that was already sent. */
         public CompletableFuture<AlarmList> disarm() {
             return list(Function.identity()).thenCompose(active -> {
                 CompletableFuture<AlarmList> cleared =
@@ -166,7 +164,7 @@ public final class Maintenance {
 
         /** See {@link Maintenance#beginCheck()}. */
         public CompletableFuture<Long> beginCheck() {
-            // Repeating it does no harm, so it is retried like a read.
+            // Beginning a check twice does no harm, so the call is retried like a read.
             return calls.read(
                     AdminGrpc.getBeginCheckMethod(),
                     BeginCheckRequest.getDefaultInstance(),

@@ -31,10 +31,10 @@ public final class Members {
     /**
      * A member of the cluster.
      *
-     * @param name empty until its peer has started once
-     * @param peerUrls where other members reach it
-     * @param clientUrls where clients reach it; empty until its peer has started once
-     * @param learner whether it has no vote
+     * @param name the member's name; empty until its peer has started once
+     * @param peerUrls the URLs at which other members reach this member
+     * @param clientUrls the URLs at which clients reach this member; empty until its peer has started once
+     * @param learner whether the member is a learner, which has no vote
      */
     public record Member(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {
         public Member {
@@ -55,8 +55,8 @@ public final class Members {
     /**
      * All members of the cluster.
      *
-     * @param header its revision is 0
-     * @param members ascending by unsigned id
+     * @param header the response header, whose revision is 0
+     * @param members the members, in ascending order of unsigned ID
      */
     public record MemberList(Header header, List<Member> members) {
         public MemberList {
@@ -72,16 +72,16 @@ public final class Members {
     /**
      * A member that was added.
      *
-     * @param member the new one; its name is empty until its peer starts
+     * @param member the new member; its name is empty until its peer starts
      * @param list all members, including the new one
      */
     public record MemberAdded(Member member, MemberList list) {}
 
     /**
-     * How far the members have replicated the leader's log.
+     * How far the members have replicated the leader's Raft log.
      *
      * @param commit index of the last entry that the leader has committed
-     * @param members empty if the peer that was queried is not the leader
+     * @param members the progress of each member; empty if the peer that was queried is not the leader
      */
     public record Replication(long commit, List<MemberProgress> members) {
         public Replication {
@@ -100,9 +100,9 @@ public final class Members {
     /**
      * One member's replication progress, as the leader sees it.
      *
-     * @param voter whether it counts in majorities now
-     * @param responsive false once it has been silent for two election timeouts
-     * @param commit index of the last entry that it reported as committed; 0 before its first report
+     * @param voter whether the member currently counts toward a majority
+     * @param responsive whether the member responds; false once it has been silent for two election timeouts
+     * @param commit index of the last entry that the member reported as committed; 0 before its first report
      */
     public record MemberProgress(long id, boolean voter, boolean responsive, long commit) {}
 
@@ -122,10 +122,11 @@ public final class Members {
     }
 
     /**
-     * Adds a member. Start its peer afterwards; the member counts in no majority before that peer has caught up.
+     * Adds a member. Start its peer afterwards; the member does not count toward a majority until that peer has caught
+     * up.
      *
-     * @param peerUrls where other members will reach it
-     * @param learner whether it stays without a vote until {@link #promote} is called
+     * @param peerUrls the URLs at which other members will reach the new member
+     * @param learner whether the member stays without a vote until {@link #promote} is called
      */
     public MemberAdded add(List<String> peerUrls, boolean learner) {
         return Calls.await(async.add(peerUrls, learner));
@@ -141,15 +142,16 @@ public final class Members {
         return Calls.await(async.promote(id));
     }
 
-    /** Changes a member's peer URLs. Others connect to the first one, so restart the peer there. */
+    /** Changes a member's peer URLs. Other members connect to the first URL, so restart the peer on that address. */
     public MemberList update(long id, List<String> peerUrls) {
         return Calls.await(async.update(id, peerUrls));
     }
 
     /**
-     * Replaces a member by a learner that has caught up. A voter that responds is removed after the learner's promotion, and one
-     * that is down before it, so the cluster never tolerates fewer failures than before. Safe to repeat; if the leader fails
-     * between the two changes, a repeat is refused, and {@link #promote} or {@link #remove} makes the second. Fails with UNIMPLEMENTED against etcd.
+     * Replaces a member with a learner that has caught up. A responsive voter is removed after the learner is promoted,
+     * and a voter that is down is removed before, so the cluster never tolerates fewer failures than it did. The call
+     * is safe to repeat. However, if the leader fails between the two changes, a repeated call is refused; complete the
+     * replacement with {@link #promote} or {@link #remove}. Fails with UNIMPLEMENTED against etcd.
      *
      * @param id the member to remove; its peer stops by itself
      * @param learnerId the learner that takes its place
@@ -249,7 +251,9 @@ public final class Members {
                     r -> MemberList.of(r.getHeader(), r.getMembersList()));
         }
 
-        /** See {@link Members#replace(long, long)}. Cancelling it does not stop a request that was already sent. */
+        /**
+         * See {@link Members#replace(long, long)}. Cancelling the future does not stop a request that was already sent.
+         */
         public CompletableFuture<MemberList> replace(long id, long learnerId) {
             ReplaceMemberRequest request =
                     ReplaceMemberRequest.newBuilder().setId(id).setBy(learnerId).build();

@@ -10,35 +10,38 @@ import java.util.OptionalInt;
 /**
  * The status that a Cairn peer reports. Ids are unsigned.
  *
- * @param id its member id
- * @param leaderId member id of the leader that it knows, 0 for none
- * @param index last entry of its log
- * @param commit last entry that it knows to be committed
- * @param applied last entry applied to its store
- * @param revision the revision of its store
+ * @param id the peer's member ID
+ * @param leaderId the member ID of the leader known to the peer, 0 for none
+ * @param index the index of the last entry in the peer's Raft log
+ * @param commit the index of the last entry that the peer knows to be committed
+ * @param applied the index of the last entry applied to the peer's store
+ * @param revision the current revision of the peer's store
  * @param compactRevision oldest revision that can still be read
- * @param snapshotIndex last entry in its newest snapshot, 0 if it has none
- * @param snapshotAge time since that snapshot was finished, empty if it has none
- * @param raftLog its log on disk; the last index is {@code index}
- * @param raftLogMaxBytes the limit for the log on disk
- * @param lag committed entries that it has not applied yet
+ * @param snapshotIndex the index of the last entry in the peer's newest snapshot, 0 if there is no snapshot
+ * @param snapshotAge time since the newest snapshot was finished, empty if there is no snapshot
+ * @param raftLog the extent of the peer's Raft log on disk; the last index is {@code index}
+ * @param raftLogMaxBytes the size limit of the Raft log on disk
+ * @param lag the number of committed entries that the peer has not applied yet
  * @param toleratedFailures how many more voters may fail before writes stop; only the leader knows
- * @param ready whether it serves linearizable requests
- * @param reason why it is not ready; empty if it is
- * @param etcdVersion version of the etcd API that it serves
- * @param dbBytes the size of its store on disk
- * @param userData what the logs and the state machine hold
+ * @param ready whether the peer serves linearizable requests
+ * @param reason why the peer is not ready; empty if it is ready
+ * @param etcdVersion version of the etcd API that the peer serves
+ * @param dbBytes the size of the peer's store on disk
+ * @param userData the amount of data in the logs and the state machine
  * @param backupAge age of the newest good scheduled backup known to this peer; empty if there is none
  * @param backupInterval time between scheduled backups; zero if there is no schedule
  * @param backupContinuous whether the schedule archives the Raft log
- * @param backupArchiveAge time since the archive had all acknowledged writes; only a peer that it is read from knows
- * @param transfers snapshots that it is sending or receiving
- * @param activeVersions the active versions that the cluster runs at, as far as this peer has applied the log
- * @param supportedVersions the highest that it can run
- * @param clockSkew how far its clock is ahead of the cluster's time; negative if it is behind, zero if that is not known
- * @param checks the full checks of the members' data; empty while its store is closed
- * @param repairAge time since it repaired its store; present only while the evidence of that repair prevents another
- * @param findings the health rules that it breaks
+ * @param backupArchiveAge time since the archive last held all acknowledged writes; known only to a peer from which the
+ *     Raft log is being archived
+ * @param transfers the snapshots that the peer is sending or receiving
+ * @param activeVersions the versions that the cluster runs at, as of the last Raft log entry that this peer has applied
+ * @param supportedVersions the highest versions that the peer can run
+ * @param clockSkew how far the peer's clock is ahead of the cluster's time; negative if it is behind, zero if that is
+ *     not known
+ * @param checks the status of the full checks of the members' data; empty while the peer's store is closed
+ * @param repairAge time since the peer repaired its store; present only while the evidence kept from that repair
+ *     prevents another repair
+ * @param findings the health rules that the peer violates
  */
 public record PeerStatus(
         String name,
@@ -97,7 +100,7 @@ public record PeerStatus(
      *
      * @param freeBytes space available to the peer
      * @param totalBytes size of the file system
-     * @param reserveBytes space the peer reserves for its log
+     * @param reserveBytes space the peer reserves for its Raft log
      * @param level {@code ok}, {@code low}, {@code purging} or {@code refusing}; empty if not reported
      */
     public record Disk(long freeBytes, long totalBytes, long reserveBytes, String level) {
@@ -109,12 +112,12 @@ public record PeerStatus(
     /**
      * A snapshot that is being copied between this peer and another.
      *
-     * @param sending true if this peer sends it, false if it receives it
+     * @param sending true if this peer sends the snapshot, false if it receives the snapshot
      * @param peerId member id of the other peer
-     * @param index last entry in the snapshot
-     * @param bytes the number of bytes that the receiver has, including reused ones
+     * @param index the index of the last entry in the snapshot
+     * @param bytes the number of bytes that the receiver has, including reused bytes
      * @param totalBytes the size of the snapshot
-     * @param reusedBytes the reused bytes that the receiver already had and did not fetch
+     * @param reusedBytes the number of bytes that the receiver already had and did not fetch
      * @param bytesPerSecond current rate
      * @param eta time left; empty if unknown
      */
@@ -145,9 +148,10 @@ public record PeerStatus(
     /**
      * What a peer knows of the {@linkplain FullCheck full checks}.
      *
-     * @param age the age of the last complete one; empty if there is none
-     * @param interval the interval between scheduled ones, by this peer's settings; zero if there are none
-     * @param incomplete how many have begun since, including one that is running
+     * @param age the age of the last complete check; empty if there is none
+     * @param interval the interval between scheduled checks, according to this peer's settings; zero if no checks are
+     *     scheduled
+     * @param incomplete the number of checks begun since the last complete check, including a running check
      * @param damage what is known to be wrong with this peer's store, if it is the only member and so cannot repair it;
      *     otherwise empty
      */
@@ -164,10 +168,12 @@ public record PeerStatus(
     /**
      * Something that needs an operator's attention.
      *
-     * @param rule the label of the metric {@code cairn_finding}
-     * @param problem phrased to follow the peer's name, unless it concerns the cluster
-     * @param overdue present if it concerns the cluster: the age of what is overdue. A peer that lags may not know better, so such a
-     *     finding counts only if all ready peers have it, and the lowest age is right
+     * @param rule the name of the violated health rule, as in the label of the metric {@code cairn_finding}
+     * @param problem a description of the problem, phrased to follow the peer's name unless the finding concerns the
+     *     cluster
+     * @param overdue the age of whatever is overdue; present only if the finding concerns the cluster. A lagging peer
+     *     may have outdated information, so such a finding counts only if all ready peers report it, and the lowest age
+     *     is the correct one
      */
     public record Finding(String rule, String problem, String advice, Optional<Duration> overdue) {
         private static Finding of(io.cairn.api.admin.Finding wire) {
@@ -234,10 +240,10 @@ public record PeerStatus(
     }
 
     /**
-     * What the logs and the state machine hold.
+     * The amount of data in the logs and the state machine.
      *
      * @param logs the number of logs that were ever written
-     * @param records not counting trimmed ones
+     * @param records the number of records in all logs, excluding trimmed records
      * @param machineBytes the size of the state machine's own keys and of its timers
      */
     public record UserData(

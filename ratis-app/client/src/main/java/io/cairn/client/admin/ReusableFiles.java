@@ -22,21 +22,24 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
-/** Files of earlier backups in the same directory, which a new one can link instead of receiving them again. */
+/** Files of earlier backups in the same directory, which a new backup can link instead of receiving them again. */
 final class ReusableFiles {
-    /** Checksum, size, name: see docs/backup-format.md. */
+    /** A manifest line with a file's checksum, size and name; see docs/backup-format.md. */
     private static final Pattern LINE = Pattern.compile("([0-9a-f]{8}) (\\d{1,18}) ([A-Za-z0-9_-][A-Za-z0-9._-]*)");
 
     private static final int BUFFER = 256 << 10;
 
-    /** The list must fit one message. Few files of older backups are still in use. */
+    /**
+     * Bounds the list of files, which must fit in one message. Little is lost, because few files of older backups are
+     * still in use.
+     */
     private static final int MAX_FILES = 50_000;
 
     private final Map<BackupFile, Path> paths = new LinkedHashMap<>();
 
     private ReusableFiles() {}
 
-    /** Files no longer match their manifests, or are gone. */
+    /** Signals that files of earlier backups no longer match their manifests, or are gone. */
     static final class DamagedFilesException extends Exception {
         private static final long serialVersionUID = 1L;
         private final transient List<BackupFile> files;
@@ -101,7 +104,10 @@ final class ReusableFiles {
         return paths.containsKey(file);
     }
 
-    /** Links a file without reading it: the peer drops a caller that pauses for long. {@link #check} must follow. */
+    /**
+     * Links a file without reading it, because the peer disconnects a client that pauses for long. {@link #check} must
+     * follow.
+     */
     void link(BackupFile file, Path target) throws IOException, DamagedFilesException {
         try {
             Files.createLink(target, Objects.requireNonNull(paths.get(file)));
@@ -110,7 +116,9 @@ final class ReusableFiles {
         }
     }
 
-    /** Reads files that were linked into this directory, so that damage does not spread from backup to backup. */
+    /**
+     * Verifies the files that were linked into this directory, so that damage does not spread from backup to backup.
+     */
     static void check(Path directory, List<BackupFile> linked) throws DamagedFilesException {
         List<BackupFile> damaged = linked.stream()
                 .filter(file -> !isIntact(directory.resolve(file.getName()), file))

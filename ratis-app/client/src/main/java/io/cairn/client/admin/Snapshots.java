@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The snapshots of single peers. Each peer takes its own and purges its log behind them. Fails with UNIMPLEMENTED
- * against etcd; otherwise blocks and fails like {@link io.cairn.client.Kv}.
+ * The snapshots of individual peers. Each peer takes its own snapshots and purges the Raft log entries that they cover.
+ * Fails with UNIMPLEMENTED against etcd; otherwise blocks and fails like {@link io.cairn.client.Kv}.
  */
 public final class Snapshots {
     private final Async async;
@@ -27,11 +27,11 @@ public final class Snapshots {
     /**
      * A finished snapshot of one peer.
      *
-     * @param term the term of its last entry
-     * @param index the index of its last entry
-     * @param revision the revision of the store in it
-     * @param bytes the size of all its files, including those shared with other snapshots
-     * @param created when it was finished, by the peer's clock
+     * @param term the term of the last entry in the snapshot
+     * @param index the index of the last entry in the snapshot
+     * @param revision the store revision that the snapshot holds
+     * @param bytes the size of all the snapshot's files, including files shared with other snapshots
+     * @param created when the snapshot was finished, by the peer's clock
      */
     public record Snapshot(long term, long index, long revision, long bytes, Instant created) {
         static Snapshot of(io.cairn.api.admin.Snapshot wire) {
@@ -47,11 +47,12 @@ public final class Snapshots {
     /**
      * A snapshot taken on request, and what it cost.
      *
-     * @param took time from the request until the log was purged
-     * @param maxApplyDelay the longest that a committed entry waited to be applied meanwhile
-     * @param applyGaps the gaps between entries applied meanwhile, shortest first; empty if the peer does not count them
-     * @param raftLogBefore the log on disk before
-     * @param raftLogAfter the log on disk after it was purged
+     * @param took time from the request until the Raft log was purged
+     * @param maxApplyDelay the longest time that a committed entry waited to be applied while the snapshot was taken
+     * @param applyGaps a histogram of the time between applied entries while the snapshot was taken, shortest gaps
+     *     first; empty if the peer does not count them
+     * @param raftLogBefore the Raft log on disk before the snapshot
+     * @param raftLogAfter the Raft log on disk after it was purged
      */
     public record SnapshotTaken(
             Snapshot snapshot,
@@ -95,7 +96,7 @@ public final class Snapshots {
         return async;
     }
 
-    /** Takes a snapshot on the peer at {@code endpoint} and purges its log behind it. */
+    /** Takes a snapshot on the peer at {@code endpoint} and purges the Raft log entries that the snapshot covers. */
     public SnapshotTaken create(String endpoint, Duration timeout) {
         return Calls.await(async.create(endpoint, timeout));
     }

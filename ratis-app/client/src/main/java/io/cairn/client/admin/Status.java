@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The state of single peers. Each call goes to the given endpoint only, which need not be one that the client was made
- * with. Blocks and fails like {@link io.cairn.client.Kv}.
+ * The status of individual peers. Each call goes to the given endpoint only, which need not be one that the client was
+ * created with. Blocks and fails like {@link io.cairn.client.Kv}.
  */
 public final class Status {
     private final Async async;
@@ -36,15 +36,15 @@ public final class Status {
     /**
      * The status that a member reports in etcd's terms; a real etcd reports it too.
      *
-     * @param version the version of the API that it serves
-     * @param dbSize bytes of its store on disk
-     * @param dbSizeInUse how many of those bytes hold data
+     * @param version the version of the API that the member serves
+     * @param dbSize the size of the member's store on disk, in bytes
+     * @param dbSizeInUse the number of bytes of {@code dbSize} that hold data
      * @param leader member id of the leader, unsigned, 0 for none
-     * @param raftIndex last committed entry
-     * @param raftAppliedIndex last applied entry
+     * @param raftIndex the index of the last committed entry
+     * @param raftAppliedIndex the index of the last applied entry
      * @param errors human-readable alarms and other problems
-     * @param learner whether it has no vote
-     * @param storageVersion version of its data format; empty if not reported
+     * @param learner whether the member is a learner, which has no vote
+     * @param storageVersion version of the member's data format; empty if not reported
      * @param dbSizeQuota size in bytes at which writes are rejected; 0 if not reported
      * @param downgrade the cluster's downgrade status
      */
@@ -94,11 +94,11 @@ public final class Status {
     public record Downgrade(boolean enabled, String target) {}
 
     /**
-     * A hash over all key-values and their revisions. Members with the same data have the same hash if both revisions
-     * are the same too.
+     * A hash over all key-values and their revisions. Members with the same data have the same hash if their
+     * {@code compactRevision} and {@code hashRevision} are also equal.
      *
-     * @param hash unsigned 32 bits
-     * @param compactRevision the last compaction, -1 for none
+     * @param hash the hash, an unsigned 32-bit value
+     * @param compactRevision the revision of the last compaction, -1 for none
      * @param hashRevision the revision up to which keys were hashed; 0 if not reported
      */
     public record KvHash(Header header, long hash, long compactRevision, long hashRevision) {
@@ -112,10 +112,10 @@ public final class Status {
     }
 
     /**
-     * Why a peer keeps each part of its log.
+     * Why a peer keeps each part of its Raft log.
      *
-     * @param parts oldest first
-     * @param maxBytes the limit for the log on disk
+     * @param parts the parts of the Raft log, oldest first
+     * @param maxBytes the size limit of the Raft log on disk
      */
     public record RaftLogExplanation(List<RaftLogPart> parts, long maxBytes) {
         public RaftLogExplanation {
@@ -133,7 +133,7 @@ public final class Status {
     }
 
     /**
-     * Consecutive log files that are kept for the same reason.
+     * Consecutive Raft log files that are kept for the same reason.
      *
      * @param heldBy {@code snapshot}, {@code retained}, {@code transfer}, {@code purging} or {@code open}
      * @param reason a human-readable explanation
@@ -143,7 +143,8 @@ public final class Status {
     /**
      * What a peer found when it called every member's peer port, its own included.
      *
-     * @param advertisedUrl its peer URL according to its settings, which the cluster may not know
+     * @param advertisedUrl the peer URL in the probing peer's own settings, which may differ from the URL that the
+     *     cluster knows
      */
     public record Probes(String advertisedUrl, List<Probe> members) {
         public Probes {
@@ -163,7 +164,7 @@ public final class Status {
      * One call to a member's peer port.
      *
      * @param address the {@code host:port} that the cluster knows for the member
-     * @param error empty if the member responded
+     * @param error why the call failed; empty if the member responded
      */
     public record Probe(long id, String address, String error) {
         /** Whether the member responded. */
@@ -202,12 +203,15 @@ public final class Status {
         return Calls.await(async.hashKv(endpoint, revision, timeout));
     }
 
-    /** Explains why the peer keeps each part of its log. Fails with UNIMPLEMENTED against etcd. */
+    /** Explains why the peer keeps each part of its Raft log. Fails with UNIMPLEMENTED against etcd. */
     public RaftLogExplanation explainRaftLog(String endpoint) {
         return Calls.await(async.explainRaftLog(endpoint));
     }
 
-    /** Has the peer call every member. Needs no leader. Fails with UNIMPLEMENTED against etcd. */
+    /**
+     * Asks the peer to call every member's peer port, and returns the results. Needs no leader. Fails with
+     * UNIMPLEMENTED against etcd.
+     */
     public Probes probePeers(String endpoint) {
         return Calls.await(async.probePeers(endpoint));
     }

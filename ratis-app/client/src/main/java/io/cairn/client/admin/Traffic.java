@@ -36,7 +36,7 @@ public final class Traffic {
         this.calls = calls;
     }
 
-    /** A traffic recording on a peer. Starts with the first poll and stops after 30 s without one. */
+    /** A traffic recording on a peer. It starts with the first poll and stops after 30 s without a poll. */
     @FunctionalInterface
     public interface Recording<T> {
         /**
@@ -76,7 +76,8 @@ public final class Traffic {
     /**
      * Totals for one group of requests.
      *
-     * @param name empty for requests without a key or a user; {@code (others)} for those that overflowed the table
+     * @param name the group's name; empty for requests without a key or a user, {@code (others)} for requests that
+     *     overflowed the table
      * @param timed number of requests included in {@code total} and {@code max}: all except stream messages
      */
     public record LoadRow(
@@ -120,10 +121,10 @@ public final class Traffic {
     /**
      * One request.
      *
-     * @param key the first one that matches the prefix, cut to 256 bytes
-     * @param rangeEnd empty for a single key
+     * @param key the request's first key that matches the prefix, truncated to 256 bytes
+     * @param rangeEnd the end of the key range; empty for a single key
      * @param code name of the gRPC status code
-     * @param took zero for a message of a stream
+     * @param took the request's latency; zero for a message of a stream
      */
     public record Request(
             Author author,
@@ -151,7 +152,7 @@ public final class Traffic {
      * The origin of a request.
      *
      * @param time when the peer responded, by its own clock
-     * @param user empty while authentication is disabled
+     * @param user the user's name; empty while authentication is disabled
      * @param client IP address and port
      */
     public record Author(Instant time, String user, String client) {
@@ -212,7 +213,7 @@ public final class Traffic {
      * Reads a key's uncompacted changes from any peer, newest first.
      *
      * @param revision the newest revision to include, which must not be compacted; 0 for the current one
-     * @param limit 1 to 1000
+     * @param limit the maximum number of changes, from 1 to 1000
      */
     public CompletableFuture<List<Change>> history(Bytes key, long revision, int limit) {
         HistoryRequest request = HistoryRequest.newBuilder()

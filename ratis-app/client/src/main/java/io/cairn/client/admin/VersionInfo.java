@@ -3,18 +3,18 @@ package io.cairn.client.admin;
 import io.cairn.api.admin.VersionSet;
 
 /**
- * The versions that a cluster runs at, or the highest that a peer can run.
+ * The versions that a cluster runs at, or the highest versions that a peer can run.
  *
- * @param cluster decides which commands may enter the Raft log
- * @param machineName empty without a state machine
- * @param machineVersion 0 without a state machine
+ * @param cluster the cluster version, which decides which commands may enter the Raft log
+ * @param machineName the state machine's name; empty without a state machine
+ * @param machineVersion the state machine's version; 0 without a state machine
  */
 public record VersionInfo(int cluster, String machineName, int machineVersion) {
     static VersionInfo of(VersionSet wire) {
         return new VersionInfo(wire.getCluster(), wire.getMachineName(), wire.getMachineVersion());
     }
 
-    /** Whether either version is higher than the other's. */
+    /** Whether the cluster version or the state machine's version is higher than in {@code other}. */
     public boolean exceeds(VersionInfo other) {
         return cluster > other.cluster || machineVersion > other.machineVersion;
     }

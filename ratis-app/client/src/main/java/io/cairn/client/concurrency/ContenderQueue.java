@@ -53,7 +53,7 @@ final class ContenderQueue {
         return KeyRange.prefix(name + "/");
     }
 
-    /** The oldest key, if there is one. */
+    /** Reads the key of the current holder, which is the oldest contender, if there is one. */
     CompletableFuture<GetResult> holder() {
         GetOptions oldest =
                 GetOptions.DEFAULTS.ascending(SortBy.CREATE_REVISION).limit(1);
@@ -72,7 +72,7 @@ final class ContenderQueue {
             try {
                 return queue(value, ttl, began, timeout);
             } catch (CairnException e) {
-                // This process or the cluster stalled for too long.
+                // A timeout means that this process or the cluster stalled for too long, so rejoin if time is left.
                 if (e.kind() != Kind.TIMEOUT || left(began, timeout) <= 0) {
                     throw e;
                 }
@@ -101,7 +101,8 @@ final class ContenderQueue {
     private boolean awaitTurn(LeasedKey own, long began, Duration timeout) throws InterruptedException {
         GetOptions previous =
                 GetOptions.DEFAULTS.descending(SortBy.CREATE_REVISION).limit(1).createdBetween(0, own.revision() - 1);
-        // Check both atomically: having no predecessor means nothing if our own key is gone.
+        // Check our key and read its predecessor atomically: having no predecessor means nothing if our own key is
+        // gone.
         Txn check = Txn.when(own.exists()).then(Op.get(all(), previous));
         while (true) {
             TxnResult seen = own.retry(() -> client.kv().async().commit(check));
@@ -120,7 +121,9 @@ final class ContenderQueue {
         }
     }
 
-    /** A key without a lease never expires, so the caller would hang with no explanation. */
+    /**
+     * Rejects a predecessor without a lease. Such a key never expires, so the caller would hang with no explanation.
+     */
     private void requireContender(KeyValue before) {
         if (before.lease() == 0) {
             throw new CairnException(

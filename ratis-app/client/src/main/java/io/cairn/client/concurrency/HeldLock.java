@@ -22,8 +22,8 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * The revision at which the lock was requested, which is greater than that of every previous holder. A resource can
-     * fence off stale holders by rejecting tokens below the highest it has seen.
+     * The revision at which the lock was requested, which is greater than the token of every previous holder. A
+     * resource can fence off stale holders by rejecting tokens below the highest it has seen.
      */
     public long fencingToken() {
         return own.revision();

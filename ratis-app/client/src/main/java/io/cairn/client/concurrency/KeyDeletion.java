@@ -14,11 +14,11 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Waits for the deletion of a key.
  *
- * @param seen completes when the key is deleted; fails with the {@link CairnException} that ended the watch, of kind
- *     COMPACTED if it is no longer known whether the key was deleted. On a network thread
+ * @param seen a future that completes when the key is deleted; fails with the {@link CairnException} that ended the
+ *     watch, of kind COMPACTED if it is no longer known whether the key was deleted. It completes on a network thread
  */
 record KeyDeletion(Watch watch, CompletableFuture<Boolean> seen) {
-    /** @param fromRevision first revision to watch; the key existed at the previous one */
+    /** @param fromRevision first revision to watch; the key existed at the revision before it */
     static KeyDeletion of(CairnClient client, Bytes key, long fromRevision) {
         CompletableFuture<Boolean> seen = new CompletableFuture<>();
         WatchOptions options = WatchOptions.DEFAULTS.fromRevision(fromRevision);

@@ -58,7 +58,7 @@ public final class LeaderElections {
     /**
      * Campaigns in the background, and again whenever leadership has ended, until the candidate is closed.
      *
-     * @param value as in {@link #campaign}
+     * @param value the value to publish as leader, as in {@link #campaign}
      */
     public LeaderCandidate run(String name, String value, ElectionListener listener) {
         queue(name);

@@ -8,7 +8,7 @@ public interface LeaderListener {
     /**
      * Called when the leader changes, disappears or publishes a new value. Rapid changes are coalesced into the last.
      *
-     * @param leader as returned by {@link LeaderElections#leader}
+     * @param leader the leader's key and value, as returned by {@link LeaderElections#leader}
      */
     void changed(GetResult leader);
 

@@ -39,7 +39,10 @@ public final class LeaderObserver implements AutoCloseable {
         listener.changed(leader);
     }
 
-    /** Reads the leader after every change under the name: it is the oldest contender left. */
+    /**
+     * Waits for the next leader or value to report. Rereads the leader, which is the oldest remaining contender, after
+     * every change to the election's keys.
+     */
     private GetResult next() throws InterruptedException {
         if (lastReported.isEmpty()) {
             return Calls.get(queue.holder());

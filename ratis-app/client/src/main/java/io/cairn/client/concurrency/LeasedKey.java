@@ -67,7 +67,7 @@ final class LeasedKey implements AutoCloseable {
         }
     }
 
-    /** Retries after a lost response: an orphaned lease simply expires. */
+    /** Grants a lease. Retrying after a lost response is safe, because an orphaned lease simply expires. */
     private static Lease grant(CairnClient client, Duration ttl) throws InterruptedException {
         while (true) {
             try {
@@ -80,7 +80,10 @@ final class LeasedKey implements AutoCloseable {
         }
     }
 
-    /** The key has no other writer, so retrying after an unknown outcome is safe. */
+    /**
+     * Creates the key and returns its revision. The key has no other writer, so retrying after an unknown outcome is
+     * safe.
+     */
     private long write(Bytes value) throws InterruptedException {
         Txn txn = Txn.when(Compare.missing(key))
                 .then(Op.put(key, value, PutOptions.DEFAULTS.lease(keeper.id())))
@@ -115,12 +118,15 @@ final class LeasedKey implements AutoCloseable {
         return Compare.createRevision(key, Compare.Relation.EQUAL, revision);
     }
 
-    /** Also checks the clock: right after a process pause, no other thread has noticed the expiry yet. */
+    /**
+     * Whether the key is still owned. Also checks the clock, because right after a process pause, no other thread has
+     * noticed the expiry yet.
+     */
     boolean isAlive() {
         return keeper.isAlive() && !ended.isDone();
     }
 
-    /** Callbacks may block. Never completes after {@link #close()}. */
+    /** Completes with the reason when the key is lost. Callbacks may block. Never completes after {@link #close()}. */
     CompletableFuture<CairnException> lost() {
         return lost.copy();
     }
@@ -161,7 +167,7 @@ final class LeasedKey implements AutoCloseable {
         }
     }
 
-    /** The watched history was compacted, so checks directly whether the key still exists. */
+    /** Reads the key to check that it still exists, after the watched history was compacted. */
     private void pollAgain() {
         if (!isAlive()) {
             return;

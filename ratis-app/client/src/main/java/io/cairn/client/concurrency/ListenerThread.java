@@ -17,10 +17,13 @@ final class ListenerThread<T> implements AutoCloseable {
     /** Retry delay: short compared with an election, long compared with a call. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** Longer, because writes fail until an operator frees space. */
+    /** The retry delay after NO_SPACE. It is longer because writes fail until an operator frees space. */
     private static final Duration PAUSE_WITHOUT_SPACE = Duration.ofSeconds(5);
 
-    /** Long enough for a resignation to reach the cluster. Bounded because application code may ignore interrupts. */
+    /**
+     * How long closing waits for the thread: long enough for a resignation to reach the cluster, but bounded because
+     * application code may ignore interrupts.
+     */
     private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
 
     private final Source<T> source;
@@ -35,7 +38,7 @@ final class ListenerThread<T> implements AutoCloseable {
         T next() throws InterruptedException;
     }
 
-    /** Calls the application, unless this is closed. */
+    /** Calls the application, unless the listener thread is closed. */
     @FunctionalInterface
     interface Receiver<T> {
         void accept(T next) throws InterruptedException;
@@ -69,7 +72,7 @@ final class ListenerThread<T> implements AutoCloseable {
         }
     }
 
-    /** Empty when there will be no more. */
+    /** Waits for the next result. Returns empty after closing or after a permanent failure. */
     private Optional<T> next() throws InterruptedException {
         while (!closed) {
             try {

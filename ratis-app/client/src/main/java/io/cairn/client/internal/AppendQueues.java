@@ -27,19 +27,31 @@ import org.jspecify.annotations.Nullable;
 
 /** Joins a client's appends into batches. Each log has one batch in flight, which keeps the order of calls. Thread-safe. */
 public final class AppendQueues {
-    /** A larger request takes an extra round trip, since it exceeds the peers' flow control window. */
+    /**
+     * The maximum size of a batch. A larger request takes an extra round trip, since it exceeds the peers' flow control
+     * window.
+     */
     static final int BATCH_BYTES_MAX = 256 << 10;
 
-    /** What a record counts beyond its length. Covers its framing, and bounds the number of tiny records. */
+    /**
+     * The bytes counted for each record in addition to its length. This covers the record's framing and bounds the
+     * number of tiny records.
+     */
     static final int RECORD_OVERHEAD = 64;
 
-    /** The queues hold this many batches in all: few enough that even a slow cluster takes them within the timeout. */
+    /**
+     * The total capacity of the queues, in batches. It is small enough that even a slow cluster processes all queued
+     * batches within the timeout.
+     */
     static final int BATCHES_MAX = 16;
 
     /** The longest wait for threads that are about to append again; see {@link LogQueue#gather}. */
     static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** As many as the cluster has sessions. A program may use each name once, so that no later append ends the doubt. */
+    /**
+     * The maximum number of idle logs that are tracked as in doubt, equal to the cluster's session limit. A bound is
+     * needed because a program may use each log name only once, so that no later append resolves the doubt.
+     */
     private static final int IN_DOUBT_MAX = 16_384;
 
     /** Whether this thread is running the callbacks of appends. */
@@ -74,7 +86,10 @@ public final class AppendQueues {
 
     private long queuedBytes;
 
-    /** Halved below each batch that the cluster finds too large. */
+    /**
+     * The current batch size limit. When the cluster rejects a batch as too large, it drops to half of that batch's
+     * size.
+     */
     private long batchBytes = BATCH_BYTES_MAX;
 
     public AppendQueues(Duration timeout, Supplier<SessionPool.Series> newSeries, Sender sender) {
@@ -83,7 +98,7 @@ public final class AppendQueues {
         this.sender = sender;
     }
 
-    /** @param expected 0 for any position */
+    /** @param expected the position that the first record must get; 0 for any position */
     public static AppendRequest request(String log, long expected, List<Bytes> records) {
         AppendRequest.Builder request = AppendRequest.newBuilder().setLog(log).setExpected(expected);
         records.forEach(record -> request.addRecords(Wire.toWire(record)));
@@ -93,9 +108,9 @@ public final class AppendQueues {
     /**
      * Queues an append, and blocks while there is no space for it. The result is the position of its first record.
      *
-     * @param expected 0 for any position
+     * @param expected the position that the first record must get; 0 for any position
      * @param blocking whether the calling thread will wait for the result
-     * @throws IllegalStateException if it must not
+     * @throws IllegalStateException if {@code blocking} is set and the calling thread must not block
      */
     public CompletableFuture<Long> add(String log, long expected, List<Bytes> records, boolean blocking) {
         if (records.isEmpty()) {
@@ -118,7 +133,7 @@ public final class AppendQueues {
         return append.result;
     }
 
-    /** Returns what the caller has to do outside the lock. */
+    /** Queues the append, and returns a task that the caller must run outside the lock. */
     private Runnable enqueue(String log, Append append) {
         lock.lock();
         try {
@@ -133,7 +148,7 @@ public final class AppendQueues {
         }
     }
 
-    /** A network thread or a callback must not wait: its thread may be the one that sends the next batch. */
+    /** A network thread or a callback must not block, because the same thread may have to send the next batch. */
     private static boolean mayBlock() {
         return !(Thread.currentThread() instanceof FastThreadLocalThread) && !IN_CALLBACK.get();
     }
@@ -166,7 +181,7 @@ public final class AppendQueues {
         private final SessionPool.Series series;
         private final Deque<Append> waiting = new ArrayDeque<>();
 
-        /** The threads that the last batch has woken and that have not appended again. */
+        /** The number of threads that the last batch has woken and that have not appended again. */
         private int awaited;
 
         private CompletableFuture<Void> gathered = CompletableFuture.completedFuture(null);
@@ -183,7 +198,10 @@ public final class AppendQueues {
             return append.blocking && awaited > 0 && --awaited == 0 ? () -> all.complete(null) : () -> {};
         }
 
-        /** A loop, since batches that fail at once would otherwise recurse and overflow the stack. */
+        /**
+         * Sends batches until the queue is empty. Uses a loop, since batches that fail at once would otherwise recurse
+         * and overflow the stack.
+         */
         private void drain() {
             for (List<Append> batch = take(); !batch.isEmpty(); batch = take()) {
                 CompletableFuture<Void> done = send(batch);
@@ -195,8 +213,9 @@ public final class AppendQueues {
         }
 
         /**
-         * Completes when the threads of a batch have appended again, or after half its round trip. Without this wait, threads
-         * that append in a loop would stay split into two groups that take turns. Call before they are woken.
+         * Completes when the threads of a batch have appended again, or after half its round trip. Without this wait,
+         * threads that append in a loop would stay split into two groups that take turns. Call this before waking the
+         * threads.
          */
         private CompletableFuture<Void> gather(List<Append> batch, long tookNanos) {
             lock.lock();
@@ -213,7 +232,7 @@ public final class AppendQueues {
             }
         }
 
-        /** Removes the next batch. If there is none, the queue ends. */
+        /** Removes the next batch. If there is none, removes this log's queue. */
         private List<Append> take() {
             lock.lock();
             try {
@@ -247,7 +266,10 @@ public final class AppendQueues {
             }
         }
 
-        /** An append that may fail for a reason of its own travels alone: it expects a position, or is out of time. */
+        /**
+         * Whether {@code next} can join the batch. An append that could fail for its own reason is sent alone: one that
+         * expects a position, or one that is about to time out.
+         */
         private boolean joins(Append first, long bytes, Append next) {
             return first.expected == 0
                     && next.expected == 0
@@ -293,7 +315,10 @@ public final class AppendQueues {
             }
         }
 
-        /** Puts the appends back, to be sent in smaller batches. One that is too large by itself ends up alone. */
+        /**
+         * Puts the appends back, to be sent in smaller batches. An append that is too large by itself ends up in its
+         * own batch.
+         */
         private void split(List<Append> batch) {
             long bytes = batch.stream().mapToLong(Append::bytes).sum();
             lock.lock();

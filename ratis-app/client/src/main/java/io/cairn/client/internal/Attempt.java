@@ -19,7 +19,10 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> {
     private volatile boolean sent;
     private @Nullable A response;
 
-    /** @param whenDone called once: on a network thread or, if the call fails at once, on the caller's */
+    /**
+     * @param whenDone a callback that is called once: on a network thread or, if the call fails at once, on the
+     *     caller's thread
+     */
     Attempt(
             Channel channel,
             MethodDescriptor<Q, A> method,

@@ -13,16 +13,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Back-pressure: a bounded number of calls is in flight, a bounded number waits in order, and the rest is rejected.
- * Needs no timer, since all calls have the same timeout: those ahead of a call end before its deadline. Thread-safe.
+ * Needs no timer, since all calls have the same timeout: the calls ahead of a waiting call end before its deadline.
+ * Thread-safe.
  */
 public final class CallQueue {
-    /** Enough to fill log entries. A client at this limit uses 1/64 of the cluster's sessions. */
+    /** Enough calls in flight to fill Raft log entries. A client at this limit uses 1/64 of the cluster's sessions. */
     static final int IN_FLIGHT_MAX = 256;
 
     /** Roughly how many requests a cluster serves within the default timeout. */
     static final int WAITING_MAX = 65_536;
 
-    /** A call with less of its timeout left than this fraction is not sent: "not applied" beats "unknown". */
+    /**
+     * A call is not sent if less than its timeout divided by this number is left, because failing as "not applied" is
+     * better than timing out with an unknown outcome.
+     */
     private static final int MIN_TIME_LEFT_DIVISOR = 10;
 
     private final Duration timeout;
@@ -41,10 +45,11 @@ public final class CallQueue {
         return submit(Deadline.after(timeout), call);
     }
 
-    /** For a call whose timeout began to run before it got here. */
+    /** Submits a call whose timeout has already started to run. */
     public <A> CompletableFuture<A> submit(Deadline deadline, Function<Deadline, CompletableFuture<A>> call) {
         PendingCall<A> result = new PendingCall<>(writes);
-        // May be started by another call's completion, and must not inherit its deadline or cancellation.
+        // The call may be started by another call's completion, and must not inherit that call's deadline or
+        // cancellation.
         Runnable start = Context.current().wrap(() -> start(call, deadline, result));
         if (tryEnter()) {
             start.run();

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests, either to any endpoint that works or to a given one. Maps the response itself, so that callers get
- * the very future whose cancellation cancels the call.
+ * Sends requests, either to any endpoint that works or to a given one. Maps the response itself, so that callers get a
+ * future whose cancellation cancels the call.
  */
 public record Calls(Connections connections, Duration requestTimeout, Duration connectTimeout) {
     /** Reads from any endpoint. Retries on others until the request timeout. */
@@ -140,7 +140,9 @@ public record Calls(Connections connections, Duration requestTimeout, Duration c
         return failure instanceof CompletionException ? failure.getCause() : failure;
     }
 
-    /** A call that succeeded without a response means a broken server. */
+    /**
+     * Returns the error status for a call that had no response. OK becomes INTERNAL, since it means a broken server.
+     */
     public static Status lost(Status status) {
         return status.isOk() ? Status.INTERNAL.withDescription("the server ended the call without a response") : status;
     }

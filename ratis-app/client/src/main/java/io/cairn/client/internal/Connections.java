@@ -25,14 +25,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection per endpoint, opened on first use. All calls go to the same endpoint until it fails. The first one is
- * random, so that clients spread over the peers.
+ * One connection per endpoint, opened on first use. All calls go to the same endpoint until it fails. The first
+ * endpoint is chosen at random, so that clients spread over the peers.
  */
 public final class Connections implements AutoCloseable {
     /** Time until a silent connection is probed. Servers accept pings every 5 s. */
     private static final int KEEPALIVE_SECONDS = 30;
 
-    /** gRPC alone would wait up to two minutes before it reconnects to an endpoint that was down for long. */
+    /**
+     * The minimum time between forced reconnects. By itself, gRPC would wait up to two minutes before it reconnects to
+     * an endpoint that was down for long.
+     */
     private static final Duration RECONNECT_INTERVAL = Duration.ofMillis(500);
 
     private static final String LEARNER_TEXT = "etcdserver: rpc not supported for learner";
@@ -50,9 +53,9 @@ public final class Connections implements AutoCloseable {
     /**
      * Does not connect yet.
      *
-     * @param login null for unauthenticated calls
-     * @param tls null to use TLS only for {@code https://} endpoints
-     * @param observer null if calls are not observed
+     * @param login the user's login; null for unauthenticated calls
+     * @param tls the TLS settings; null to use TLS only for {@code https://} endpoints
+     * @param observer the observer of calls; null if calls are not observed
      */
     public Connections(
             List<Endpoint> endpoints,
@@ -111,7 +114,7 @@ public final class Connections implements AutoCloseable {
         reconnect();
     }
 
-    /** Has broken connections try again now, unless they have just done so. */
+    /** Reconnects broken connections now instead of after their backoff, unless that was just tried. */
     public void reconnect() {
         long tried = triedNanos.get();
         long now = System.nanoTime();

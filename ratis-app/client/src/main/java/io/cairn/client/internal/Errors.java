@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps failed calls to {@link CairnException}. Where etcd has a well-known message, that decides; otherwise the status
- * code does.
+ * Maps failed calls to {@link CairnException}. A well-known etcd error message determines the kind; for other messages,
+ * the status code does.
  */
 public final class Errors {
     private static final String SESSION_EXPIRED_TEXT = "cairn: the session has expired";
@@ -46,7 +46,8 @@ public final class Errors {
             entry("etcdserver: permission denied", Kind.PERMISSION_DENIED),
             // grpc-java can report a broken connection this way, with code UNKNOWN.
             entry("channel closed", Kind.UNAVAILABLE),
-            // With code CANCELLED, although it is the server that ended the call, as a stopping peer may.
+            // This arrives with code CANCELLED, although it is the server that ended the call, as a stopping peer may
+            // do.
             entry("RST_STREAM closed stream. HTTP/2 error code: CANCEL", Kind.UNAVAILABLE));
 
     private static final String NO_LEADER_TEXT = "etcdserver: no leader";
@@ -81,7 +82,10 @@ public final class Errors {
         return new CairnException(kind, applied, message(status, text, sent, endpoint), status.getCause());
     }
 
-    /** For background work, which has no caller to receive an {@link IllegalStateException}. */
+    /**
+     * The exception for a closed client in background work, which has no caller to receive an
+     * {@link IllegalStateException}.
+     */
     public static CairnException closed(@Nullable Throwable cause) {
         String text = cause == null ? null : cause.getMessage();
         return new CairnException(Kind.CANCELLED, Applied.NO, text == null ? "the client is closed" : text, cause);
@@ -128,10 +132,10 @@ public final class Errors {
                     REJECTED,
                     MACHINE_FAILED,
                     TOO_LARGE -> true;
-            // "leader changed" can come after the write was sent to others, "no leader" only before.
+            // "leader changed" can occur after the write was sent to other peers, but "no leader" only before.
             case NO_LEADER -> text.equals(NO_LEADER_TEXT);
             case OVERLOADED, RESPONSE_LOST -> BY_TEXT.containsKey(text);
-            // Not NO_SPACE: the write that crosses the quota is applied and still gets this error.
+            // NO_SPACE is not definite: the write that crosses the quota is applied and still gets this error.
             case NO_SPACE, UNAVAILABLE, TIMEOUT, CORRUPT, CANCELLED, INTERNAL -> false;
         };
     }
@@ -141,7 +145,10 @@ public final class Errors {
         return kind == Kind.WRONG_POSITION || kind == Kind.REJECTED || kind == Kind.MACHINE_FAILED;
     }
 
-    /** Go and Java servers word this differently. A limit of 2147483647 is the client's own. */
+    /**
+     * Whether the error says that a request exceeded the server's message size limit, which Go and Java servers word
+     * differently. A limit of 2147483647 is the client's own.
+     */
     private static boolean exceedsMessageLimit(String text) {
         return text.contains("larger than max") || text.matches(".*exceeds maximum size (?!2147483647\\b).*");
     }

@@ -26,7 +26,7 @@ public final class Failover<Q, A> {
     /** Minimum time for the last attempt. If the deadline cut it short, "not applied" would become "unknown". */
     private static final Duration LAST_ATTEMPT = Duration.ofMillis(500);
 
-    /** Limits {@link #LAST_ATTEMPT} to this fraction of a short request timeout. */
+    /** Limits {@link #LAST_ATTEMPT} to the request timeout divided by this number, for short timeouts. */
     private static final int LAST_ATTEMPT_DIVISOR = 4;
 
     /** Runs tasks on the timer thread, as in {@code Watch}. */
@@ -35,11 +35,11 @@ public final class Failover<Q, A> {
 
     /** The effect of a duplicate request. */
     public enum Effect {
-        /** Nothing that the caller cares about. */
+        /** A duplicate has no effect that matters to the caller. */
         NONE,
-        /** It would be applied again. */
+        /** A duplicate would be applied again. */
         EACH_TIME,
-        /** The cluster would deduplicate it. */
+        /** The cluster would recognize a duplicate and apply the request only once. */
         ONCE
     }
 
@@ -120,9 +120,9 @@ public final class Failover<Q, A> {
         int untried = endpoints - attempts.get() % endpoints;
         long most = untried == 1 ? left : left / 3 * 2;
         return switch (effect) {
-            // A query that never ends must time out at its peer, or it would occupy a thread on each of them.
+            // A query that never ends must time out at its peer, or it would occupy a thread on every peer.
             case NONE -> method.equals(MachineGrpc.getQueryMethod()) ? most : left / untried;
-            // A retry also goes through the log, so on a slow cluster it is no faster than the first attempt.
+            // A retry also goes through the Raft log, so on a slow cluster it is no faster than the first attempt.
             case ONCE -> most;
             case EACH_TIME -> left;
         };
@@ -144,7 +144,7 @@ public final class Failover<Q, A> {
         CairnException failure = connections.failureAt(position, status, attempt.sent(), effect != Effect.NONE);
         if (failure.kind() == CairnException.Kind.NO_SPACE
                 && method.getFullMethodName().startsWith("cairn.")) {
-            // Only etcd applies the write that crosses the quota.
+            // Only the RPCs of etcd's API apply the write that crosses the quota; Cairn's own RPCs do not.
             failure = Errors.with(failure, Applied.NO);
         }
         boolean settled = effect == Effect.ONCE && Errors.isRemembered(failure.kind());
@@ -167,7 +167,9 @@ public final class Failover<Q, A> {
         return safe && failure.isTransient() && !outOfTime();
     }
 
-    /** Also true if no endpoint could be reached within the connect timeout. */
+    /**
+     * Whether too little time is left for another attempt, or no endpoint could be reached within the connect timeout.
+     */
     private boolean outOfTime() {
         long now = System.nanoTime();
         boolean roundDone = attempts.get() % connections.endpoints().size() == 0;

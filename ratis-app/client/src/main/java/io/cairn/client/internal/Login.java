@@ -144,7 +144,7 @@ public final class Login implements ClientInterceptor {
             token.whenComplete((text, failure) -> {
                 if (failure != null) {
                     Status status = Status.fromThrowable(failure);
-                    // gRPC would treat this code as a bug in the call credentials.
+                    // gRPC would treat the code INVALID_ARGUMENT as a bug in the call credentials.
                     boolean badCredentials = status.getCode() == Status.Code.INVALID_ARGUMENT;
                     to.fail(badCredentials ? Status.UNAUTHENTICATED.withDescription(status.getDescription()) : status);
                     return;

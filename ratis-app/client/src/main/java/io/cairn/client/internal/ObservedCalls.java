@@ -22,7 +22,10 @@ record ObservedCalls(CallObserver observer) implements ClientInterceptor {
         return method.getType() == MethodType.UNARY ? new Observed<>(call, name(method)) : call;
     }
 
-    /** Without the package: {@code etcdserverpb.KV/Put} is {@code KV/Put}, and so is a put in a session. */
+    /**
+     * The method's name without its package: {@code etcdserverpb.KV/Put} is {@code KV/Put}, and so is a put in a
+     * session.
+     */
     private static String name(MethodDescriptor<?, ?> method) {
         if (SessionGrpc.SERVICE_NAME.equals(method.getServiceName()) && method != SessionGrpc.getOpenMethod()) {
             return "KV/" + method.getBareMethodName();
@@ -50,7 +53,8 @@ record ObservedCalls(CallObserver observer) implements ClientInterceptor {
                             try {
                                 observer.ended(method, status.getCode().name(), took);
                             } finally {
-                                // Even if the observer throws, or the caller would hang.
+                                // The listener must be notified even if the observer throws; otherwise the caller would
+                                // hang.
                                 super.onClose(status, trailers);
                             }
                         }

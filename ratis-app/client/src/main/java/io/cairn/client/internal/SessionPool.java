@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The sessions of a client that have no write in flight. {@link CallQueue} bounds their number. Thread-safe. */
 public final class SessionPool {
-    /** A cluster without sessions may be in a rolling upgrade. etcd never supports them, but the probe is cheap. */
+    /**
+     * How often to probe a cluster without sessions, which may gain them in a rolling upgrade. etcd never supports
+     * sessions, but the probe is cheap.
+     */
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
 
     private static final Metadata.Key<String> REQUEST_ID =
@@ -70,14 +73,17 @@ public final class SessionPool {
                 opened -> new Session(opened.getSession(), 1));
     }
 
-    /** Safe whatever the write's outcome: the cluster ignores duplicates that arrive after the next write. */
+    /**
+     * Returns a session to the pool. This is safe whatever the write's outcome: the cluster ignores duplicates that
+     * arrive after the next write.
+     */
     public void release(Session used) {
         idle.addFirst(new Session(used.id(), used.sequence() + 1));
     }
 
     /**
      * Writes that are sent one at a time and must not overtake each other. After a failure the next write uses the same
-     * session, so the cluster ignores a copy of the failed one that arrives after it.
+     * session, so the cluster ignores a copy of the failed write that arrives after the next write.
      */
     public final class Series {
         private volatile @Nullable Session kept;

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The state of a replica, and the callers that wait for it to reach a position. Thread-safe. */
 final class HeapState<S extends MemoryState> {
-    /** Longer than an election, and than loading a snapshot of some hundred megabytes. */
+    /**
+     * How long a caller waits for a replica that makes no progress. It is longer than an election, and longer than
+     * loading a snapshot of a few hundred megabytes.
+     */
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
     private final String name;
@@ -30,7 +33,10 @@ final class HeapState<S extends MemoryState> {
     /** For each submit in progress, oldest first, the position of the state when it began. */
     private final Queue<Long> submits = new ArrayDeque<>();
 
-    /** A command can be applied before its append has returned its position, so all results are kept that might be awaited. */
+    /**
+     * A command can be applied before its append has returned its position, so this map keeps, by position, every
+     * result that a submit might wait for.
+     */
     private final NavigableMap<Long, Supplier<Bytes>> results = new TreeMap<>();
 
     private final AtomicReference<@Nullable Throwable> stopReason = new AtomicReference<>();
@@ -64,7 +70,7 @@ final class HeapState<S extends MemoryState> {
                 throw refusal;
             };
         } catch (Error e) {
-            // Before the lock is released, so that nobody reads or saves half a change.
+            // Stop before the lock is released, so that no thread reads or saves a partly applied change.
             stop(e);
             throw e;
         }
@@ -74,7 +80,7 @@ final class HeapState<S extends MemoryState> {
         change(() -> current = restored);
     }
 
-    /** Runs the function while nothing is applied. */
+    /** Runs the function while no command is being applied. */
     <R> R inspect(Function<StateAt<S>, R> function) {
         return locked(() -> {
             checkRunning();
@@ -140,7 +146,10 @@ final class HeapState<S extends MemoryState> {
         }
     }
 
-    /** Fails all new calls. The first reason counts. Takes no lock, which the application's code may hold for ever. */
+    /**
+     * Fails all new calls. Only the first reason is kept. Does not take the lock, because the application's code may
+     * hold it forever.
+     */
     void stop(Throwable reason) {
         stopReason.compareAndSet(null, reason);
     }

@@ -18,8 +18,9 @@ import java.util.function.Supplier;
  * Keeps an object on the heap up to date with a log, every record of which is a command. Any number of processes may each
  * have a replica of the same log, if they can load each other's snapshots. Thread-safe.
  *
- * <p>Replicas store snapshots in the logs {@code NAME/snapshot-0} and {@code NAME/snapshot-1} and trim the commands behind
- * them. Nobody else may write to those two, trim the commands, or give them a retention.
+ * <p>Replicas store snapshots in the logs {@code NAME/snapshot-0} and {@code NAME/snapshot-1} and trim the commands
+ * that the snapshots cover. No other client may write to the snapshot logs, trim the log of commands, or set a
+ * retention on any of these logs.
  *
  * <pre>{@code
  * try (LogReplica<Seats> seats = LogReplica.open(client, "seats", Seats::new)) {
@@ -31,10 +32,10 @@ import java.util.function.Supplier;
 public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     private static final Logger LOG = System.getLogger(LogReplica.class.getName());
 
-    /** Between attempts to start over: short compared with an election, long compared with a call. */
+    /** The delay between attempts to reload the state: short compared with an election, long compared with a call. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** Bounded because application code may ignore interrupts. */
+    /** How long closing waits for the follower thread. Bounded because application code may ignore interrupts. */
     private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
 
     private final String name;
@@ -58,9 +59,9 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
      * Loads the newest snapshot, applies the commands after it, and returns. Close the replica before its client.
      *
      * @param name the name of the log; at most 244 bytes
-     * @param empty creates the state before the first command, a new object each time
-     * @throws CairnException if the logs cannot be read; FAILED_PRECONDITION if commands are trimmed that no usable
-     *     snapshot covers
+     * @param empty a factory for the state before the first command; must return a new object each time
+     * @throws CairnException if the logs cannot be read; FAILED_PRECONDITION if commands have been trimmed and no
+     *     usable snapshot covers them
      */
     public static <S extends MemoryState> LogReplica<S> open(CairnClient client, String name, Supplier<S> empty) {
         return open(client, name, empty, SnapshotRule.DEFAULT);
@@ -83,7 +84,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     /**
      * Appends a command, exactly once as {@link Log#append(Bytes)} does, and waits until this replica has applied it.
      *
-     * @return what {@link MemoryState#apply} returned; what it threw is thrown here
+     * @return the result of {@link MemoryState#apply}; an exception that it throws is rethrown here
      * @throws CairnException if the append failed. With {@link CairnException.Applied#YES}, the command is in the log but
      *     its result is unknown: RESPONSE_LOST if this replica skipped it by loading a snapshot, otherwise as for {@link
      *     #read}.
@@ -99,11 +100,11 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     }
 
     /**
-     * Runs a query on a state that includes every command acknowledged before this call. Commands and other reads wait
-     * meanwhile, without a timeout. The query must neither change the state nor return a mutable part of it.
+     * Runs a query on a state that includes every command acknowledged before this call. While the query runs, commands
+     * and other reads wait without a timeout. The query must neither change the state nor return a mutable part of it.
      *
-     * @throws CairnException if the cluster cannot tell where the log ends; TIMEOUT if the replica is behind and applies
-     *     nothing for 30 s; CANCELLED if it stops meanwhile
+     * @throws CairnException if the cluster cannot tell where the log ends; TIMEOUT if the replica is behind and
+     *     applies nothing for 30 s; CANCELLED if the replica stops during the call
      * @throws IllegalStateException if the replica is closed or has stopped, with the reason as cause, or if called from
      *     a query or from {@link MemoryState#apply}
      */
@@ -135,7 +136,10 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
         }
     }
 
-    /** Returns once closed, or when the log does not continue the state: it was trimmed, or the cluster was restored. */
+    /**
+     * Applies commands until the replica is closed or the log no longer continues from the state, because the log was
+     * trimmed or the cluster was restored.
+     */
     private void follow() throws InterruptedException {
         try (Log.Follower records = commands.follow(local.position() + 1)) {
             while (!closed) {
@@ -165,7 +169,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
         }
     }
 
-    /** Gives a snapshot in progress 10 s to finish, and stops following. Calls that wait fail as CANCELLED. */
+    /** Gives a snapshot in progress 10 s to finish, and stops following. Waiting calls fail with CANCELLED. */
     @Override
     public void close() {
         writer.close();

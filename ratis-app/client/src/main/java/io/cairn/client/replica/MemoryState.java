@@ -12,8 +12,8 @@ import java.io.IOException;
  */
 public interface MemoryState {
     /**
-     * Applies the next command. All replicas must make the same change, so use nothing but the entry and this object: no
-     * clock, random numbers or I/O.
+     * Applies the next command. All replicas must make the same change, so use nothing but the command and this object:
+     * no clock, random numbers or I/O.
      *
      * <p>To refuse a command, throw a {@link RuntimeException} before changing anything, since changes are not undone. An
      * {@link Error} stops the replica.
@@ -22,9 +22,9 @@ public interface MemoryState {
      */
     Bytes apply(LogRecord command);
 
-    /** Writes the whole state, to memory. Commands and reads wait meanwhile. */
+    /** Writes the whole state to the stream, which is buffered in memory. Commands and reads wait meanwhile. */
     void save(DataOutputStream out) throws IOException;
 
-    /** Reads all that {@link #save} wrote into this object, which is new. */
+    /** Restores this newly created object from a saved state. Must read everything that {@link #save} wrote. */
     void load(DataInputStream in) throws IOException;
 }

@@ -18,7 +18,10 @@ import java.util.zip.CRC32C;
 
 /** What {@link MemoryState#save} wrote, in pieces that each fit into a record. */
 record SavedState(Seal seal, List<Bytes> pieces) {
-    /** Well below the default limit of a request, and short enough not to hold up other clients' writes. */
+    /**
+     * The maximum size of a piece: well below the default request size limit, and small enough not to hold up other
+     * clients' writes.
+     */
     static final int PIECE_BYTES = 256 << 10;
 
     /**
@@ -27,7 +30,7 @@ record SavedState(Seal seal, List<Bytes> pieces) {
      * @param position the position of the last command that the state includes
      * @param time the time of that command
      * @param bytes sum of the lengths of the pieces
-     * @param checksum their CRC32C
+     * @param checksum the CRC-32C of the pieces
      */
     record Seal(long position, Instant time, long bytes, long checksum) {
         private static final Bytes FORMAT = Bytes.utf8("cairn snapshot 1");
@@ -40,7 +43,7 @@ record SavedState(Seal seal, List<Bytes> pieces) {
                     position, time, pieces.stream().mapToLong(Bytes::length).sum(), checksum.getValue());
         }
 
-        /** Empty for any other record. */
+        /** Decodes a seal; returns empty if the record is not a seal. */
         static Optional<Seal> decode(Bytes record) {
             if (record.length() != LENGTH || !record.startsWith(FORMAT)) {
                 return Optional.empty();
@@ -56,7 +59,7 @@ record SavedState(Seal seal, List<Bytes> pieces) {
         }
     }
 
-    /** The result has at least one piece. */
+    /** Saves the state. The result has at least one piece. */
     static SavedState of(StateAt<?> current) {
         Pieces pieces = new Pieces();
         try {

@@ -15,10 +15,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A log that holds at most one snapshot, as it was at one moment: the pieces of a {@link SavedState}, then its seal.
+ * A point-in-time view of a log that holds at most one snapshot: the pieces of a {@link SavedState}, followed by its
+ * seal.
  *
- * @param written when its last record was appended
- * @param seal empty unless it ends with one
+ * @param written when the log's last record was appended
+ * @param seal the snapshot's seal; empty unless the log's last record is a seal
  */
 record SnapshotLog(CairnClient client, String name, long first, long next, Instant written, Optional<Seal> seal) {
     static SnapshotLog survey(CairnClient client, String name) {
@@ -34,7 +35,7 @@ record SnapshotLog(CairnClient client, String name, long first, long next, Insta
                 last.map(LogRecord::value).flatMap(Seal::decode));
     }
 
-    /** Empty if the log does not have this position. */
+    /** Reads the record at a position; returns empty if the log has no such record. */
     static Optional<LogRecord> entry(Log log, long position) {
         return entries(log, position, 1).stream().findFirst();
     }
@@ -50,12 +51,12 @@ record SnapshotLog(CairnClient client, String name, long first, long next, Insta
         }
     }
 
-    /** Of the last command in the snapshot; 0 if there is none. */
+    /** The position of the last command in the snapshot; 0 if there is no snapshot. */
     long position() {
         return seal.map(Seal::position).orElse(0L);
     }
 
-    /** Empty if the snapshot is unfinished, damaged, or has been replaced. */
+    /** Reads the snapshot; returns empty if it is unfinished, damaged, or has been replaced. */
     Optional<SavedState> download() {
         return seal.map(found -> new SavedState(found, pieces())).filter(SavedState::matchesSeal);
     }
@@ -67,10 +68,11 @@ record SnapshotLog(CairnClient client, String name, long first, long next, Insta
     }
 
     /**
-     * Replaces the content. Every append expects its position, so a second writer needs no lock to keep out the first.
+     * Replaces the log's content. Every append states its expected position, so concurrent writers exclude each other
+     * without a lock.
      *
-     * @param withSeal commits together with the seal
-     * @throws CairnException WRONG_POSITION if somebody else has appended since the survey
+     * @param withSeal an operation to commit atomically with the seal
+     * @throws CairnException WRONG_POSITION if another writer has appended since this view was taken
      */
     void overwrite(SavedState saved, Op withSeal) {
         long position = next;

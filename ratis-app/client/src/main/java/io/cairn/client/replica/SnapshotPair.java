@@ -17,14 +17,17 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The snapshots of a log of commands, in two logs that are overwritten in turns. The newest intact snapshot is never
- * overwritten, and commands are trimmed only behind the older one. So a writer may die at any point, and leaves
- * nothing that the next one does not remove. Thread-safe.
+ * The snapshots of a log of commands, in two logs that are overwritten alternately. The newest intact snapshot is never
+ * overwritten, and commands are trimmed only up to the older snapshot. So a writer may crash at any point, and the next
+ * writer removes whatever it left behind. Thread-safe.
  */
 final class SnapshotPair<S extends MemoryState> {
     private static final Logger LOG = System.getLogger(LogReplica.class.getName());
 
-    /** Each further attempt needs other replicas to have written both logs again. */
+    /**
+     * A few attempts suffice, because a retry is needed only if other replicas have overwritten both snapshot logs in
+     * the meantime.
+     */
     private static final int RESTORE_ATTEMPTS_MAX = 5;
 
     private final CairnClient client;
@@ -39,7 +42,7 @@ final class SnapshotPair<S extends MemoryState> {
         this.empty = empty;
     }
 
-    /** Both logs, the one with the newer snapshot first. */
+    /** Returns the current state of both snapshot logs, starting with the log that has the newer snapshot. */
     List<SnapshotLog> survey() {
         return Stream.of("/snapshot-1", "/snapshot-0")
                 .map(suffix -> SnapshotLog.survey(client, name + suffix))
@@ -93,7 +96,10 @@ final class SnapshotPair<S extends MemoryState> {
         return saved;
     }
 
-    /** The time tells the snapshot's last command from one that got the same position after a restore of the cluster. */
+    /**
+     * Whether the log of commands still contains the snapshot's last command. The timestamp distinguishes that command
+     * from another that got the same position after a restore of the cluster.
+     */
     private boolean isContinued(Seal seal) {
         return SnapshotLog.entry(commands, seal.position())
                 .filter(command -> command.time().equals(seal.time()))
@@ -101,13 +107,13 @@ final class SnapshotPair<S extends MemoryState> {
     }
 
     /**
-     * Writes a snapshot and trims the commands behind the previous one.
+     * Writes a snapshot and trims the commands that the previous snapshot covers.
      *
      * @param logs a {@link #survey} from before the state was saved
-     * @throws CairnException WRONG_POSITION if another writer got in the way
+     * @throws CairnException WRONG_POSITION if another replica wrote a snapshot concurrently
      */
     void write(List<SnapshotLog> logs, SavedState saved) {
-        // A mistake in save or load must show while the commands are still there.
+        // Load the state once, so that a bug in save or load shows up before the commands are trimmed.
         saved.loadInto(empty.get());
         Optional<SnapshotLog> kept =
                 logs.stream().filter(log -> intact(log).isPresent()).findFirst();

@@ -8,21 +8,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When a snapshot is due. It costs no more to write than the commands that it replaces.
+ * Decides when a snapshot is due, so that a snapshot costs no more to write than the commands that it replaces.
  *
- * @param bytesMin the least size of commands between two snapshots, however small the state is
- * @param quiet time since the last write to a snapshot log. A replica may lag this long without starting over, and a
- *     writer may pause this long before another takes over.
+ * @param bytesMin the minimum total size of the commands between two snapshots, however small the state is
+ * @param quiet the minimum time since the last write to a snapshot log. A replica may lag this long without starting
+ *     over, and a writer may pause this long before another writer takes over.
  */
 record SnapshotRule(long bytesMin, Duration quiet) {
-    /** 1 MiB is replayed in a moment, and 10 s are more than the default timeout of a write. */
+    /** 1 MiB of commands replays quickly, and 10 s is longer than the default timeout of a write. */
     static final SnapshotRule DEFAULT = new SnapshotRule(1 << 20, Duration.ofSeconds(10));
 
-    /** What a command counts beyond its length, since even an empty one takes space and time. */
+    /**
+     * The bytes counted for each command in addition to its length, since even an empty command takes space and time.
+     */
     static final int COMMAND_OVERHEAD = 32;
 
     /**
-     * @param logs see {@link SnapshotPair#survey}
+     * @param logs the snapshot logs, from {@link SnapshotPair#survey}
      * @param now the time of the last command: the leader's clock is the only one that all replicas share
      */
     boolean isDue(Log.Info commands, List<SnapshotLog> logs, Instant now) {

@@ -17,10 +17,13 @@ import java.util.concurrent.atomic.AtomicLong;
 final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
     private static final Logger LOG = System.getLogger(LogReplica.class.getName());
 
-    /** Per quiet period of the rule, at most. */
+    /** The maximum number of checks for a due snapshot per quiet period of the rule. */
     private static final int CHECKS = 10;
 
-    /** Otherwise a program that runs only briefly would begin a snapshot each time, and never finish one. */
+    /**
+     * How long closing waits for a snapshot in progress. Without this wait, a program that runs only briefly would
+     * begin a snapshot each time, and never finish one.
+     */
     private static final Duration FINISH_TIMEOUT = Duration.ofSeconds(10);
 
     private final String name;
@@ -30,7 +33,9 @@ final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
     private final SnapshotRule rule;
     private final ScheduledExecutorService thread;
 
-    /** Bytes applied since the last check. While they are few, the cluster is not asked. */
+    /**
+     * Bytes applied since the last check. While this is below the rule's minimum, a check does not contact the cluster.
+     */
     private final AtomicLong unchecked = new AtomicLong();
 
     SnapshotWriter(String name, Log commands, HeapState<S> local, SnapshotPair<S> snapshots, SnapshotRule rule) {
@@ -74,7 +79,7 @@ final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
         }
     }
 
-    /** Synchronized so that it cannot shut the thread down halfway through {@link #start}. */
+    /** Logs a failure. Synchronized so that this method cannot shut the thread down halfway through {@link #start}. */
     private synchronized void report(Throwable failure) {
         Kind kind = failure instanceof CairnException known ? known.kind() : Kind.INTERNAL;
         switch (kind) {

@@ -19,7 +19,7 @@ public final class DaemonThreads {
         of(name, task).start();
     }
 
-    /** For pools; all of its threads have the same name. */
+    /** Returns a factory for thread pools that gives all its threads the same name. */
     public static ThreadFactory named(String name) {
         return task -> of(name, task);
     }

@@ -6,10 +6,12 @@ import java.util.concurrent.Future;
 
 /** Runs tasks one at a time, now or later. Thread-safe. Once it is closed, new tasks are dropped. */
 public interface Scheduler extends Executor, AutoCloseable {
-    /** Runs a task once after the delay, unless the result is cancelled first. */
+    /** Runs a task once after the delay, unless the returned future is cancelled first. */
     Future<?> schedule(Duration delay, Runnable task);
 
-    /** Runs a task after each period, counted from the end of its previous run, until the result is cancelled. */
+    /**
+     * Runs a task after each period, counted from the end of its previous run, until the returned future is cancelled.
+     */
     Future<?> every(Duration period, Runnable task);
 
     /** Drops the pending tasks and interrupts the running one. Does not wait for it. */

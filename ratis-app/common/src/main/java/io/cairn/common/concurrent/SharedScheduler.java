@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class SharedScheduler {
 
-    /** The thread ends when it has had no tasks for this long, so that closed peers leave nothing in their host program. */
+    /**
+     * The thread ends when it has had no tasks for this long, so that closed peers leave no thread behind in the
+     * embedding program.
+     */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(1);
 
     private static final ScheduledThreadPoolExecutor THREAD = thread();
@@ -28,7 +31,10 @@ public final class SharedScheduler {
         return thread;
     }
 
-    /** Runs a task after each period until the result is cancelled. An exception is logged and does not end the schedule. */
+    /**
+     * Runs a task after each period until the returned future is cancelled. An exception is logged and does not end the
+     * schedule.
+     */
     public static Future<?> every(Duration period, Runnable task) {
         return THREAD.scheduleWithFixedDelay(
                 () -> ThreadScheduler.run(task), period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);

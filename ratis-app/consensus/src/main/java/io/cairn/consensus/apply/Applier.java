@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class Applier implements CommitListener {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
-    /** @param committed the log's commit index */
+    /** @param committed the Raft log's commit index */
     public record Listeners(OwnBatches own, Installs installs, Consensus.Listener entries, LongSupplier committed) {}
 
     private final ReplicatedState store;
@@ -37,7 +37,7 @@ public final class Applier implements CommitListener {
 
     private volatile boolean stopping;
 
-    /** @param identity identifies this process's own batches */
+    /** @param identity the identity by which this process recognizes its own batches */
     public Applier(
             ReplicatedState store,
             OwnIdentity identity,
@@ -88,7 +88,7 @@ public final class Applier implements CommitListener {
         meter.applied(bytes, more(entryId));
     }
 
-    /** Whether there is more to apply already. */
+    /** Whether a later entry is already committed. */
     private boolean more(EntryId entryId) {
         return listeners.committed().getAsLong() > entryId.index();
     }
@@ -115,7 +115,7 @@ public final class Applier implements CommitListener {
         publish(entryId);
         meter.skipped(more(entryId));
         listeners.entries().leadershipChanged();
-        // Ids are never reused, so a removed member cannot reappear later in the log.
+        // Ids are never reused, so a removed member cannot reappear later in the Raft log.
         if (wasMember && store.cluster().dedupEntry(identity.id()) == null) {
             removed();
         }
@@ -165,7 +165,10 @@ public final class Applier implements CommitListener {
         progress.publish();
     }
 
-    /** The log has a batch of a later start than this one, or of another process with this start's number. */
+    /**
+     * Stops this peer if the Raft log has a batch from a later incarnation of this member, or from another process with
+     * the same incarnation.
+     */
     private void requireOwn(long incarnation, long nonce) {
         if (identity.isContradictedBy(incarnation, nonce)) {
             String message =
@@ -183,7 +186,7 @@ public final class Applier implements CommitListener {
         listeners.entries().leadershipChanged();
     }
 
-    /** This peer has learned that it was removed from the cluster: the process must stop. Any thread. */
+    /** Stops the process because this peer was removed from the cluster. May be called on any thread. */
     public void removed() {
         if (!stopping) {
             RemovedException cause = new RemovedException();
@@ -198,16 +201,20 @@ public final class Applier implements CommitListener {
         }
     }
 
-    /** Supplies snapshots from other peers when the required log entries have been purged. */
+    /** Supplies snapshots from other peers when the required Raft log entries have been purged. */
     public interface Installs {
 
         /**
-         * Fetches and verifies a snapshot that a log starting at {@code first} can continue from; null if the leader
-         * has none and needs none. Thread-safe; must not block. The caller cancels by failing the future.
+         * Fetches and verifies a snapshot that a Raft log starting at {@code first} can continue from; null if the
+         * leader has no snapshot and none is needed. Thread-safe; must not block. The caller cancels by failing the
+         * future.
          */
         CompletableFuture<@Nullable EntryId> fetch(long leader, EntryId first, Configuration members);
 
-        /** Takes on the snapshot of the last fetch, and restarts the {@link ApplyProgress}. The log must be closed. Blocks. */
+        /**
+         * Installs the most recently fetched snapshot, and restarts the {@link ApplyProgress}. The Raft log must be
+         * closed. Blocks.
+         */
         void install() throws IOException;
     }
 
@@ -216,7 +223,10 @@ public final class Applier implements CommitListener {
         /** One of this peer's own batches was delivered. */
         void applied(Batch batch, BatchResult applied);
 
-        /** An entry of this term was applied: copies appended in lower terms and not seen by now are lost. */
+        /**
+         * An entry of this term was applied: copies of batches that were appended in lower terms and have not been
+         * applied by now are lost.
+         */
         void reachedTerm(long term);
 
         /** A snapshot install skipped entries; the row shows which of this peer's batches it covers. */

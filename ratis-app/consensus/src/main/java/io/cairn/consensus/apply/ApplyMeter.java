@@ -66,7 +66,7 @@ public final class ApplyMeter {
         waitingSince = more ? clock.nanoTime() : NO_WORK;
     }
 
-    /** Discards the open gap because the log skips the pending entries. */
+    /** Discards the open gap because the Raft log skips the pending entries. */
     void forget() {
         waitingSince = NO_WORK;
     }
@@ -81,7 +81,7 @@ public final class ApplyMeter {
         return bytes.getAcquire();
     }
 
-    /** Starts counting gaps, including the open one. Supports only one caller. */
+    /** Starts counting gaps, including the gap that is currently open. Supports only one caller. */
     public void countGaps() {
         counting = new GapCount();
     }
@@ -95,7 +95,8 @@ public final class ApplyMeter {
         if (counted == null) {
             throw new IllegalStateException("gaps are not being counted");
         }
-        // Read after counting stops, so no gap is missed; one that closes right now may be counted twice.
+        // This is read after counting stops, so that no gap is missed; a gap that closes right now may be counted
+        // twice.
         long since = waitingSince;
         if (since != NO_WORK && now - since > 0) {
             counted.add(now - since);

@@ -4,7 +4,10 @@ import io.cairn.consensus.raft.AppliedIndex;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.model.EntryId;
 
-/** How far the log has been applied, and how far it may be purged. The {@link Applier} writes it; any thread reads it. */
+/**
+ * How far the Raft log has been applied, and how far it may be purged. The {@link Applier} writes it; any thread reads
+ * it.
+ */
 public final class ApplyProgress {
     private final ReplicatedState store;
     private final ApplyMeter meter;
@@ -19,7 +22,7 @@ public final class ApplyProgress {
     private volatile EntryId reportedPurgeLimit;
     private volatile long lastChange;
 
-    /** @param from the position to replay from: that of the snapshot last reported to the log */
+    /** @param from the entry to replay from: the last entry of the snapshot last reported to the Raft log */
     public ApplyProgress(ReplicatedState store, EntryId from, ApplyMeter meter) {
         this.store = store;
         this.meter = meter;
@@ -31,7 +34,7 @@ public final class ApplyProgress {
         publish();
     }
 
-    /** The last entry that the log delivered. */
+    /** The last entry that the Raft log delivered. */
     public EntryId delivered() {
         return delivered;
     }
@@ -50,14 +53,17 @@ public final class ApplyProgress {
     }
 
     /**
-     * The position that a snapshot started now may include: both delivered by the log and present in the store's files.
-     * After an install or restart, the files are ahead of the log. Thread-safe.
+     * The last entry that a snapshot started now may include: both delivered by the Raft log and present in the store's
+     * files. After an install or restart, the files are ahead of the Raft log. Thread-safe.
      */
     public EntryId lastIncluded() {
         return lastIncluded;
     }
 
-    /** Raises the purge limit to a finished snapshot's position for the log's next query. Thread-safe. */
+    /**
+     * Raises the purge limit to the last entry of a finished snapshot. The Raft log sees the limit at its next query.
+     * Thread-safe.
+     */
     public synchronized void allowPurge(EntryId lastIncluded) {
         if (lastIncluded.index() > purgeLimit.index()) {
             purgeLimit = lastIncluded;
@@ -72,26 +78,26 @@ public final class ApplyProgress {
         return delivered.term() == term ? termBefore : 0;
     }
 
-    /** The purge limit last reported to the log; never decreases. */
+    /** The purge limit last reported to the Raft log; never decreases. */
     public EntryId reported() {
         return reportedPurgeLimit;
     }
 
-    /** Hands the purge limit to the log. */
+    /** Hands the purge limit to the Raft log. */
     public synchronized EntryId report() {
         reportedPurgeLimit = purgeLimit;
         return reportedPurgeLimit;
     }
 
-    /** Starts from a snapshot instead of the empty store. Call before the log exists. */
+    /** Starts from a snapshot instead of the empty store. Call before the Raft log exists. */
     public void startFrom(EntryId snapshot) {
         installed(snapshot);
         publish();
     }
 
-    /** The log is closed, and will deliver the entries after this snapshot. */
+    /** Records a snapshot install. The Raft log is closed, and will next deliver the entries after the snapshot. */
     public synchronized void installed(EntryId snapshot) {
-        // First, so that no reader of the log takes the skipped entries for delivered ones.
+        // This is set first, so that no reader of the Raft log mistakes the skipped entries for delivered entries.
         reportedPurgeLimit = snapshot;
         delivered = snapshot;
         lastIncluded = snapshot;

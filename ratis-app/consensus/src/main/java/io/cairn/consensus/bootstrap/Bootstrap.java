@@ -101,7 +101,7 @@ public final class Bootstrap {
         Map<String, String> members = new LinkedHashMap<>();
         options.cluster().members().forEach((name, address) -> members.put(name, address.hostPort()));
         if (members.size() == 1 && options.address().open()) {
-            // If this peer was the first of a cluster that has grown since, the others call it within this time.
+            // If this peer founded a cluster that has since grown, the other members will call it within this time.
             clock.sleep(options.electionTimeout());
         }
         while (true) {

@@ -11,11 +11,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The members of an existing cluster that have called this peer by its name. The flags of a cluster's first peer name
- * nobody else, so after the loss of its disk only these calls keep it from leading a second, empty cluster. Thread-safe.
+ * The members of an existing cluster that have called this peer by its name. The flags of a cluster's first peer list
+ * no other member, so if that peer loses its disk, only these calls keep it from leading a second, empty cluster.
+ * Thread-safe.
  */
 final class Callers {
-    /** Far more than a cluster has members. */
+    /** The maximum number of callers to remember; far more than any cluster has members. */
     private static final int CALLERS_MAX = 32;
 
     private final DataDirectory directory;
@@ -24,7 +25,7 @@ final class Callers {
     private final FailStop failStop;
     private final Map<String, String> addresses = new ConcurrentHashMap<>();
 
-    /** @param address this peer's advertised one */
+    /** @param address this peer's advertised address */
     Callers(DataDirectory directory, HostPort address, RaftState raft, FailStop failStop) {
         this.directory = directory;
         this.address = address;
@@ -32,12 +33,12 @@ final class Callers {
         this.failStop = failStop;
     }
 
-    /** The host:port of each that called while this directory had no cluster, by name. */
+    /** The host:port of each member that called while this directory had no cluster, by name. */
     Map<String, String> addresses() {
         return Map.copyOf(addresses);
     }
 
-    /** @param hello has this peer's cluster token */
+    /** @param hello a request whose cluster token matches this peer's */
     void calledBy(HelloRequest hello) {
         Identity identity = directory.identity();
         if (hello.getClusterId() == identity.clusterId()
@@ -52,7 +53,10 @@ final class Callers {
         }
     }
 
-    /** A cluster that was restored, or has grown, is one that an operator wanted. Its predecessor must not stop it. */
+    /**
+     * Whether this peer founded an empty cluster and is still its only member. A cluster that was restored or has grown
+     * was intended by an operator, so calls from the previous cluster must not stop it.
+     */
     private boolean hasFoundedAlone(Identity identity) {
         return identity.founders().size() == 1
                 && raft.configuration().memberIds().equals(List.of(identity.id()))

@@ -10,10 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A log that was validated before Ratis reads it. Ratis would reject an entry torn by a power loss without suggesting a fix,
- * and would silently drop some acknowledged entries.
+ * A Raft log that was validated before Ratis reads it. Ratis would reject an entry torn by a power loss without
+ * suggesting a fix, and would silently drop some acknowledged entries.
  *
- * @param end index of the last entry, or the index preceding an empty log; 0 if there is no log
+ * @param end index of the last entry, or the index preceding an empty Raft log; 0 if there is no Raft log
  */
 record CheckedRaftLog(RaftLogContents contents, long end) {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedRaftLog.class);
@@ -46,8 +46,9 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
     }
 
     /**
-     * False if it ends before the snapshot, or has another entry in the place of the snapshot's last: its entries were then never
-     * committed, and this peer must not pass them on when it leads (Raft, figure 13).
+     * Whether the Raft log leads up to the snapshot. False if it ends before the snapshot, or has a different entry at
+     * the snapshot's last index: its entries were then never committed, and this peer must not replicate them as the
+     * leader (Raft, figure 13).
      */
     boolean leadsTo(EntryId snapshot) {
         long term = contents.term(snapshot.index());

@@ -22,7 +22,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer's data directory, locked by this process: identity, log, store and snapshots, all on one file system.
+ * A peer's data directory, locked by this process: identity, Raft log, store and snapshots, all on one file system.
  * Identity changes are durable on return. Not thread-safe.
  */
 public final class DataDirectory implements AutoCloseable {
@@ -31,7 +31,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Harmless leftovers of an aborted first start, or files owned by the file system. */
     private static final Set<String> IGNORED_WHEN_NEW = Set.of(LOCK, "identity.tmp", "lost+found");
 
-    /** What k3s, RKE2 and Bitnami's image write into the data directory before they start the server. */
+    /** The files that k3s, RKE2 and Bitnami's image write into the data directory before they start the server. */
     private static final Set<String> INSTALLER_FILES = Set.of("config", "name", "member_id", "new_member_envs");
 
     /** Marker file: the store may be corrupt. */
@@ -40,7 +40,7 @@ public final class DataDirectory implements AutoCloseable {
     /** See {@link Outvote}. */
     private static final String OUTVOTED = "outvoted";
 
-    /** Marker file: this peer's history is not that of its cluster. Says why, and what to do. */
+    /** Marker file: this peer's history has diverged from its cluster's. The file says why, and what to do. */
     private static final String DIVERGED = "diverged";
 
     /** See {@link Provenance}. */
@@ -105,7 +105,10 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Changes nothing. Empty also if the identity is unreadable, which {@link #open} explains. */
+    /**
+     * Reads the settings stored in a directory, without changing it. Empty if the identity is missing or unreadable;
+     * {@link #open} reports the reason.
+     */
     public static Optional<PersistedSettings> persistedSettings(Path path) {
         try {
             Identity identity = new IdentityFile(path).read();
@@ -156,7 +159,8 @@ public final class DataDirectory implements AutoCloseable {
         Identity identity = read(file, path);
         if (identity.phase() == Phase.NEW
                 && !(identity.name().equals(name) && identity.token().equals(token))) {
-            // It has not voted or acknowledged anything. A mistyped name or token may be why its first start failed.
+            // This peer has not voted or acknowledged anything. A mistyped name or token may be why its first start
+            // failed.
             return fresh(name, token);
         }
         if (!identity.name().equals(name)) {
@@ -179,7 +183,10 @@ public final class DataDirectory implements AutoCloseable {
         return identity;
     }
 
-    /** Runs before anything is created in the directory, which may be another program's. */
+    /**
+     * Rejects a directory with unexpected files. Runs before anything is created in it, since it may belong to another
+     * program.
+     */
     private static void requireNoForeignFiles(Path path) throws IOException, StartRefusedException {
         List<String> others = contents(path);
         if (others.equals(List.of(RestoredStore.DIRECTORY))) {
@@ -289,7 +296,7 @@ public final class DataDirectory implements AutoCloseable {
         return Files.exists(path.resolve(SUSPECT));
     }
 
-    /** Makes the next start replace the store and the snapshots with those of the majority. */
+    /** Makes the next start replace the store and the snapshots with the majority's data. */
     void markOutvoted(Outvote outvote) throws IOException {
         outvote.write(path.resolve(OUTVOTED));
     }
@@ -299,7 +306,7 @@ public final class DataDirectory implements AutoCloseable {
         return Outvote.read(path.resolve(OUTVOTED));
     }
 
-    /** Call once the id is final, which it is after an invitation has been looked up. */
+    /** Call only once this peer's id is final, that is, after an invitation has been looked up. */
     public Provenance provenance() throws IOException {
         if (provenance == null) {
             provenance = new Provenance(path.resolve(PROVENANCE), identity.id());
@@ -318,7 +325,7 @@ public final class DataDirectory implements AutoCloseable {
         DurableFiles.sync(path);
     }
 
-    /** Where a damaged store is kept until there is a good one. */
+    /** Where a damaged store is kept until the repair is complete. */
     Path damagedStore() {
         return path.resolve(DAMAGED_STORE);
     }
@@ -331,12 +338,15 @@ public final class DataDirectory implements AutoCloseable {
         return new RestoredStore(path);
     }
 
-    /** The file with what the founders of a restored cluster agreed on. */
+    /** The file that records what the founders of a restored cluster agreed on. */
     Path founding() {
         return path.resolve(FOUNDING);
     }
 
-    /** After a crash in a founding: deletes its results if it had not taken effect, or else its input. */
+    /**
+     * Cleans up after a crash while founding a restored cluster. Deletes the partial results if the founding had not
+     * taken effect, and the restored data if it had.
+     */
     void discardInterruptedFounding() throws IOException {
         if (identity.phase() == Phase.SEEDED) {
             DurableFiles.delete(snapshots());

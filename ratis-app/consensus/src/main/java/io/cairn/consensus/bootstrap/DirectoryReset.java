@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Sets the state in a stopped peer's data directory aside, without deleting anything. It moves to a directory inside it, because the
- * directory itself may be a mount point.
+ * Sets the state in a stopped peer's data directory aside, without deleting anything. The state moves to a
+ * subdirectory, because the data directory itself may be a mount point.
  */
 public final class DirectoryReset {
     private static final String PREFIX = "before-reset-";
@@ -22,14 +22,14 @@ public final class DirectoryReset {
     /**
      * @param clusterId the id of the cluster that was seen to serve clients
      * @return the directory that now has the files
-     * @throws StartRefusedException if the directory is in use, or is not that of a member of this cluster
+     * @throws StartRefusedException if the directory is in use, or does not belong to a member of this cluster
      */
     public static Path run(Path directory, long clusterId) throws IOException, StartRefusedException {
         if (!Files.isDirectory(directory) || !isOfPeer(directory)) {
             throw new StartRefusedException(directory + " holds no data of a peer; nothing was changed");
         }
         new IdentityFile(directory).requireReleasedFormat();
-        // A lock file that root created here would keep the peer's own user out.
+        // A lock file that root created here would be inaccessible to the user that the peer runs as.
         FileChannel lock = Files.exists(directory.resolve(DataDirectory.LOCK)) ? DataDirectory.lock(directory) : null;
         try (lock) {
             requireCluster(directory, clusterId);
@@ -46,7 +46,10 @@ public final class DirectoryReset {
                                 .anyMatch(Files::isDirectory);
     }
 
-    /** Whether a reset has left no state, so that any other files in the directory were there beside a peer's. */
+    /**
+     * Whether a reset has set all state aside. Any remaining files were then already there while a peer used the
+     * directory.
+     */
     static boolean isComplete(Path directory) throws IOException {
         List<String> names = DurableFiles.names(directory);
         return names.stream().anyMatch(DirectoryReset::isSetAside)
@@ -67,7 +70,7 @@ public final class DirectoryReset {
         }
     }
 
-    /** 0 if unknown: a damaged identity is one of the reasons for a reset. */
+    /** The directory's cluster id, or 0 if unknown: a damaged identity is one of the reasons for a reset. */
     private static long clusterOf(IdentityFile file) throws IOException {
         try {
             return file.exists() ? file.read().clusterId() : 0;

@@ -3,22 +3,22 @@ package io.cairn.consensus.bootstrap;
 import java.time.Instant;
 
 /**
- * The revision at which a restored cluster begins. It must be above all that earlier clusters issued, including those
- * that left no backup, such as an earlier restore of the same one. Only the clock knows about them: a cluster that began
- * at the clock's revision never catches up with it.
+ * The revision at which a restored cluster begins. It must exceed every revision that earlier clusters issued,
+ * including clusters that left no backup, such as an earlier restore of the same backup. It is therefore derived from
+ * the clock, which advances faster than any cluster issues revisions.
  */
 final class FirstRevision {
-    /** No cluster began by the clock before. A late epoch keeps revisions short. */
+    /** No cluster derived its first revision from the clock before this date. A late epoch keeps revisions short. */
     private static final long EPOCH_MILLIS =
             Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
     /**
-     * More than a cluster sustains over its life. Revisions stay below 10^14, which Lua's and other JSON encoders print
-     * exactly, until 2057.
+     * A higher rate than any cluster sustains over its lifetime. Revisions stay below 10^14, which Lua's and other JSON
+     * encoders print exactly, until 2057.
      */
     private static final long REVISIONS_PER_MILLI = 100;
 
-    /** What etcd recommends for a restore: more than clients can have seen since a backup. */
+    /** The increment that etcd recommends for a restore: more revisions than clients can have seen since a backup. */
     private static final long BUMP_WITHOUT_CLOCK = 1_000_000_000;
 
     private FirstRevision() {}
@@ -28,7 +28,10 @@ final class FirstRevision {
         return isAhead(millis, highestRevision) ? byClock(millis) : Math.addExact(highestRevision, BUMP_WITHOUT_CLOCK);
     }
 
-    /** False if this clock is wrong, or that of an earlier restore was. */
+    /**
+     * Whether the revision derived from the clock exceeds the highest known revision. False if this clock is wrong, or
+     * the clock of an earlier restore was.
+     */
     static boolean isAhead(long millis, long highestRevision) {
         return byClock(millis) > highestRevision;
     }

@@ -16,12 +16,15 @@ import java.util.List;
 final class Founding {
     private Founding() {}
 
-    /** Equal for equal founder lists and different otherwise, so founders that disagree cannot form a cluster. */
+    /**
+     * Derives the cluster id. It is equal for equal founder lists and different otherwise, so founders that disagree
+     * cannot form a cluster.
+     */
     static long clusterId(List<InitialMember> founders, String token) {
         return clusterId(founders, token, "");
     }
 
-    /** Also covers the data that the cluster began with. */
+    /** Derives the id of a restored cluster, which also depends on the data that the cluster began with. */
     static long clusterId(RestoredCluster cluster, String token) {
         return clusterId(
                 cluster.getFoundersList(),
@@ -50,7 +53,7 @@ final class Founding {
         }
     }
 
-    /** A member id; never 0. */
+    /** Returns a random member id; never 0. */
     static long randomId() {
         return new SecureRandom().longs().filter(id -> id != 0).findFirst().orElseThrow();
     }

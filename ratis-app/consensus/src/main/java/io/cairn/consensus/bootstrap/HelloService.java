@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /**
  * Reports this peer's identity and whether it has a cluster. Reports only durable state.
  *
- * @param founders the list this peer has adopted; empty before
+ * @param founders the founder list that this peer has adopted; empty until then
  */
 record HelloService(
         DataDirectory directory,
@@ -46,7 +46,7 @@ record HelloService(
                             + "', the caller another one; correct --initial-cluster-token or --initial-cluster");
         }
         callers.calledBy(request.getHello());
-        // The member list is empty while the log is opening; callers must not mistake that for the real list.
+        // The member list is empty while the Raft log is opening; callers must not mistake that for the real list.
         boolean started = identity.phase() == Identity.Phase.STARTED
                 && !raft.configuration().current().isEmpty();
         HelloResponse.Builder hello = HelloResponse.newBuilder()
@@ -65,7 +65,10 @@ record HelloService(
         return CompletableFuture.completedFuture(PeerResponse.newBuilder().setHello(hello));
     }
 
-    /** None during joint consensus, when a member that is leaving may still be needed. */
+    /**
+     * The ids of the members in the applied configuration. Empty during joint consensus, when a member that is leaving
+     * may still be needed.
+     */
     private static List<Long> appliedMembers(Configuration applied) {
         return applied.isStable() ? applied.memberIds() : List.of();
     }
@@ -96,7 +99,7 @@ record HelloService(
                 .toList();
     }
 
-    /** Those members, and the joiner as a non-voter. */
+    /** The members that a response lists, plus the joiner as a non-voter. */
     static List<Participant> participantsWith(HelloResponse response, long id, InitialMember joiner) {
         return Stream.concat(
                         participants(response).stream(), Stream.of(new Participant(id, joiner.getPeerUrl(), false)))

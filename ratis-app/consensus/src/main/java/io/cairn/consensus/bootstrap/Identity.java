@@ -15,8 +15,8 @@ import java.util.List;
  * @param id random Raft id, never 0
  * @param name the peer name that the directory was created for
  * @param token the cluster token that the directory was created for
- * @param clusterId 0 until it has a cluster
- * @param founders the log's initial configuration, used until the store has one
+ * @param clusterId the cluster id; 0 until the directory has a cluster
+ * @param founders the Raft log's initial configuration, used until the store has a configuration
  * @param incarnation the number of starts
  * @param claim random number with which this directory claims its invitation; 0 if not invited
  */
@@ -33,17 +33,17 @@ public record Identity(
     public enum Phase {
         /** Has an id and nothing else. */
         NEW,
-        /** Has adopted a founder list; no peer relies on its log yet. */
+        /** Has adopted a founder list; no peer relies on its Raft log yet. */
         ADOPTED,
         /** Has an id and restored data, with which it waits to found a cluster. */
         SEEDED,
-        /** Like ADOPTED, with a snapshot of the restored data that the log starts after. */
+        /** Like ADOPTED, with a snapshot of the restored data that the Raft log starts after. */
         RESTORED,
         /** A non-voter until it has caught up; either invited or replacing a lost identity. */
         JOINING,
         /**
-         * Like JOINING, but its place is settled. Either the log holds this directory's claim, so that no other directory can
-         * ever use its id, or it replaces a voter.
+         * Like JOINING, but its membership is certain. Either the Raft log holds this directory's claim, so that no
+         * other directory can ever use its id, or the directory replaces a voter.
          */
         LISTED,
         /** Other peers rely on its votes and acknowledgements. */
@@ -56,12 +56,12 @@ public record Identity(
         founders = List.copyOf(founders);
     }
 
-    /** The configuration that the log starts with while the store has none. It never comes from flags. */
+    /** The configuration that the Raft log starts with while the store has none. It never comes from flags. */
     public Configuration initialConfiguration() {
         return new Configuration(founders, List.of());
     }
 
-    /** Introduces this directory to other peers, as the peer at the advertised address. */
+    /** Returns a client that introduces this directory to other peers as the peer at the advertised address. */
     public HelloClient helloClient(PeerCalls calls, HostPort advertised) {
         InitialMember self = InitialMember.newBuilder()
                 .setName(name)

@@ -119,7 +119,10 @@ final class IdentityFile {
         return Long.toHexString(crc.getValue());
     }
 
-    /** Existing files depend on this text, including the {@code toString} of {@link Participant}. */
+    /**
+     * The input of the checksum. Existing files depend on this exact text, including the {@code toString} of
+     * {@link Participant}.
+     */
     private static String text(Identity i) {
         String text = "Identity[id=" + i.id() + ", name=" + i.name() + ", token=" + i.token() + ", phase=" + i.phase()
                 + ", clusterId=" + i.clusterId() + ", founders=" + i.founders() + ", incarnation=" + i.incarnation();

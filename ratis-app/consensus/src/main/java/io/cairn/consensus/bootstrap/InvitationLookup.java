@@ -23,10 +23,10 @@ public final class InvitationLookup {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
-    /** Members that just started may not have applied the invitation yet. */
+    /** How long to wait for the invitation. Members that just started may not have applied the invitation yet. */
     private static final Duration INVITATION_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The cluster may be started by the same script at the same moment. */
+    /** How long to wait for any response. The cluster may be started by the same script at the same moment. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
 
     private final ConsensusOptions options;
@@ -34,7 +34,7 @@ public final class InvitationLookup {
     private final HelloClient hello;
     private final Clock clock;
 
-    /** @param calls uses the directory's original id */
+    /** @param calls a client that uses the directory's original id */
     public InvitationLookup(ConsensusOptions options, DataDirectory directory, PeerCalls calls, Clock clock) {
         this.options = options;
         this.directory = directory;
@@ -43,7 +43,8 @@ public final class InvitationLookup {
     }
 
     /**
-     * Blocks. No-op if the directory has a cluster, is founding one, or replaces a lost directory.
+     * Waits for the invitation and accepts it. Does nothing if the directory has a cluster, is founding one, or
+     * replaces a lost directory.
      *
      * @throws StartRefusedException if the cluster has no invitation for this peer or does not respond
      */
@@ -97,7 +98,10 @@ public final class InvitationLookup {
         }
     }
 
-    /** A response with this peer's invitation, or else that of any member or restored peer; null if there is none. */
+    /**
+     * Returns a response with this peer's invitation, or else the response of any member or restored peer; null if
+     * there is none.
+     */
     private @Nullable HelloResponse queryAll() throws IOException {
         HelloResponse some = null;
         for (HostPort other : options.cluster().members().values()) {
@@ -112,7 +116,7 @@ public final class InvitationLookup {
                     && response != null
                     && response.getClusterId() == 0
                     && Bootstrap.isRestored(response)) {
-                // It cannot found its cluster before this peer has opened its port and responded.
+                // The restored peer cannot found its cluster before this peer has opened its port and responded.
                 some = response;
             }
         }

@@ -15,7 +15,9 @@ public final class JoinProgress {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
-    /** Well above the combined time of a slow disk, an election and a restarted transfer. */
+    /**
+     * How long catch-up may stall. Well above the combined time of a slow disk, an election and a restarted transfer.
+     */
     static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(5);
 
     private final AppliedIndex applied;

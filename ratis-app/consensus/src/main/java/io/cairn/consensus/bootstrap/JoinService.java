@@ -35,7 +35,10 @@ import org.slf4j.LoggerFactory;
  * replaces the old identities with its name, provided they are dead.
  */
 public final class JoinService implements PeerService.Call {
-    /** An old identity that responded within this many election timeouts is alive: a directory was mistyped. */
+    /**
+     * An old identity that responded within this many election timeouts is alive, so the joiner was started with a
+     * mistyped data directory.
+     */
     private static final int SILENT_ELECTION_TIMEOUTS = 3;
 
     private final MemberChanges raft;
@@ -81,7 +84,8 @@ public final class JoinService implements PeerService.Call {
         List<Participant> next = join.getClaim() == 0 ? next(now, join.getMe(), vote) : withInvited(now, join, vote);
         OptionalLong lostVoter = join.getClaim() == 0 ? lostVoter(now, join.getMe()) : OptionalLong.empty();
         if (vote && lostVoter.isPresent()) {
-            // One voter changes at a time. The lost one goes first, so that the majority never depends on the joiner.
+            // One voter changes at a time. The lost voter is removed first, so that the majority never depends on the
+            // joiner.
             PeerRequest rest = request.toBuilder()
                     .setJoin(join.toBuilder().setReplacesVoter(true))
                     .build();
@@ -108,7 +112,7 @@ public final class JoinService implements PeerService.Call {
         int supported = join.getClusterVersion();
         int active = store.cluster().versions().cluster();
         if (supported < active) {
-            // A reason at which joiners of all builds give up and show the message.
+            // NOT_FOUND is used because it makes joiners of all builds give up and show the message.
             throw new PeerRefusalException(
                     Refusal.Reason.NOT_FOUND,
                     "the cluster is at version " + active + ", and this build runs only up to cluster version "
@@ -148,7 +152,7 @@ public final class JoinService implements PeerService.Call {
                         + " remove the member, add it again, and start the peer on an empty directory");
     }
 
-    /** Also false if the member was removed just as replication to it began. */
+    /** Whether the joiner has an invitation. Also false if the member was removed just as replication to it began. */
     private boolean isInvited(JoinRequest join) {
         return store.cluster().invitations().stream()
                 .anyMatch(i -> i.id() == join.getMe().getId());

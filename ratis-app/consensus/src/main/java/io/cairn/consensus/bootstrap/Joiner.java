@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The joiner's side of a join, whether invited or replacing a lost identity. The peer is added as a listener, catches
- * up and becomes a voter (after the lost identity has been removed). Every step is idempotent; a restart begins
- * again at the first.
+ * up and becomes a voter (after the lost identity has been removed). Every step is idempotent; a restart begins again
+ * at the first step.
  */
 record Joiner(
         DataDirectory directory,
@@ -52,7 +52,7 @@ record Joiner(
     /** Rejections that are not retryable. */
     private static final Set<Refusal.Reason> PERMANENT = Set.of(Refusal.Reason.TAKEN, Refusal.Reason.NOT_FOUND);
 
-    /** Accepts Raft calls only once it is certain that no other directory uses this id. */
+    /** Completes the join. Accepts Raft calls only once it is certain that no other directory uses this id. */
     void complete(InitialMember self) throws IOException, StartRefusedException, InterruptedException {
         boolean claims =
                 directory.identity().claim() != 0 && directory.identity().phase() != Identity.Phase.LISTED;
@@ -62,7 +62,8 @@ record Joiner(
         server.acceptRaftCalls();
         listen(self);
         if (claims) {
-            // A claim is a command, and once this peer votes there may be no quorum without it.
+            // The claim must be settled first: it is a command, and once this peer votes, there may be no quorum
+            // without this peer.
             while (!isListed(self.getId())) {
                 clock.sleep(RETRY_INTERVAL);
                 listen(self);
@@ -129,14 +130,17 @@ record Joiner(
         }
     }
 
-    /** Only a leader sends these rejections. */
+    /** Fails the start if a rejection is not retryable. Only a leader sends such rejections. */
     private static void failIfPermanent(Throwable cause) throws StartRefusedException {
         if (cause instanceof PeerRefusalException refusal && PERMANENT.contains(refusal.reason())) {
             throw new StartRefusedException("cannot join: " + refusal.getMessage());
         }
     }
 
-    /** The leader first, if known. While this peer catches up, its log may name only members that have left since. */
+    /**
+     * The members to ask, with the leader first if it is known. Includes the members from the identity file: while this
+     * peer catches up, its Raft log may name only members that have left since.
+     */
     private List<Participant> candidates(InitialMember self) {
         long leader = server.raft().leader();
         return Stream.concat(server.raft().configuration().current().stream(), directory.identity().founders().stream())

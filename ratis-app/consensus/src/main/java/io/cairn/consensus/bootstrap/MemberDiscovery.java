@@ -28,8 +28,8 @@ final class MemberDiscovery {
     private long nextLog;
 
     /**
-     * @param responses by name, in the order queried
-     * @param silent the names of those that did not respond
+     * @param responses the responses by member name, in the order queried
+     * @param silent the names of the members that did not respond
      */
     record Round(Map<String, HelloResponse> responses, List<String> silent) {
         /** The response of a member that is not among the silent ones. */
@@ -75,7 +75,7 @@ final class MemberDiscovery {
         }
     }
 
-    /** Waits for the next round, and logs the reason now and then. */
+    /** Waits for the next round, and logs the reason periodically. */
     void pause(String waitingFor) throws InterruptedException {
         if (clock.nanoTime() - nextLog > 0) {
             LOG.info("waiting for {}", waitingFor);

@@ -14,9 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the addresses of the members that this peer should hear from but does not. Their responses tell a peer that it was
- * removed while it was away. The calls tell a member that has lost its disk where its cluster is; see {@link Callers}. Its
- * state is confined to the scheduler.
+ * Calls the addresses of the members that this peer should hear from but does not. Their responses tell a peer that it
+ * was removed while it was away. The calls tell a member that has lost its disk where its cluster is; see
+ * {@link Callers}. The state of this class is confined to the scheduler.
  */
 public final class MemberWatch implements AutoCloseable {
     /** A member that has lost its disk waits one election timeout for a call. */
@@ -34,7 +34,7 @@ public final class MemberWatch implements AutoCloseable {
 
     private volatile boolean founder;
 
-    /** @param removed stops this peer; must not block */
+    /** @param removed the callback that stops this peer; must not block */
     public MemberWatch(
             HelloClient hello,
             RatisLog raft,
@@ -77,7 +77,10 @@ public final class MemberWatch implements AutoCloseable {
                 .orElse("");
     }
 
-    /** Ids are never reused, so a peer that is missing from a committed configuration after its own has left for good. */
+    /**
+     * Ids are never reused, so this peer was permanently removed if a configuration that was committed after it joined
+     * does not list it.
+     */
     private void responded(long member, @Nullable HelloResponse response) {
         called.remove(member);
         if (response != null
@@ -90,7 +93,10 @@ public final class MemberWatch implements AutoCloseable {
         }
     }
 
-    /** An index at which this peer was a member. Unknown while it is still replaying the entry that added it. */
+    /**
+     * An index at which this peer was a member. {@code Long.MAX_VALUE} while it is still replaying the entry that added
+     * it.
+     */
     private long joinedBy() {
         if (founder) {
             return 0;

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A directory's store, snapshots and log, reconciled before the log starts.
+ * A directory's store, snapshots and Raft log, reconciled before the Raft log starts.
  *
- * @param from position of the snapshot to replay from
+ * @param from the last entry of the snapshot to replay from
  */
 public record OpenedState(ReplicatedState store, SnapshotStore snapshots, EntryId from) {
     private static final Logger LOG = LoggerFactory.getLogger(OpenedState.class);
@@ -97,11 +97,11 @@ public record OpenedState(ReplicatedState store, SnapshotStore snapshots, EntryI
             DataDirectory directory, ReplicatedState store, RaftLogFiles files, @Nullable Snapshot newest)
             throws IOException, StartRefusedException {
         Identity identity = directory.identity();
-        // A restored store is ahead of its log, which no other peer relies on yet.
+        // A restored store is ahead of its Raft log, which no other peer relies on yet.
         if (identity.phase() == Identity.Phase.RESTORED || isRestored(store, files, newest)) {
             return;
         }
-        // A peer that applied entries had a log, even if it crashed before recording that it had started.
+        // A peer that applied entries had a Raft log, even if it crashed before recording that it had started.
         boolean hasJoined = identity.phase() == Identity.Phase.STARTED
                 || identity.phase() == Identity.Phase.LISTED
                 || store.lastEntry().index() > 0;

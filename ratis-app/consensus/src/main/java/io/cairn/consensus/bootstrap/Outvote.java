@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * That a majority agreed on other data than this peer had. The peer's store and snapshots then have valid checksums and wrong
- * contents, so this is kept in a file until they are replaced.
+ * Records that a majority agreed on data that differs from this peer's. The peer's store and snapshots then have valid
+ * checksums and wrong contents, so this record is kept in a file until they are replaced.
  *
  * @param index the entry after which the data was compared
  * @param majority the ids of the members that agreed
  */
 record Outvote(long index, Set<Long> majority) {
-    /** The index and the ids, in decimal, separated by spaces. */
+    /** Writes the index and the ids, in decimal, separated by spaces. */
     void write(Path file) throws IOException {
         String text = Stream.concat(Stream.of(index), majority.stream())
                 .map(String::valueOf)

@@ -3,9 +3,10 @@ package io.cairn.consensus.bootstrap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a data directory has kept of the {@code --initial-} settings. As with etcd, they may be left out once it has them.
+ * The {@code --initial-} settings that are stored in a data directory. As with etcd, the flags may be omitted once they
+ * are stored.
  *
- * @param peerAddress the host:port under which the peer became a member; null until it is one
+ * @param peerAddress the host:port under which the peer became a member; null until it is a member
  */
 public record PersistedSettings(
         String name, String token, @Nullable String peerAddress) {

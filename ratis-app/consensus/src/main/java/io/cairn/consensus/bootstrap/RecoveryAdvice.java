@@ -12,7 +12,7 @@ final class RecoveryAdvice {
 
     private RecoveryAdvice() {}
 
-    /** For damaged files on a working disk. */
+    /** Advice for damaged files on a working disk. */
     static String reset(Path directory) {
         return "If the other members serve clients, run `" + resetCommand(directory)
                 + "` with their --endpoints and start this peer again: it fetches the data from them. "
@@ -23,7 +23,7 @@ final class RecoveryAdvice {
         return "cairn member reset " + quoted(directory);
     }
 
-    /** For a disk that fails. */
+    /** Advice for a failing disk. */
     static String replaceDisk(Path directory) {
         return "If the disk is broken and the other members serve clients, start this peer on a new disk with"
                 + " --initial-cluster-state=existing: it fetches the data from them. " + otherwise(directory);
@@ -34,7 +34,7 @@ final class RecoveryAdvice {
                 + " `cairn recover inspect " + quoted(directory) + "`, or restore a backup";
     }
 
-    /** As one word of a shell command. */
+    /** Quotes a value, if necessary, so that it is a single word in a shell command. */
     static String quoted(Object word) {
         String text = word.toString();
         return SHELL_SAFE.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";

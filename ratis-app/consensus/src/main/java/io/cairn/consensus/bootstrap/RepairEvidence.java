@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files that the last repair replaced, and why. While it is there and younger than a day, the peer does not repair
- * itself again: a bad disk or a bug would otherwise be hidden by one repair after the other.
+ * The files that the last repair replaced, and the reason for the repair. While the evidence exists and is less than a
+ * day old, the peer does not repair itself again: repeated repairs would hide a bad disk or a bug.
  */
 public record RepairEvidence(Path directory) {
     static final String NAME = "evidence";
@@ -42,7 +42,7 @@ public record RepairEvidence(Path directory) {
         return time().filter(last -> Duration.between(last, Instant.now()).abs().compareTo(REPAIR_INTERVAL) < 0);
     }
 
-    /** Why there must be no repair now, and what to do; null if there may be one. */
+    /** Explains why a repair is not allowed now, and what to do; null if a repair is allowed. */
     @Nullable
     String obstacle() {
         return recentTime()

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * An empty data directory that a restore fills, locked against peers and other restores. Everything is written inside
- * it, since it may be a mount point with a read-only parent. The identity comes last: without it, no peer uses the rest.
+ * it, since it may be a mount point with a read-only parent. The identity file is written last: without it, no peer
+ * uses the other files.
  */
 public final class RestoreTarget implements AutoCloseable {
     private final Path path;
@@ -67,7 +68,7 @@ public final class RestoreTarget implements AutoCloseable {
         }
         FileChannel lock = DataDirectory.lock(path);
         try {
-            // A peer may have come and gone since the first check.
+            // A peer may have started and stopped in this directory since the first check.
             requireEmpty(path);
             RestoreTarget target = new RestoreTarget(path, existed, lock);
             target.restored.delete();
@@ -84,7 +85,7 @@ public final class RestoreTarget implements AutoCloseable {
         return restored.store();
     }
 
-    /** Makes this the directory of a founder. Durable. */
+    /** Turns the directory into a founder's data directory. The result is durable on return. */
     public void finish(String name, String token, RestoredData data) throws IOException {
         restored.describe(data);
         DurableFiles.sync(path);
@@ -96,7 +97,10 @@ public final class RestoreTarget implements AutoCloseable {
         changeOwner();
     }
 
-    /** Root restores into the directory of a service account, which could not read root's files. */
+    /**
+     * If root restores into a service account's directory, gives the files to that account, which could not read them
+     * otherwise.
+     */
     private void changeOwner() throws IOException {
         PosixFileAttributes owner = Files.readAttributes(path, PosixFileAttributes.class);
         if (!Files.getAttribute(restored.path(), "unix:uid").equals(0)

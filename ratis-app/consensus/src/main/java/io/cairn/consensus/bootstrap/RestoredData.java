@@ -25,11 +25,11 @@ public record RestoredData(Contents contents, Options options, long highestRevis
     private static final String BY_CLOCK = "auto";
 
     /**
-     * Identifies a state.
+     * Identifies the restored state.
      *
-     * @param cluster the cluster that it came from; 0 if unknown
-     * @param index the index of its last log entry
-     * @param hash the hash of all its rows
+     * @param cluster the cluster that the state came from; 0 if unknown
+     * @param index the index of the state's last Raft log entry
+     * @param hash the hash of all rows of the state
      */
     public record Contents(long cluster, long index, long revision, int hash) {
         @Override
@@ -44,7 +44,7 @@ public record RestoredData(Contents contents, Options options, long highestRevis
      * The options of the restore.
      *
      * @param members the host:port of each founder's peer port, by name
-     * @param bumpRevision added to the revision; empty to leave that to {@link FirstRevision}
+     * @param bumpRevision the amount to add to the revision; empty to leave the choice to {@link FirstRevision}
      * @param markCompacted whether all earlier revisions count as compacted
      */
     public record Options(SortedMap<String, String> members, OptionalLong bumpRevision, boolean markCompacted) {
@@ -69,7 +69,7 @@ public record RestoredData(Contents contents, Options options, long highestRevis
         return contents.equals(other.contents) && options.equals(other.options);
     }
 
-    /** The part that sets this apart from the other, for an operator. */
+    /** Describes for an operator how this data differs from the other data. */
     String contrast(RestoredData other) {
         return contents.equals(other.contents) ? "a restore with " + options : contents.toString();
     }

@@ -15,8 +15,8 @@ final class RestoredFounders {
     /**
      * A member's response.
      *
-     * @param data null if its directory is empty
-     * @param clockMillis its time, in epoch milliseconds
+     * @param data the member's restored data; null if its directory is empty
+     * @param clockMillis the member's clock, in epoch milliseconds
      */
     record Candidate(String name, long id, @Nullable RestoredData data, long clockMillis) {
         private boolean has(RestoredData wanted) {
@@ -28,7 +28,7 @@ final class RestoredFounders {
     private final List<Candidate> all;
     private final List<Candidate> matching;
 
-    /** @param all every member that the data names, by name, this one included */
+    /** @param all every member that the restored data lists, including this member, sorted by name */
     RestoredFounders(RestoredData local, List<Candidate> all) {
         this.local = local;
         this.all = all;
@@ -41,8 +41,8 @@ final class RestoredFounders {
     }
 
     /**
-     * A member without the data is listed under an id that no directory has. It thus cannot vote before it has fetched
-     * the data, as after the loss of its disk.
+     * Builds the proposal for the new cluster. A member without the data is listed under an id that no directory has.
+     * It thus cannot vote before it has fetched the data, as after the loss of its disk.
      */
     RestoredCluster propose(LongSupplier unusedIds) {
         long millis = medianClock();
@@ -72,7 +72,7 @@ final class RestoredFounders {
                 .orElseGet(() -> FirstRevision.at(millis, highestRevision()));
     }
 
-    /** One wrong clock among three has no effect. */
+    /** The median of the members' clocks, so that one wrong clock among three has no effect. */
     private long medianClock() {
         return all.stream().mapToLong(Candidate::clockMillis).sorted().toArray()[all.size() / 2];
     }
@@ -84,7 +84,7 @@ final class RestoredFounders {
                 .reduce(local.contents().revision(), Math::max);
     }
 
-    /** What each member has, for an operator. */
+    /** Describes each member's data for an operator. */
     String differences() {
         RestoredData other = all.stream()
                 .map(Candidate::data)

@@ -54,7 +54,7 @@ public final class RestoredFounding implements AutoCloseable {
 
     private volatile boolean closed;
 
-    /** Makes a snapshot the state of this peer, before its log exists. */
+    /** Makes a snapshot the state of this peer, before its Raft log exists. */
     @FunctionalInterface
     public interface Start {
         void from(Snapshot snapshot) throws IOException;
@@ -82,7 +82,10 @@ public final class RestoredFounding implements AutoCloseable {
         }
     }
 
-    /** Only founders that are late need it from here, so a damaged file must not keep this peer from starting. */
+    /**
+     * Reads the stored agreement of the founders. Only founders that start late need it, so a damaged file must not
+     * keep this peer from starting.
+     */
     private @Nullable RestoredCluster readAdopted() throws IOException {
         if (!Files.exists(directory.founding())) {
             return null;
@@ -95,7 +98,7 @@ public final class RestoredFounding implements AutoCloseable {
         }
     }
 
-    /** Adds what other founders need to know. Thread-safe. */
+    /** Adds this peer's clock, restored data and founded cluster to a response, for the other founders. Thread-safe. */
     void describe(HelloResponse.Builder hello) {
         hello.setClockMillis(clock.currentTimeMillis());
         RestoredCluster cluster = adopted;
@@ -153,7 +156,7 @@ public final class RestoredFounding implements AutoCloseable {
         return Founding.clusterId(cluster, directory.identity().token());
     }
 
-    /** Why not all members are there to found a cluster; empty if they are. */
+    /** Describes the members that are not available to found a cluster; empty if all are available. */
     private static Optional<String> absence(Round round) {
         if (!round.silent().isEmpty()) {
             return Optional.of(round.waitingForSilent() + ". To do without a member, repeat the restore without it");
@@ -165,7 +168,10 @@ public final class RestoredFounding implements AutoCloseable {
                         + Long.toHexString(response.getClusterId()));
     }
 
-    /** Joining instead would undo a restore silently, if its members were replaced one at a time. */
+    /**
+     * Refuses to start if a cluster is already running without this directory. Joining it would silently undo a restore
+     * whose members are replaced one at a time.
+     */
     private void requireNoRunningCluster(InitialMember self, RestoredData local, Round round)
             throws IOException, StartRefusedException {
         // Only a founder can say which data its cluster began with.
@@ -239,7 +245,10 @@ public final class RestoredFounding implements AutoCloseable {
         }
     }
 
-    /** The identity is the commit point; what precedes it is discarded at the next start. */
+    /**
+     * Founds the cluster. Writing the identity is the commit point; after a crash before it, the next start discards
+     * the partial results.
+     */
     private void found(RestoredCluster cluster) throws IOException, InterruptedException {
         requireOpen();
         long clusterId = clusterId(cluster);

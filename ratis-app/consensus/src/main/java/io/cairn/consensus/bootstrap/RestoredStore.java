@@ -23,7 +23,9 @@ import java.util.Objects;
  * is interrupted begins again.
  */
 final class RestoredStore {
-    /** A name that no other program uses, since a restore replaces what an interrupted one left under it. */
+    /**
+     * A name that no other program uses, since a restore deletes whatever an interrupted restore left under this name.
+     */
     static final String DIRECTORY = "cairn-restore";
 
     private final Path path;
@@ -50,7 +52,10 @@ final class RestoredStore {
         return RestoredData.decode(CheckedText.read(path.resolve(RestoredData.FILE)));
     }
 
-    /** Makes the snapshot that the cluster's log starts after. Joining peers receive it until a newer one exists. */
+    /**
+     * Makes the snapshot that the cluster's Raft log starts after. Joining peers receive it until a newer snapshot
+     * exists.
+     */
     Snapshot snapshot(RestoredCluster cluster, long clusterId, SnapshotStore snapshots) throws IOException {
         Path copy = path.resolve("copy");
         DurableFiles.delete(copy);

@@ -16,17 +16,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The only way in which a peer takes on a snapshot: from its leader, as a new member, for a repair, or from a restore.
- * It sets the store, the log and the configuration together, while Ratis is not running. Every start goes through it too,
- * which completes an install that a crash has interrupted.
+ * The only way in which a peer installs a snapshot: from its leader, as a new member, for a repair, or from a restore.
+ * It sets the store, the Raft log and the configuration together, while Ratis is not running. Every start goes through
+ * it too, which completes an install that a crash has interrupted.
  *
- * <p>Afterwards the log is empty or contains the store's last entry, a snapshot reaches the log, and Ratis starts with the
- * store's configuration or a later one from the log.
+ * <p>Afterwards the Raft log is empty or contains the store's last entry, there is no gap between a snapshot and the
+ * Raft log, and Ratis starts with the store's configuration or a later one from the Raft log.
  */
 public record SnapshotInstall(DataDirectory directory, ReplicatedState store, SnapshotStore snapshots) {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstall.class);
 
-    /** Takes on the snapshot that a running peer has received, and returns the position that the log continues from. */
+    /**
+     * Installs the snapshot that a running peer has received, and returns the entry that the Raft log continues from.
+     */
     public EntryId ofReceived() throws IOException {
         Snapshot received = snapshots.adoptIfFinished(directory.incoming());
         CrashPoint.INSTALL_ADOPTED.reached();
@@ -47,11 +49,11 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
         return CheckedRaftLog.check(directory, files(), covered);
     }
 
-    /** @throws StartRefusedException if the log lacks entries that no snapshot makes up for */
+    /** @throws StartRefusedException if the Raft log lacks entries that no snapshot covers */
     EntryId run(@Nullable Snapshot snapshot, CheckedRaftLog raftLog) throws IOException, StartRefusedException {
         RaftLogFiles files = files();
         if (snapshot != null) {
-            // The store must never be of a later term than the log.
+            // The store must never be of a later term than the Raft log.
             files.raiseTerm(Inspection.of(snapshot.files()).state().lastEntry().term());
             store.install(snapshot.files());
             CrashPoint.INSTALL_STORED.reached();
@@ -82,9 +84,10 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
     }
 
     /**
-     * Ratis replays from the newest snapshot, and spins forever if its log starts later than that.
+     * Returns the entry to replay from, and takes a snapshot if necessary. Ratis replays from the newest snapshot, and
+     * spins forever if the Raft log starts later than that.
      *
-     * @param raftLogStart 0 if the log is empty
+     * @param raftLogStart the first index of the Raft log; 0 if the Raft log is empty
      */
     private EntryId snapshotBefore(long raftLogStart) throws IOException, StartRefusedException {
         Snapshot newest = snapshots.newest();
@@ -101,7 +104,10 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
         return snapshotOfStore();
     }
 
-    /** The files of a snapshot may hold later entries than its name says, so this is common after an install. */
+    /**
+     * Takes a snapshot of the store. The files of a snapshot may hold later entries than its name says, so this is
+     * common after an install.
+     */
     private EntryId snapshotOfStore() throws IOException {
         EntryId lastIncluded = store.lastEntry();
         LOG.info("no snapshot reaches the Raft log: taking one of the store at {}", lastIncluded);

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class StartBarrier {
     private static final Logger LOG = LoggerFactory.getLogger(StartBarrier.class);
 
-    /** As long as an etcd member waits for its cluster; enough for an election and another peer's startup. */
+    /** How long to wait for a majority. The same as in etcd, and enough for an election and another peer's startup. */
     static final Duration ALONE_AFTER = Duration.ofSeconds(5);
 
     /** Timeout in case a response is lost; allows for the leader's confirmation round. */
@@ -55,7 +55,7 @@ public final class StartBarrier {
     /**
      * Returns true once this peer has caught up, or false if no majority was reachable for several seconds.
      *
-     * @param storedCommit what this peer had committed before it stopped; it is applied in either case
+     * @param storedCommit this peer's commit index before it stopped; entries up to it are applied in either case
      */
     public boolean await(long storedCommit) throws InterruptedException {
         Long target = null;
@@ -74,7 +74,8 @@ public final class StartBarrier {
                     target = lowerTarget(target);
                     reached = clock.nanoTime();
                 } else if (now - reached >= ALONE_AFTER.toNanos() && applied.getAsLong() >= storedCommit) {
-                    // Uses the time from before the probe: a machine that was paused since then contacted no one.
+                    // The check uses the time from before the probe, because a machine that was paused since then has
+                    // not tried to reach anyone.
                     return false;
                 }
                 nextProbe = clock.nanoTime() + PROBE_INTERVAL.toNanos();
@@ -87,7 +88,10 @@ public final class StartBarrier {
         }
     }
 
-    /** A read index may include entries that are lost with their leader, and a quiet cluster would never reach it. */
+    /**
+     * Lowers the target if a newer read index is lower. A read index may include entries that are lost with their
+     * leader, and an idle cluster would then never reach it.
+     */
     private @Nullable Long lowerTarget(@Nullable Long target) throws InterruptedException {
         if (target == null) {
             return null;

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebuilds a corrupt store before the log starts: from a local snapshot, by replaying the log, or from another peer. One
- * that was outvoted is only rebuilt from the majority. Keeps the peer's votes and acknowledged entries, and the bad files as
- * {@link RepairEvidence}. A start after a crash continues the repair.
+ * Rebuilds a corrupt store before the Raft log starts: from a local snapshot, by replaying the Raft log, or from
+ * another peer. A store that was outvoted is only rebuilt from the majority. Keeps the peer's votes and acknowledged
+ * entries, and the bad files as {@link RepairEvidence}. A start after a crash continues the repair.
  */
 public record StoreRepair(
         DataDirectory directory, SnapshotStore snapshots, RemoteSnapshots others, ReplicatedState.Factory states) {
@@ -34,9 +34,9 @@ public record StoreRepair(
     private static final Pattern SNAPSHOT_NAME = Pattern.compile("\\d+_(\\d+)(\\.corrupt)?");
 
     /**
-     * The live store, or an empty one if that is damaged.
+     * The live store, or an empty store if the live store is damaged.
      *
-     * @throws StartRefusedException if it is damaged, and the last repair is too recent
+     * @throws StartRefusedException if the store is damaged, and the last repair is too recent
      */
     ReplicatedState open() throws IOException, StartRefusedException {
         String damage = knownDamage();
@@ -62,7 +62,7 @@ public record StoreRepair(
         return directory.isSuspect() ? verify() : null;
     }
 
-    /** Returns the damage; null if there is none. */
+    /** Verifies the store and returns a description of the damage; null if there is none. */
     private @Nullable String verify() throws IOException {
         if (Files.exists(directory.store())) {
             LOG.warn("the store may be damaged: verifying all of it");
@@ -79,7 +79,7 @@ public record StoreRepair(
 
     private void setAside(String damage) throws IOException, StartRefusedException {
         if (Files.exists(directory.damagedStore())) {
-            // This store is only what an interrupted repair has left.
+            // The live store is only the remains of an interrupted repair.
             DurableFiles.delete(directory.store());
             return;
         }
@@ -93,8 +93,8 @@ public record StoreRepair(
     }
 
     /**
-     * Finds a snapshot that the log continues from, for a store that is empty or behind the newest snapshot. Returns null if
-     * the log suffices.
+     * Finds a snapshot that the Raft log continues from, for a store that is empty or behind the newest snapshot.
+     * Returns null if the Raft log suffices.
      *
      * @throws StartRefusedException if no source has the required data
      */
@@ -118,7 +118,7 @@ public record StoreRepair(
         }
     }
 
-    /** Returns null if the log suffices. */
+    /** Returns null if the Raft log suffices. */
     private @Nullable Snapshot fromAnywhere(ReplicatedState store, long needed)
             throws IOException, StartRefusedException {
         List<Snapshot> bad = new ArrayList<>();
@@ -138,8 +138,8 @@ public record StoreRepair(
     }
 
     /**
-     * The minimum snapshot index that the log can continue from. An empty log ends at its newest snapshot and must
-     * not move back, because this peer has acknowledged everything up to there.
+     * The minimum snapshot index that the Raft log can continue from. An empty Raft log ends at its newest snapshot and
+     * must not move back, because this peer has acknowledged everything up to there.
      */
     private long needed(RaftLogFiles raftLog) throws IOException, StartRefusedException {
         long raftLogStart = raftLog.exists() ? raftLog.firstIndex() : 0;
@@ -188,7 +188,7 @@ public record StoreRepair(
                             + directory.remedy(),
                     e);
         }
-        // Only after the fetch, which reuses their intact files.
+        // Bad snapshots are set aside only after the fetch, which reuses their intact files.
         quarantine(bad);
         Snapshot fetched = snapshots.adoptIfFinished(directory.incoming());
         if (fetched == null) {
@@ -210,11 +210,11 @@ public record StoreRepair(
         /**
          * Fetches and verifies a snapshot. Blocks.
          *
-         * @param minIndex the minimum index that the local log can continue from
-         * @param sources accepts the ids of the peers that may send it
+         * @param minIndex the minimum index that the local Raft log can continue from
+         * @param sources a filter for the ids of the peers that may send the snapshot
          * @param reusable local snapshots whose intact files need not be fetched
          * @param directory destination of the finished snapshot
-         * @throws IOException if no peer has one or none responds
+         * @throws IOException if no peer has a suitable snapshot or none responds
          */
         void fetch(long minIndex, LongPredicate sources, SnapshotStore reusable, Path directory) throws IOException;
     }

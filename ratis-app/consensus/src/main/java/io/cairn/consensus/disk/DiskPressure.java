@@ -27,21 +27,24 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a peer with a nearly full disk from stalling the cluster. Such a peer transfers leadership, and stops accepting
- * entries when space drops further. It is needed only if no majority has space without such peers: it then participates
- * as long as it can, and the cluster rejects writes that grow the store. The leader decides this from the periodic
- * reports of peers that are low on space. Nothing is sent while no disk is nearly full.
+ * entries when space drops further. The cluster depends on such a peer only if no majority has space without it: the
+ * peer then participates as long as it can, and the cluster rejects writes that grow the store. The leader decides this
+ * from the periodic reports of peers that are low on space. Nothing is sent while no disk is nearly full.
  */
 public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     private static final Logger LOG = LoggerFactory.getLogger(DiskPressure.class);
 
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
-    /** Tolerates two lost reports. A new leader waits this long before deciding, so that all reports have arrived. */
+    /**
+     * How long a report stays valid; tolerates two lost reports. A new leader waits this long before deciding, so that
+     * all reports have arrived.
+     */
     private static final Duration REPORT_TIMEOUT = REPORT_INTERVAL.multipliedBy(3);
 
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Clients wait during a leadership transfer, so a failed one is not retried immediately. */
+    /** Clients wait during a leadership transfer, so a failed transfer is not retried immediately. */
     private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(10);
 
     private final long ownId;

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors free disk space. Logs level changes and triggers log purges; {@link DiskPressure} does the
- * rest. Releases the reserve as a last resort, and rebuilds it when there is space.
+ * Monitors free disk space. Logs level changes and triggers Raft log purges; {@link DiskPressure} handles the other
+ * reactions. Releases the reserve as a last resort, and rebuilds it when there is space.
  */
 public final class DiskWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
@@ -26,7 +26,10 @@ public final class DiskWatch implements AutoCloseable {
     /** A writer at 500 MB/s uses at most 25 MB between two checks; a check is four system calls. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    /** With this much free, checks are less frequent: a writer at 500 MB/s uses a fortieth of it between two. */
+    /**
+     * With this much free space, checks are less frequent: a writer at 500 MB/s uses a fortieth of it between two
+     * checks.
+     */
     private static final long AMPLE_BYTES = 4L << 30;
 
     private static final Duration AMPLE_POLL_INTERVAL = Duration.ofMillis(200);
@@ -135,7 +138,7 @@ public final class DiskWatch implements AutoCloseable {
         if (measure()) {
             purge.expedite();
         }
-        // The store rejects writes once a snapshot has run out of space.
+        // A snapshot must fit, because the store rejects writes once a snapshot has run out of space.
         boolean snapshotFits = !fallsFast && space.freeBytes() >= StartSpace.NEEDED_BYTES;
         if (space.level().compareTo(Level.PURGING) >= 0 && snapshotFits) {
             purge.request();
@@ -148,7 +151,7 @@ public final class DiskWatch implements AutoCloseable {
     boolean measure() throws IOException {
         long usable = usableBytes();
         if (usable == FreeSpace.UNKNOWN) {
-            // If the directories are gone, so is the log, and that stops the peer.
+            // If the directories are gone, so is the Raft log, and that stops the peer.
             return false;
         }
         if (isReserveNeeded(usable)) {
@@ -214,7 +217,7 @@ public final class DiskWatch implements AutoCloseable {
         return bytes >> MIB_SHIFT;
     }
 
-    /** Skipped while the disk is nearly full: in-flight writes need the space more. */
+    /** Rebuilds the reserve. Skipped while the disk is nearly full: in-flight writes need the space more. */
     private void rebuild() {
         long left = space.freeBytes() - reserve.missing();
         if (reserve.missing() == 0

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Frees disk space by taking a snapshot and purging the log ahead of schedule. Not thread-safe. */
+/** Frees disk space by taking a snapshot and purging the Raft log ahead of schedule. Not thread-safe. */
 public final class EarlyPurge {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyPurge.class);
 
@@ -22,7 +22,9 @@ public final class EarlyPurge {
     private long lastIndex = -1;
     private long nextNanos;
 
-    /** @param applied index of the last entry that changed the state: without a newer one a snapshot frees no space */
+    /**
+     * @param applied index of the last entry that changed the state: without a newer entry, a snapshot frees no space
+     */
     public EarlyPurge(Supplier<CompletableFuture<?>> snapshotAndPurge, LongSupplier applied, Clock clock) {
         this.snapshotAndPurge = snapshotAndPurge;
         this.applied = applied;

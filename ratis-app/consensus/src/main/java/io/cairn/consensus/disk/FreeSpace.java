@@ -17,13 +17,13 @@ public interface FreeSpace {
     long totalBytes();
 
     /**
-     * The disk under a data directory, or the fullest one under its directories. A query costs a system call per directory,
-     * whereas a {@link java.nio.file.FileStore} would read the list of all mounts.
+     * The disk under a data directory, or the fullest disk under its subdirectories. A query costs a system call per
+     * directory, whereas a {@link java.nio.file.FileStore} would read the list of all mounts.
      *
-     * @param directories the data directory first
+     * @param directories the directories to check, with the data directory first
      */
     record DirectoryDisk(List<File> directories) implements FreeSpace {
-        /** A data directory and those of its directories that could be mounts of their own. */
+        /** A data directory and its subdirectories that could be separate mounts. */
         public static DirectoryDisk of(Path dataDir) {
             return new DirectoryDisk(Stream.of("", "raft", "store", "snapshots")
                     .map(name -> dataDir.resolve(name).toFile())

@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps other users out of directories that hold values, password hashes and the token key. RocksDB and Ratis create
- * their files by the umask, which Java cannot set, so it is the directory's mode that protects later files.
+ * their files with the permissions of the umask, which Java cannot set, so it is the directory's mode that protects
+ * later files.
  */
 public final class OwnerOnly {
     private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rwx------");
@@ -23,7 +24,7 @@ public final class OwnerOnly {
 
     private OwnerOnly() {}
 
-    /** Creates the directory and its missing parents, and restricts it but not them. */
+    /** Creates the directory and its missing parents, and restricts access to the directory but not to the parents. */
     public static Path create(Path directory) throws IOException {
         restrict(Files.createDirectories(directory));
         return directory;
@@ -31,7 +32,7 @@ public final class OwnerOnly {
 
     /**
      * Removes all permissions of group and others from a directory and its contents. Follows no links inside it. Only
-     * warns if that fails: the root of a mounted volume often belongs to another user.
+     * logs a warning if that fails: the root of a mounted volume often belongs to another user.
      */
     public static void restrict(Path directory) throws IOException {
         Path root = directory.toRealPath();
@@ -49,7 +50,7 @@ public final class OwnerOnly {
                 return FileVisitResult.CONTINUE;
             }
 
-            /** Such as lost+found, which only root can read. */
+            /** Skips unreadable entries such as lost+found, which only root can read. */
             @Override
             public FileVisitResult visitFileFailed(Path path, IOException unreadable) {
                 return FileVisitResult.CONTINUE;

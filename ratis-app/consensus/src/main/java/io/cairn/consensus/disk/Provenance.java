@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whose data this peer has copied since the last complete check. A copy shares the faults of its source, so the two must
- * not count as two witnesses. Kept in a file, and durable when a method returns. Thread-safe.
+ * The members whose data this peer has copied since the last complete check. A copy shares the faults of its source, so
+ * the two must not count as independent confirmations of the data. Kept in a file, and durable when a method returns.
+ * Thread-safe.
  */
 public final class Provenance {
     /** Stands for any member, when the file is damaged. No member has this id. */
@@ -39,7 +40,7 @@ public final class Provenance {
         this.copies = Files.exists(file) ? read() : new Copies(0, Set.of(ownId));
     }
 
-    /** The index, then one id on each line. */
+    /** Reads the file, which has the index on its first line and then one id per line. */
     private Copies read() throws IOException {
         try {
             List<String> lines = CheckedText.decode(file.toString(), CheckedText.read(file), INDEX);
@@ -76,7 +77,7 @@ public final class Provenance {
         }
     }
 
-    /** All members had the same data after this entry, so any later difference has arisen independently. */
+    /** Records that all members had the same data after this entry, so any later difference arose independently. */
     public synchronized void confirmed(long index) throws IOException {
         if (copies.index != 0 && index > copies.index) {
             Files.deleteIfExists(file);

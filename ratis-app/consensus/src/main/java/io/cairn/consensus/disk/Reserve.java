@@ -28,7 +28,7 @@ final class Reserve {
         this.bytes = bytes;
         if (Files.exists(file)) {
             held = Files.size(file);
-            // Partly written, or the configured size has changed.
+            // The file was only partly written, or the configured size has changed.
             if (held != bytes) {
                 release();
             }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks that there is enough disk space to start. A peer that fails the check can be restarted later as is. */
 public final class StartSpace {
-    /** Space for the next log file and for what the store writes when it opens. */
+    /** Space for the next Raft log file and for what the store writes when it opens. */
     static final long NEEDED_BYTES = 16L << 20;
 
     private StartSpace() {}

@@ -26,7 +26,7 @@ public record TransferSpace(FreeSpace disk, DiskWatermarks marks, Path dataDir) 
         return Math.max(0, usable - kept - reserveMissing());
     }
 
-    /** The reserve may have been released, or not built yet. */
+    /** The bytes missing from the reserve, which may have been released or not built yet. */
     private long reserveMissing() {
         try {
             return Math.max(0, marks.reserveBytes() - Files.size(dataDir.resolve(Reserve.NAME)));

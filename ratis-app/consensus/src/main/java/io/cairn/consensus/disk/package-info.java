@@ -1,4 +1,4 @@
-/** Monitors free disk space and keeps the log from running out of it. */
+/** Monitors free disk space and keeps the Raft log from running out of it. */
 @NullMarked
 package io.cairn.consensus.disk;
 

@@ -45,12 +45,12 @@ record LeaderMembers(
         Duration electionTimeout) {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderMembers.class);
 
-    /** Leaves the rest of the 7 s request timeout for finding the leader. */
+    /** The timeout of one step. It leaves the rest of the 7 s request timeout for finding the leader. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(2);
 
-    /** As in etcd: the fraction of the leader's log that a learner needs for promotion. */
+    /** As in etcd: the fraction of the leader's Raft log that a learner needs for promotion. */
     private static final double IN_SYNC_FRACTION = 0.9;
 
     /** Peers that are silent for this many election timeouts count as down. */
@@ -122,7 +122,7 @@ record LeaderMembers(
         Configuration now = raft.configuration();
         if (!now.includes(id)) {
             if (raft.silentMillis(id) != Long.MAX_VALUE) {
-                // The leader is replicating to it: it was admitted and joins once it has caught up.
+                // The leader is replicating to the peer, so the peer was admitted and joins once it has caught up.
                 throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "the member is about to join");
             }
             propose(new RemoveMember(id));
@@ -145,7 +145,10 @@ record LeaderMembers(
                 .orElseThrow(() -> new MemberChangeException(Reason.NOT_FOUND));
     }
 
-    /** A leader that removed itself could not ensure that the others learn of the change. */
+    /**
+     * Hands over leadership first, because a leader that removed itself could not ensure that the others learn of the
+     * change.
+     */
     private void transferLeadership(Configuration now) {
         Participant successor = now.current().stream()
                 .filter(p -> p.voter() && p.id() != raft.leader() && raft.silentMillis(p.id()) <= aliveMillis())
@@ -165,8 +168,8 @@ record LeaderMembers(
     }
 
     /**
-     * Takes two changes if a voter is replaced, in the order that never tolerates fewer failures than before: a voter that is
-     * down leaves first, and one that responds leaves last. So it needs no quorum check.
+     * Takes two changes if a voter is replaced, in the order that never tolerates fewer failures than before: a voter
+     * that is down leaves first, and a voter that responds leaves last. A replacement therefore needs no quorum check.
      */
     private void replace(long id, long by) {
         Configuration now = raft.configuration();
@@ -191,7 +194,10 @@ record LeaderMembers(
         }
     }
 
-    /** The first change has taken effect, so a refusal of the second must not be reported as one without effect. */
+    /**
+     * Runs the second change of a replacement. The first has taken effect, so a refusal must not be reported as having
+     * had no effect.
+     */
     private static void finish(Runnable secondChange) {
         try {
             secondChange.run();
@@ -320,7 +326,10 @@ record LeaderMembers(
         };
     }
 
-    /** Best effort: otherwise the peer learns of its removal when it misses its leader and calls the members. */
+    /**
+     * Tells a peer that it was removed. This is best effort: otherwise the peer finds out when it stops hearing from
+     * the leader and calls the other members.
+     */
     private void notifyRemoved(Participant removed) {
         PeerRequest.Builder request = PeerRequest.newBuilder().setRemoved(RemovedRequest.getDefaultInstance());
         calls.callAt(removed.address(), removed.id(), request, NOTIFY_TIMEOUT).whenComplete((response, failure) -> {

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeoutException;
 /**
  * Forwards membership changes from any peer to the leader and waits until they are visible locally.
  *
- * @param local handles changes while this peer is the leader
+ * @param local the service that handles changes while this peer is the leader
  */
 public record MemberCalls(
         long ownId,

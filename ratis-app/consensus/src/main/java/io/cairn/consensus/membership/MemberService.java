@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Handles membership changes on the leader, one at a time on a dedicated thread, since each takes Raft rounds. */
 public final class MemberService implements PeerService.Call, AutoCloseable {
-    /** Small, because membership changes are manual. */
+    /** The maximum number of queued changes. It is small, because membership changes are manual. */
     private static final int WAITING_MAX = 16;
 
     private final LeaderMembers leader;

@@ -44,12 +44,12 @@ public final class BucketTimer extends Timer {
         return powers(1_000_000, 2, DISK_BUCKETS);
     }
 
-    /** For calls and steps within a process. */
+    /** Creates a timer for calls and steps within a process. */
     public static BucketTimer forCalls() {
         return powers(16_000, 4, CALL_BUCKETS);
     }
 
-    /** With the bounds of {@link ApplyGaps}. */
+    /** Creates a timer with the bucket bounds of {@link ApplyGaps}. */
     static BucketTimer forGaps() {
         return new BucketTimer(ApplyGaps.BOUNDS_MICROS.stream()
                 .mapToLong(TimeUnit.MICROSECONDS::toNanos)

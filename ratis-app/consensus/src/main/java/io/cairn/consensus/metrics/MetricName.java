@@ -8,7 +8,7 @@ public final class MetricName {
     private MetricName() {}
 
     /**
-     * {@code name{label="value",…}}.
+     * Returns {@code name{label="value",…}}.
      *
      * @param labels alternating names and values; values may hold anything
      */

@@ -1,4 +1,4 @@
-/** The log's meters, and the log of slow requests. */
+/** Metrics of the consensus module, and logging of slow requests. */
 @NullMarked
 package io.cairn.consensus.metrics;
 

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the log's events to all registered listeners. Thread-safe. */
+/** Passes consensus events to all registered listeners. Thread-safe. */
 final class ConsensusListeners implements Consensus.Listener {
     private final List<Consensus.Listener> all = new CopyOnWriteArrayList<>();
     private final RaftState raft;

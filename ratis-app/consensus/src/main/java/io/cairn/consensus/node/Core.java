@@ -26,10 +26,10 @@ import java.security.SecureRandom;
 import java.util.function.LongSupplier;
 
 /**
- * What every part of a {@link RaftNode} builds on.
+ * The components that all parts of a {@link RaftNode} share.
  *
- * @param identity this process among all that ever ran as this member
- * @param proposerLoop on the event loop of the calls to other peers
+ * @param identity the identity that distinguishes this process from all others that ever ran as this member
+ * @param proposerLoop the proposer's loop, which runs on the same event loop as the calls to other peers
  */
 record Core(
         ConsensusOptions options,

@@ -6,11 +6,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * How far this peer is behind the cluster. Uses the highest commit index reported by any peer, because the local one
- * never exceeds the local log and so is meaningless during catch-up. Thread-safe.
+ * How far this peer is behind the cluster. Uses the highest commit index reported by any peer, because the local commit
+ * index never exceeds the local Raft log and so is meaningless during catch-up. Thread-safe.
  */
 final class Lag {
-    /** The lag while a snapshot is being fetched: unknown, but more than the log could supply. */
+    /** The lag while a snapshot is being fetched: unknown, but more than the Raft log could supply. */
     static final long UNKNOWN = Long.MAX_VALUE;
 
     /** The cluster's commit index changes with every write, but is too expensive to query that often. */

@@ -80,7 +80,10 @@ record LocalReplica(
         return readIndex.index().thenCompose(this::applied);
     }
 
-    /** An index that was committed early may never be reached if this peer has lost its leadership since. */
+    /**
+     * Waits, with a timeout, until the index is applied. An index that a follower committed before the leader may never
+     * be reached if this peer has lost its leadership since.
+     */
     private CompletableFuture<Long> applied(long index) {
         return appliedIndex()
                 .reach(index)
@@ -140,7 +143,10 @@ record LocalReplica(
         return core.clock().currentTimeMillis() - clockSkewMillis();
     }
 
-    /** The log's time counts too, since it stands still until clocks that were set back have caught up. */
+    /**
+     * How far this peer's clock is ahead of the cluster's time. The time of the applied entries counts too, since it
+     * stands still until clocks that were set back have caught up.
+     */
     private long clockSkewMillis() {
         OptionalLong agreed = clock.millis();
         return agreed.isEmpty()
@@ -182,7 +188,7 @@ record LocalReplica(
         return storage.disk().space().level() == Level.FULL && lag.entries() == Lag.UNKNOWN;
     }
 
-    /** Empty if the lag is too small for clients to notice. */
+    /** Describes the lag as a reason for not being ready; empty if the lag is too small for clients to notice. */
     static String lagReason(long lag) {
         if (lag == Lag.UNKNOWN) {
             return "fetches a snapshot";
@@ -190,7 +196,7 @@ record LocalReplica(
         return lag > READY_LAG_MAX ? "has " + lag + " entries to apply" : "";
     }
 
-    /** In a joint configuration, the lower value of the two halves. */
+    /** The number of voters that may still fail. In a joint configuration, the lower value of the two halves. */
     private int toleratedFailures() {
         if (!raft().leads()) {
             return -1;

@@ -35,7 +35,10 @@ record MemberPublisher(
         return new PublishMember(id, options.name(), List.of(peerUrl()), clientUrls);
     }
 
-    /** The data directory knows only the first address; {@code member update} may have changed it since. */
+    /**
+     * The peer URL to publish. The data directory knows only the original address; {@code member update} may have
+     * changed it since.
+     */
     private String peerUrl() {
         HostPort advertised = options.address().advertised();
         return store.cluster().configuration().current().stream()

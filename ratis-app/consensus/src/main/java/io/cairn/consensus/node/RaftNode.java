@@ -79,11 +79,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftNode implements Consensus, AutoCloseable {
     /**
-     * What the process provides, and closes after the node.
+     * The resources that the process provides, and that it closes after the node.
      *
-     * @param states opens the store, which the node closes
+     * @param states the factory that opens the store; the node closes the store
      * @param tls the credentials for the peer port; null for plaintext
-     * @param machine the machine that the store will run; null if there is none
+     * @param machine the state machine that the store will run; null if there is none
      */
     public record Host(
             DataDirectory directory,
@@ -112,7 +112,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
     private final LocalReplica replica;
     private volatile boolean joined;
 
-    /** What this peer knew to be committed when it started. */
+    /** The highest index that this peer knew to be committed when it started. */
     private volatile long storedCommit;
 
     /** Loads the data directory, and repairs it from other peers if it has to. Opens no port. Blocks. */
@@ -150,7 +150,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         applier = applier();
         resources.push(RatisRegistries.export(core.id(), host.metrics()));
         ratis = resources.push(ratis(host.tls()));
-        // Ratis closing unannounced counts as a fault.
+        // The applier must be told before Ratis closes, or it treats the close as a fault.
         resources.push(applier::stopping);
 
         members = memberCalls();
@@ -266,7 +266,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 SharedScheduler.newScheduler());
     }
 
-    /** Stopping writes to the disk, which the callers' threads must not wait for. */
+    /** Stops this peer on a new thread, because stopping involves a disk write that the callers must not wait for. */
     private void removed() {
         DaemonThreads.start("removed", applier::removed);
     }
@@ -341,7 +341,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         if (!awaitBarrier()) {
             return false;
         }
-        // Before this peer's clients can send a command that it has no memory for.
+        // The limit is published before this peer's clients can send a command that the peer has no memory for.
         entryLimit().tryPublish();
         return true;
     }
@@ -435,7 +435,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         core.network().service().refuse(senders);
     }
 
-    /** For tests: lets the disk seem full. */
+    /** For tests: gives access to the simulation of a full disk. */
     public DiskWatch disk() {
         return storage.disk();
     }
@@ -469,7 +469,10 @@ public final class RaftNode implements Consensus, AutoCloseable {
         CloseStack.inOrder(storage.disk(), proposer, storage.snapshots()::stop);
     }
 
-    /** Takes no snapshot. Stops the log's users before Ratis, which would leave a purge in progress to time out. */
+    /**
+     * Closes the node without taking a snapshot. Stops the Raft log's users before Ratis, which would leave a purge in
+     * progress to time out.
+     */
     @Override
     public void close() {
         CloseStack.inOrder(applier::stopping, storage.disk(), proposer, storage.snapshots(), resources);

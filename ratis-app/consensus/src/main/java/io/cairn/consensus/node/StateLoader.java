@@ -40,7 +40,7 @@ final class StateLoader {
         }
     }
 
-    /** Addresses of all other peers named in the log, the flags or the identity file. */
+    /** Addresses of all other peers named in the Raft log, the flags or the identity file. */
     private static List<String> others(ConsensusOptions options, DataDirectory directory) {
         String me = options.address().advertised().hostPort();
         Identity identity = directory.identity();

@@ -13,7 +13,7 @@ import io.cairn.consensus.snapshot.Snapshotting;
 import io.cairn.protocol.PeerRequest.CallCase;
 import java.io.IOException;
 
-/** What keeps a peer's disk from filling up: its snapshots, and its reactions to low free space. */
+/** The components that keep a peer's disk from filling up: its snapshots, and its reactions to low free space. */
 record Storage(Snapshotting snapshots, DiskWatch disk, DiskPressure pressure) {
 
     static Storage open(Core core, CloseStack resources) throws IOException {
@@ -53,7 +53,7 @@ record Storage(Snapshotting snapshots, DiskWatch disk, DiskPressure pressure) {
         return new Storage(snapshots, disk, pressure);
     }
 
-    /** Call once the log exists. */
+    /** Call once the Raft log exists. */
     void start() {
         snapshots.start();
         disk.start();

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Admission control for client writes. A write rejected here was never sent, so the client can retry elsewhere. Writes
- * wait while the log is full, since a snapshot is usually about to free space. They also wait until this peer has
+ * wait while the Raft log is full, since a snapshot is usually about to free space. They also wait until this peer has
  * joined a cluster, as they would for a leader. Thread-safe.
  */
 final class WriteAdmission implements Admission {
-    /** Once the log has been full for a whole request timeout, new writes are unlikely to succeed by waiting. */
+    /** Once the Raft log has been full for a whole request timeout, new writes are unlikely to succeed by waiting. */
     static final long WAIT_NANOS = ProposalLimits.REQUEST_TIMEOUT.toNanos();
 
     private final BooleanSupplier hasJoined;
@@ -24,13 +24,13 @@ final class WriteAdmission implements Admission {
     private final LongSupplier lag;
     private final Clock clock;
 
-    /** Clock time at which the log became full; null if it is not full. */
+    /** Clock time at which the Raft log became full; null if it is not full. */
     private volatile @Nullable Long fullSince;
 
     /**
-     * @param hasJoined the peer is in a cluster, and has caught up if it had to
-     * @param raftLogFull the log could outgrow its bound
-     * @param lag entries that this peer has yet to apply, see {@link Lag}
+     * @param hasJoined whether the peer is in a cluster, and has caught up if it had to
+     * @param raftLogFull whether the Raft log could outgrow its bound
+     * @param lag the number of entries that this peer has yet to apply, see {@link Lag}
      */
     WriteAdmission(BooleanSupplier hasJoined, BooleanSupplier raftLogFull, LongSupplier lag, Clock clock) {
         this.hasJoined = hasJoined;
@@ -61,7 +61,7 @@ final class WriteAdmission implements Admission {
         return fullNanos() >= 0 ? Reason.NO_SPACE : null;
     }
 
-    /** How long the log has been full; negative if it is not. */
+    /** How long the Raft log has been full; negative if it is not. */
     private long fullNanos() {
         if (!raftLogFull.getAsBoolean()) {
             fullSince = null;

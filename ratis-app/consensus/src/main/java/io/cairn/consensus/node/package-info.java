@@ -1,4 +1,4 @@
-/** Assembles the parts of the log into one peer. */
+/** Assembles the consensus components into one peer. */
 @NullMarked
 package io.cairn.consensus.node;
 

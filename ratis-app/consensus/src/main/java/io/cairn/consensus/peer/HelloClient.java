@@ -29,7 +29,7 @@ public record HelloClient(PeerCalls calls, InitialMember self, String token) {
     /**
      * Returns null if the peer does not respond.
      *
-     * @throws PeerRefusalException if it has another cluster token
+     * @throws PeerRefusalException if the peer has another cluster token
      */
     public @Nullable HelloResponse call(String address) throws InterruptedException {
         try {
@@ -57,7 +57,10 @@ public record HelloClient(PeerCalls calls, InitialMember self, String token) {
         }
     }
 
-    /** Calls the address of another member of this peer's cluster, and tells whoever is there so. Does not block. */
+    /**
+     * Calls another member of this peer's cluster, and tells the peer at that address which member and cluster it is
+     * expected to be. Does not block.
+     */
     public CompletableFuture<HelloResponse> callMember(String address, String name) {
         return send(
                 address,

@@ -20,9 +20,15 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out which commands the members can apply, so that the log gets none that would stop one of them. Thread-safe. */
+/**
+ * Finds out which commands the members can apply, so that no command that would stop a member reaches the Raft log.
+ * Thread-safe.
+ */
 public final class MemberFeatures implements PeerService.Call {
-    /** Enough for a new connection. A peer's first commands may wait this long for an unresponsive member. */
+    /**
+     * The timeout of a query; long enough to open a new connection. A peer's first commands may wait this long for an
+     * unresponsive member.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final long ownId;
@@ -38,7 +44,7 @@ public final class MemberFeatures implements PeerService.Call {
         this.own = ofThisBuild(machine);
     }
 
-    /** What a peer of this build responds. */
+    /** The features that a peer of this build reports. */
     public static FeaturesResponse ofThisBuild(@Nullable LocalMachine machine) {
         FeaturesResponse.Builder features = FeaturesResponse.newBuilder().setClusterVersion(ClusterVersion.latest());
         if (machine != null) {
@@ -49,9 +55,9 @@ public final class MemberFeatures implements PeerService.Call {
         return features.build();
     }
 
-    /** @param received by member id; has this peer's own features, and lacks those of members that did not respond */
+    /** @param received the features by member id; includes this peer, and omits members that did not respond */
     public record Responses(List<Participant> members, Map<Long, FeaturesResponse> received) {
-        /** A member that did not respond counts as not having the feature. */
+        /** Whether all members have the feature. A member that did not respond counts as not having the feature. */
         public boolean allHave(Predicate<FeaturesResponse> feature) {
             return members.stream()
                     .map(member -> received.get(member.id()))
@@ -82,7 +88,10 @@ public final class MemberFeatures implements PeerService.Call {
                 : new Versions.Machine(features.getMachineName(), features.getMachineVersion());
     }
 
-    /** A machine of an embedding program has no checksum. */
+    /**
+     * Whether two members run the same state machine. Checksums are compared only if both members have one; an embedded
+     * peer does not.
+     */
     public static boolean haveSameMachine(FeaturesResponse one, FeaturesResponse other) {
         String first = one.getMachineChecksum();
         String second = other.getMachineChecksum();

@@ -28,7 +28,7 @@ public final class PeerCalls {
     private final LongFunction<@Nullable String> addresses;
 
     /**
-     * @param clusterId 0 while this peer has none
+     * @param clusterId the cluster id; 0 while this peer has none
      * @param addresses host:port of a peer by id; null when unknown
      */
     public PeerCalls(
@@ -39,13 +39,16 @@ public final class PeerCalls {
         this.addresses = addresses;
     }
 
-    /** The same calls, to the addresses in a configuration that this peer's log may not have yet. */
+    /**
+     * Returns a client that takes its addresses from the given configuration, which this peer's Raft log may not have
+     * yet.
+     */
     public PeerCalls among(Configuration members) {
         return new PeerCalls(
                 transport, ownId, clusterId, id -> members.address(id).orElse(null));
     }
 
-    /** 0 while this peer has no cluster. */
+    /** The cluster id; 0 while this peer has no cluster. */
     public long clusterId() {
         return clusterId.getAsLong();
     }

@@ -41,7 +41,7 @@ public final class PeerService implements PeerHandler {
     private final Map<CallCase, Call> calls = new ConcurrentHashMap<>();
     private volatile LongPredicate rejected = sender -> false;
 
-    /** @param clusterId 0 while this peer has none */
+    /** @param clusterId the cluster id; 0 while this peer has none */
     public PeerService(long ownId, LongSupplier clusterId) {
         this.ownId = ownId;
         this.clusterId = clusterId;
@@ -75,7 +75,7 @@ public final class PeerService implements PeerHandler {
                 .thenApply(b -> b.setResponder(ownId).build().toByteArray());
     }
 
-    /** Does not copy a forwarded batch. */
+    /** Parses a request without copying a forwarded batch. */
     private static PeerRequest parse(byte[] bytes) throws IOException {
         CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
         in.enableAliasing(true);

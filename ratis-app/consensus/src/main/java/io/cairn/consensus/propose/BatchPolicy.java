@@ -3,28 +3,32 @@ package io.cairn.consensus.propose;
 import io.cairn.consensus.raft.Pipelining;
 
 /**
- * Decides when the commands that wait may leave: as the next batch of a peer, or as the next entry of the leader.
+ * Decides when waiting commands may be sent: as the next batch of a peer, or as the next entry of the leader.
  *
- * <p>Between distant peers, several batches or entries are in flight, at even intervals. Between nearby peers, every entry has a
- * fixed cost, so commands linger for others to join them. Clients that got their responses together usually send again together. If
- * the commands that queued up meanwhile left without them, the clients would stay split into groups that take turns, and every peer
- * would pay for an entry per group.
+ * <p>Between distant peers, several batches or entries are in flight, at even intervals. Between nearby peers, every
+ * entry has a fixed cost, so commands linger so that more commands can join them. Clients that got their responses
+ * together usually send again together. If the commands that queued up meanwhile were sent without waiting for these
+ * clients, the clients would stay split into groups that take turns, and every peer would pay for an entry per group.
  *
- * <p>Only the leader can tell how many commands to linger for, because etcd's clients send each request to another peer. So the
- * leader has one entry in flight, while a peer sends a few small batches that overlap and can share that entry.
+ * <p>Only the leader can tell how many commands to linger for, because etcd's clients send each request to a different
+ * peer. So the leader has one entry in flight, while a peer sends a few small batches that overlap and can share that
+ * entry.
  *
  * <p>Times are monotonic nanoseconds. Thread-safe.
  */
 final class BatchPolicy {
-    /** Nothing may leave until something in flight has completed. */
+    /** The wait time that means that nothing may be sent until a batch or entry in flight has completed. */
     static final long FULL = Long.MAX_VALUE;
 
-    /** More overlapping batches cost more messages; with fewer, the leader waits longer for the last one. */
+    /**
+     * The number of overlapping batches that a peer sends per write latency. More batches cost more messages; with
+     * fewer, the leader waits longer for the last batch.
+     */
     static final int BATCHES_PER_LATENCY = 3;
 
     /**
-     * How many should be on the disks and processors of distant peers at a time, rather than on the network. Busy peers take longer,
-     * and so get fewer and fuller ones.
+     * How many batches or entries distant peers should be processing at a time, not counting those on the network. Busy
+     * peers take longer, and so get fewer and fuller batches or entries.
      */
     private static final int IN_PROCESSING = 2;
 
@@ -41,7 +45,7 @@ final class BatchPolicy {
 
     private long deadlineNanos;
 
-    /** How often lingering has run out of time, less how often it has not. */
+    /** The number of times that lingering timed out, minus the number of times that it did not. */
     private int misses;
 
     private long missedNanos;
@@ -59,9 +63,10 @@ final class BatchPolicy {
     }
 
     /**
-     * How much longer the commands that wait must do so: 0, a duration, or {@link #FULL}.
+     * Returns how much longer the queued commands must wait: 0, a duration, or {@link #FULL}.
      *
-     * @param roundTripNanos 0 if the leader has reported none, and so may not keep overlapping batches in order
+     * @param roundTripNanos the network round-trip time; 0 if the leader has not reported one, in which case it might
+     *     not keep overlapping batches in order
      */
     synchronized long remaining(long roundTripNanos, int commands, long bytes, long nowNanos) {
         int depth = Pipelining.depth(roundTripNanos);
@@ -87,7 +92,10 @@ final class BatchPolicy {
         return Math.max(0, deadlineNanos - nowNanos);
     }
 
-    /** Without intervals, the first clients of a burst would take all places, and the rest would wait a round trip. */
+    /**
+     * Spaces sends evenly. Otherwise the first clients of a burst would fill the window, and the rest would wait a
+     * round trip.
+     */
     private long space(long roundTripNanos, int depth, long bytes, long nowNanos) {
         if (inFlight == 0 || bytes >= ProposalLimits.BATCH_BYTES_GOAL) {
             return 0;
@@ -96,7 +104,7 @@ final class BatchPolicy {
         return Math.max(0, sentNanos + interval - nowNanos);
     }
 
-    /** Records that a batch or an entry has left. */
+    /** Records that a batch or an entry was sent. */
     synchronized void sent(int commands, long bytes, long nowNanos) {
         inFlight++;
         bytesInFlight += bytes;
@@ -111,9 +119,9 @@ final class BatchPolicy {
     }
 
     /**
-     * Records that a batch or an entry was applied, so that its clients are about to return.
+     * Records that a batch or an entry was applied, so that its clients are about to send again.
      *
-     * @param sinceNanos when it left
+     * @param sinceNanos the time at which the batch or entry was sent
      * @param waiting the number of commands that have queued up meanwhile
      */
     synchronized void completed(int commands, long bytes, long sinceNanos, int waiting, long nowNanos) {
@@ -134,7 +142,7 @@ final class BatchPolicy {
 
     private void expectClients(int clients, long nowNanos) {
         if (clients >= ProposalLimits.LINGER_FROM && !isPaused(nowNanos)) {
-            // Not the last eighth, or every straggler would hold up the rest.
+            // The last eighth of the clients is not waited for, or every straggler would hold up the rest.
             expect(
                     Math.min(clients - clients / 8, ProposalLimits.LINGER_COMMANDS_MAX),
                     Math.min(ProposalLimits.LINGER_ROUND_TRIPS * latencyNanos, ProposalLimits.LINGER.toNanos()),
@@ -147,7 +155,10 @@ final class BatchPolicy {
         deadlineNanos = nowNanos + withinNanos;
     }
 
-    /** Commands that arrive independently of responses gain nothing from lingering, so it pauses when it keeps running out of time. */
+    /**
+     * Whether lingering is paused. It pauses when it keeps timing out, because commands that arrive independently of
+     * responses gain nothing from it.
+     */
     private boolean isPaused(long nowNanos) {
         if (misses >= ProposalLimits.LINGER_MISSES_MAX
                 && nowNanos - missedNanos >= ProposalLimits.LINGER_PAUSE.toNanos()) {

@@ -11,12 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches that wait for the leader's log, released in the order in which each peer made them. A batch that has
- * overtaken its predecessor stays here until that one is in the log. A log is only ever committed from its start, so
- * whichever leader commits the batch also commits the predecessor. Not thread-safe.
+ * The batches that wait for the leader's Raft log, released in the order in which each peer made them. A batch that has
+ * overtaken its predecessor stays here until the predecessor is in the Raft log. A Raft log is only ever committed from
+ * its start, so whichever leader commits the batch also commits the predecessor. Not thread-safe.
  */
 final class BatchQueue {
-    /** @param appended completed by whoever removes the batch from the queue */
+    /** @param appended a future that is completed by whoever removes the batch from the queue */
     record Waiting(Proposed proposed, long sinceNanos, CompletableFuture<Void> appended) {
         Batch batch() {
             return proposed.batch();
@@ -27,7 +27,10 @@ final class BatchQueue {
         }
     }
 
-    /** Sequence numbers start anew in each process, and a later leader's log may lack what an earlier one had. */
+    /**
+     * The scope of sequence numbers: one process in one term. They restart in each process, and a later leader's Raft
+     * log may lack batches that an earlier leader had.
+     */
     private record Source(long term, long origin, long nonce) {
         static Source of(Proposed proposed) {
             return new Source(
@@ -37,7 +40,7 @@ final class BatchQueue {
 
     private final long bytesMax;
     private final List<Waiting> queue = new ArrayList<>();
-    /** The highest sequence number that each process has had appended. */
+    /** The highest sequence number that was appended for each process. */
     private final Map<Source, Long> appended = new HashMap<>();
 
     private long bytes;
@@ -47,7 +50,10 @@ final class BatchQueue {
         this.bytesMax = bytesMax;
     }
 
-    /** Returns false if the queue is full. Successors get half of it, so that they cannot shut out what they wait for. */
+    /**
+     * Returns false if the queue is full. Batches with a predecessor may fill only half of the queue, so that they
+     * cannot crowd out the predecessors that they wait for.
+     */
     boolean offer(Waiting waiting) {
         int share = waiting.proposed().after() == 0 ? 1 : 2;
         if (queue.size() >= ProposalLimits.WAITING_BATCHES_MAX / share
@@ -123,7 +129,7 @@ final class BatchQueue {
         return proposed.after() <= before.getOrDefault(Source.of(proposed), 0L);
     }
 
-    /** Lets the successors of these batches go. */
+    /** Records that these batches were appended, which releases their successors. */
     void appended(long term, List<Waiting> entry) {
         appended.keySet().removeIf(source -> source.term() < term);
         entry.forEach(waiting -> record(waiting.proposed(), appended));

@@ -12,12 +12,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue in which clients take turns by cost, so that one with a long backlog does not delay the others. Each client's
- * items stay in order. As in weighted fair queueing, an item is due at the virtual time at which
- * it would finish if all clients were served at the same rate.
+ * A queue in which clients take turns by cost, so that a client with a long backlog does not delay the others. Each
+ * client's items stay in order. As in weighted fair queueing, an item is due at the virtual time at which it would
+ * finish if all clients were served at the same rate.
  *
- * <p>The owner bounds it, with {@link #pollLongest}. Not thread-safe. Adding and polling take logarithmic time in the
- * number of clients that wait.
+ * <p>The owner must bound the queue, with {@link #pollLongest}. Not thread-safe. Adding and polling take logarithmic
+ * time in the number of clients that wait.
  */
 public final class FairQueue<T> {
     private record Entry<T>(T item, long cost, long finish, long arrival) {}
@@ -48,7 +48,7 @@ public final class FairQueue<T> {
     private int size;
     private long cost;
 
-    /** @param cost above 0, in any unit that is the same for all items */
+    /** @param cost the item's cost, above 0, in any unit that is the same for all items */
     public void add(ClientId client, T item, long cost) {
         Backlog<T> backlog = backlogs.computeIfAbsent(client, Backlog::new);
         Entry<T> last = backlog.entries.peekLast();
@@ -137,8 +137,8 @@ public final class FairQueue<T> {
     }
 
     /**
-     * All backlogs share the progress. If the clock jumped to the entry's finish, a cheap newcomer would be due after
-     * one costly item of every other client.
+     * Advances the virtual time by the served item's cost, divided among all backlogs. If it jumped to the item's
+     * finish time, a cheap new item would be due after one costly item of every other client.
      */
     private void advance(Entry<T> served) {
         long shared = virtualTime + 1 + (served.cost() - 1) / backlogs.size();

@@ -23,7 +23,10 @@ public final class Forwarder {
     private final Scheduler timer;
     private final Runnable wake;
 
-    /** Of the copies that have no response yet. The next one may have to wait for them on the network. */
+    /**
+     * The total size of the forwarded copies that have no response yet. The next copy may queue behind them on the
+     * network.
+     */
     private final AtomicLong forwardingBytes = new AtomicLong();
 
     private volatile long reportedRoundTripNanos;
@@ -41,13 +44,16 @@ public final class Forwarder {
         return raft.leader() != 0;
     }
 
-    /** The network's part in the latency of this peer's writes, as the last leader reported it; 0 if none did. */
+    /**
+     * The network's part in the latency of this peer's writes, as the last leader reported it; 0 if no leader has
+     * reported it.
+     */
     long roundTripNanos() {
         return raft.leader() == ownId ? raft.roundTripNanos(ownId) : reportedRoundTripNanos;
     }
 
     /**
-     * Sends a copy if the leader has none.
+     * Sends a copy of the batch, unless the leader already has one.
      *
      * @param after see {@link Proposed#after}
      * @return nanoseconds until the next check
@@ -106,7 +112,7 @@ public final class Forwarder {
         return unreadable ? ProposalLimits.POLL_INTERVAL : ProposalLimits.RETRY_AFTER;
     }
 
-    /** Other peers' batches may wait for this thread to append them. */
+    /** Appends the queued batches that are due, since other peers' batches may be waiting for this thread. */
     void pump() {
         raft.pump();
     }

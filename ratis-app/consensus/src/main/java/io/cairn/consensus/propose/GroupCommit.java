@@ -21,8 +21,9 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /**
- * Combines the queued batches of all peers into entries of the leader's log. Each entry has a fixed cost on every peer,
- * so the next one fills until the {@link BatchPolicy} lets it go. Thread-safe; one thread appends at a time, outside the lock.
+ * Combines the queued batches of all peers into entries of the leader's Raft log. Each entry has a fixed cost on every
+ * peer, so the next entry collects batches until the {@link BatchPolicy} allows it to be appended. Thread-safe; one
+ * thread appends at a time, outside the lock.
  */
 public final class GroupCommit implements ProposalTarget {
     private final LeaderRaftLog raftLog;
@@ -33,7 +34,7 @@ public final class GroupCommit implements ProposalTarget {
     private final Runnable pumper;
     private final BatchQueue queue;
 
-    /** Of {@link #windowTerm}. A new leader's entries do not wait for those of an old term. */
+    /** The policy for {@link #windowTerm}. A new leader's entries do not wait for those of an old term. */
     private BatchPolicy policy = BatchPolicy.ofLeader();
 
     private long windowTerm;
@@ -42,8 +43,8 @@ public final class GroupCommit implements ProposalTarget {
     private long timerNanos;
 
     /**
-     * @param clusterMillis the time for an entry, since the epoch; empty while it is not known
-     * @param holdNanos maps an entry's size to how long the next one must wait
+     * @param clusterMillis the timestamp for an entry, in milliseconds since the epoch; empty while it is not known
+     * @param holdNanos maps an entry's size to how long the next entry must wait
      * @param pumper wakes a thread to call {@link #pump}; the apply thread completes entries but must not append
      */
     public GroupCommit(
@@ -108,7 +109,10 @@ public final class GroupCommit implements ProposalTarget {
         }
     }
 
-    /** Returns the batches of an entry that is due, or none. Whoever gets some must call {@link #endAppend}. */
+    /**
+     * Returns the batches of an entry that is due, or an empty list. A caller that gets batches must call
+     * {@link #endAppend}.
+     */
     private synchronized List<Waiting> beginAppend() {
         if (appending || queue.isEmpty()) {
             return List.of();
@@ -155,7 +159,8 @@ public final class GroupCommit implements ProposalTarget {
             encoded.add(waiting.proposed().bytes());
         }
         long since = clock.nanoTime();
-        // The majority that is needed to commit the entry tells the time within one round trip.
+        // If the time is not known yet, the majority that is needed to commit the entry reports it within one round
+        // trip.
         long timeMillis =
                 clusterMillis.get().orElseThrow(() -> new RefusedException(RefusedException.Reason.NOT_READY));
         Entry entry = new Entry(timeMillis, batches);

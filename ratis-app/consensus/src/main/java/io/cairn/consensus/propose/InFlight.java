@@ -17,11 +17,11 @@ import java.util.concurrent.atomic.AtomicReference;
 final class InFlight {
     /** State of the latest copy. */
     private enum State {
-        /** Needs sending: no copy was sent, or the latest is not in any log. */
+        /** Needs sending: no copy was sent, or the latest copy is not in any Raft log. */
         UNSENT,
         /** Sent; no response yet. */
         SENT,
-        /** In the log of the leader of its term. */
+        /** In the Raft log of the leader of its term. */
         APPENDED
     }
 
@@ -63,7 +63,7 @@ final class InFlight {
         return batch.sequence();
     }
 
-    /** When its commands left the queue. */
+    /** When the batch's commands left the queue. */
     long sinceNanos() {
         return sinceNanos;
     }
@@ -77,7 +77,7 @@ final class InFlight {
         return Objects.requireNonNull(copy.get());
     }
 
-    /** How often it was sent. */
+    /** The number of times that the batch was sent. */
     int copies() {
         return latest().number();
     }
@@ -105,19 +105,19 @@ final class InFlight {
         copy.updateAndGet(c -> c.number() == number ? new Copy(State.APPENDED, c.term(), number) : c);
     }
 
-    /** The copy may have been lost; resending is safe. */
+    /** Records that the copy may have been lost; resending is safe. */
     void failed(int number) {
         copy.updateAndGet(c -> c.number() == number && c.state() == State.SENT ? lost(c) : c);
     }
 
-    /** An entry of a higher term was applied and the batch was not executed: its older copies are in no log. */
+    /** An entry of a higher term was applied and the batch was not executed: its older copies are in no Raft log. */
     void reachedTerm(long term) {
         copy.updateAndGet(c -> c.term() < term ? lost(c) : c);
     }
 
     /**
-     * The batch before this one is done and will not be sent again. Unless it reached the log of the same leader, that
-     * leader holds this one's copy back in vain.
+     * Called when the preceding batch is done and will not be sent again. Unless that batch reached the Raft log of the
+     * same leader, the leader would hold back this batch's copy in vain, so the copy is resent.
      */
     void predecessorDone(InFlight predecessor) {
         Copy before = predecessor.latest();
@@ -131,7 +131,9 @@ final class InFlight {
         return new Copy(State.UNSENT, c.term(), c.number());
     }
 
-    /** The commands that had queued up when it was executed, before its own clients could send again. */
+    /**
+     * The number of commands that were queued when this batch was executed, before its own clients could send again.
+     */
     int waitingAtEnd() {
         return waitingAtEnd;
     }
@@ -158,8 +160,8 @@ final class InFlight {
     }
 
     /**
-     * Times out expired commands. The batch stays in flight, unless it was never sent: then it is in no log and ends
-     * with its last command. Sending thread only.
+     * Times out expired commands. The batch stays in flight, unless it was never sent: then it is in no Raft log and
+     * ends with its last command. Sending thread only.
      *
      * @return the number of commands that this call timed out
      */

@@ -11,31 +11,40 @@ public final class ProposalLimits {
     /** Maximum queued commands per peer. At 20,000 writes a second, less than half a second of work. */
     static final int WAITING_MAX = 8192;
 
-    /** What a command costs besides its bytes when clients take turns: about what its call holds on the heap. */
+    /** The cost of a command in the fair queue, in addition to its size: about the heap that its call uses. */
     static final int COMMAND_OVERHEAD_BYTES = 1 << 10;
 
-    /** Commands of one batch: enough for any number of clients in practice, small enough to apply in milliseconds. */
+    /**
+     * Maximum commands per batch: enough for any number of clients in practice, small enough to apply in milliseconds.
+     */
     static final int BATCH_COMMANDS_MAX = 2048;
 
     /** Target batch size. A single command of the maximum size is still accepted. */
     static final int BATCH_BYTES_GOAL = 1 << 20;
 
     /**
-     * Target batch size while a quiet client writes beside a backlog. Its write waits for the batch in flight and then for
-     * its own, so their size is its latency. The backlog pays for more entries.
+     * Target batch size while a quiet client (one with small writes and no backlog) competes with another client's
+     * backlog. Its write waits for the batch in flight and then for its own batch, so the batch size determines its
+     * latency. The price is that the backlog needs more entries.
      */
     static final int SHORT_BATCH_BYTES_GOAL = 256 << 10;
 
     /** How many batches are short after a quiet client's write: some seconds' worth. */
     static final int SHORT_BATCHES = 128;
 
-    /** Clients that send larger writes, even one at a time, gain more from full batches than from short ones. */
+    /**
+     * The largest write of a quiet client. Clients that send larger writes, even one at a time, gain more from full
+     * batches than from short ones.
+     */
     static final int QUIET_WRITE_BYTES_MAX = 16 << 10;
 
     /** The longest that a batch or an entry waits for more commands. docs/benchmarks.md has the measurements. */
     static final Duration LINGER = Duration.ofMillis(8);
 
-    /** Nor does it wait longer than this many times what the last one took, so that a fast cluster stays fast. */
+    /**
+     * Lingering is also limited to this multiple of the latency of the last batch or entry, so that a fast cluster
+     * stays fast.
+     */
     static final int LINGER_ROUND_TRIPS = 2;
 
     /** With fewer clients than this, an extra entry is cheaper than lingering. */
@@ -44,13 +53,16 @@ public final class ProposalLimits {
     /** With this many commands, the fixed cost of an entry no longer matters. */
     static final int LINGER_COMMANDS_MAX = 256;
 
-    /** The same in bytes. */
+    /** With this many bytes of commands, the fixed cost of an entry no longer matters. */
     static final int LINGER_BYTES_MAX = 256 << 10;
 
-    /** Lingering pauses once it has run out of time this much more often than not. A collection causes one or two misses. */
+    /**
+     * Lingering pauses once its timeouts outnumber its successes by this much. A garbage collection causes one or two
+     * timeouts.
+     */
     static final int LINGER_MISSES_MAX = 4;
 
-    /** About a hundred entries, so that few writes pay for the next attempt. */
+    /** How long lingering pauses: the time of about a hundred entries, so that few writes pay for the next attempt. */
     static final Duration LINGER_PAUSE = Duration.ofMillis(250);
 
     /** Target entry size when combining batches. */

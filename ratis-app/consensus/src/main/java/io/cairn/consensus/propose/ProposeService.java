@@ -14,7 +14,7 @@ import io.cairn.store.command.BatchCodec;
 import io.cairn.store.model.CrashPoint;
 import java.util.concurrent.CompletableFuture;
 
-/** Appends other peers' batches while this peer is the leader. Undecodable batches never reach the log. */
+/** Appends other peers' batches while this peer is the leader. Undecodable batches never reach the Raft log. */
 public final class ProposeService implements PeerService.Call {
     private final ProposalTarget raft;
 

@@ -24,8 +24,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups commands into batches, and retries each across leader changes. Each batch names the one in flight before it, so
- * they are executed in order. The proposer thread owns the batches in flight; the apply thread reports their execution.
+ * Groups commands into batches, and retries each across leader changes. Each batch names the preceding batch in flight,
+ * so batches are executed in order. The proposer thread owns the batches in flight; the apply thread reports their
+ * execution.
  */
 public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     private static final long TIMEOUT_NANOS = ProposalLimits.REQUEST_TIMEOUT.toNanos();
@@ -104,7 +105,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
         return policy.remaining(forwarder.roundTripNanos(), queue.size(), queue.bytes(), now);
     }
 
-    /** Does what is due without blocking, and returns how long nothing else will be. */
+    /** Does the work that is due without blocking, and returns the nanoseconds until more work is due. */
     private long step() {
         if (closed) {
             inFlight.stream().filter(batch -> !batch.done()).forEach(InFlight::stop);
@@ -116,7 +117,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
         return Math.min(resend(), sendNext());
     }
 
-    /** After the first send, client timeouts do not stop the retries, because a copy may be in some log. */
+    /** After the first send, client timeouts do not stop the retries, because a copy may be in some Raft log. */
     private long resend() {
         long now = clock.nanoTime();
         long wait = ProposalLimits.IDLE_POLL_INTERVAL.toNanos();
@@ -232,7 +233,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
 
     private static Reason failure(BatchResult.SkipReason reason) {
         return switch (reason) {
-            // It was executed in an entry that a snapshot has replaced.
+            // The batch was executed in an entry that a snapshot has replaced.
             case DUPLICATE, COVERED -> Reason.OUTCOME_LOST;
             // This process is not, or no longer, a member: its batches will never be executed.
             case UNKNOWN_ORIGIN, OLD_INCARNATION, CLONED -> Reason.STOPPED;

@@ -9,22 +9,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Unbatched commands, bounded by count and size. The cluster's own go first; clients take turns by bytes. Any thread may
- * add or fail them; only the proposer takes and expires them. Futures are completed outside the lock, because their
- * dependents may propose again.
+ * Unbatched commands, bounded by count and size. The cluster's own commands go first; clients take turns by bytes. Any
+ * thread may add or fail them; only the proposer takes and expires them. Futures are completed outside the lock,
+ * because their dependents may propose again.
  */
 final class WaitingQueue {
-    /** Small commands, with a bound of their own, so that no client can crowd them out. */
+    /**
+     * The cluster's own commands. They are small, and have a bound of their own, so that no client can crowd them out.
+     */
     private final Queue<PendingCommand> cluster = new ArrayDeque<>();
 
     private final FairQueue<PendingCommand> clients = new FairQueue<>();
 
     private final long bytesMax;
 
-    /** Written under the lock. */
+    /** The number of queued commands. Written under the lock. */
     private volatile int size;
 
-    /** Of the clients' commands. Written under the lock. */
+    /** The total size of the clients' commands. Written under the lock. */
     private volatile long bytes;
 
     private int shortBatchesLeft;
@@ -34,7 +36,7 @@ final class WaitingQueue {
         this.bytesMax = bytesMax;
     }
 
-    /** If the queue is full, fails the newest commands of the longest backlog; this one may be among them. */
+    /** If the queue is full, fails the newest commands of the longest backlog; the added command may be among them. */
     void add(PendingCommand command) {
         for (PendingCommand rejected : admit(command)) {
             rejected.fail(UnavailableException.Reason.TOO_MANY_REQUESTS);
@@ -65,7 +67,10 @@ final class WaitingQueue {
         return bytes;
     }
 
-    /** The next batch's worth; empty when nothing waits. Drops the cancelled commands that it comes across. */
+    /**
+     * Removes and returns the commands for the next batch; empty if no command is waiting. Drops the cancelled commands
+     * that it comes across.
+     */
     List<PendingCommand> takeBatch() {
         List<PendingCommand> batch = new ArrayList<>();
         List<PendingCommand> cancelled = new ArrayList<>();

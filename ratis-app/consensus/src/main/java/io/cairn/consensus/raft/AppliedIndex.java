@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Lets callers wait until the published view reaches an index. Callbacks run on the apply thread and must be quick.
- * Callers apply their own timeouts.
+ * Lets callers wait until the state that readers see (the published view) reaches an index. Callbacks run on the apply
+ * thread and must be quick. Callers apply their own timeouts.
  */
 public final class AppliedIndex {
     private final ConcurrentSkipListMap<Long, CompletableFuture<Void>> waiting = new ConcurrentSkipListMap<>();

@@ -4,10 +4,10 @@ import io.cairn.store.command.Entry;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 
-/** Receives log entries in order, each exactly once, on a single thread. */
+/** Receives Raft log entries in order, each exactly once, on a single thread. */
 public interface EntryConsumer {
     /**
-     * An entry that holds batches, in order.
+     * Receives an entry that holds batches, to be applied in order.
      *
      * @param bytes encoded size of the entry
      */
@@ -15,6 +15,6 @@ public interface EntryConsumer {
 
     void configuration(EntryId entryId, Configuration configuration);
 
-    /** An entry that changes nothing. */
+    /** Receives an entry that changes nothing. */
     void advance(EntryId entryId);
 }

@@ -4,16 +4,25 @@ import java.time.Duration;
 
 /**
  * How much may be in flight between peers. Each entry has a fixed cost on every peer, so nearby peers do best with one
- * full entry at a time. Distant ones would spend most of their time waiting for the network.
+ * full entry at a time. Distant peers would spend most of their time waiting for the network.
  */
 public final class Pipelining {
-    /** About what an entry takes without a network. Entries that followed each other faster would only queue. */
+    /**
+     * Roughly the time to process an entry, excluding the network. Entries that followed each other faster would only
+     * queue.
+     */
     public static final Duration STEP = Duration.ofMillis(2);
 
-    /** A write waits for a sixteenth of a round trip at most, and a busy cluster still fills its entries. */
+    /**
+     * The maximum number of batches or entries in flight. A write waits for at most a sixteenth of a round trip, and a
+     * busy cluster still fills its entries.
+     */
     public static final int DEPTH_MAX = 16;
 
-    /** Enough for 160 MB/s at a round trip of 50 ms, and little beside the smallest heap. */
+    /**
+     * The maximum bytes in flight: enough for 160 MB/s at a round trip of 50 ms, and small compared to the smallest
+     * heap.
+     */
     public static final long BYTES_MAX = 8L << 20;
 
     private Pipelining() {}

@@ -4,15 +4,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** Accepts proposals on the leader. Thread-safe; never blocks. */
 public interface ProposalTarget {
-    /** Raft's current term; 0 while there is no log. */
+    /** Raft's current term; 0 while there is no Raft log. */
     long term();
 
     /** Raft id of the current leader, or 0 if unknown. */
     long leader();
 
     /**
-     * Appends a batch to the local log. This peer must be the leader. Completes on append, before commit; fails with
-     * {@link RefusedException}.
+     * Appends a batch to the local Raft log. This peer must be the leader. Completes on append, before commit; fails
+     * with {@link RefusedException}.
      */
     CompletableFuture<Void> append(Proposed proposed);
 

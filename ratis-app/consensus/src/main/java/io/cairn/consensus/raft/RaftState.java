@@ -2,9 +2,9 @@ package io.cairn.consensus.raft;
 
 import io.cairn.store.model.Configuration;
 
-/** A peer's view of its log and the current leader. Thread-safe; never blocks. */
+/** A peer's view of its Raft log and the current leader. Thread-safe; never blocks. */
 public interface RaftState {
-    /** Raft's current term; 0 while there is no log. */
+    /** Raft's current term; 0 while there is no Raft log. */
     long term();
 
     /** Raft id of the current leader, or 0 if unknown. */
@@ -22,7 +22,7 @@ public interface RaftState {
      */
     long earlyCommit();
 
-    /** The latest configuration in the local log, committed or not. */
+    /** The latest configuration in the local Raft log, committed or not. */
     Configuration configuration();
 
     /** On the leader: notifies a follower as soon as the index is committed, because one of its clients is waiting. */

@@ -1,6 +1,6 @@
 package io.cairn.consensus.raft;
 
-/** The log rejected a proposal or configuration change; this attempt appended nothing. */
+/** The Raft log rejected a proposal or configuration change; this attempt appended nothing. */
 public final class RefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -9,7 +9,9 @@ public final class RefusedException extends Exception {
         NOT_LEADER,
         /** This peer is the leader, but not in the proposal's term. */
         WRONG_TERM,
-        /** This peer is the leader, but has not yet applied an entry of its term. */
+        /**
+         * This peer is the leader, but has not yet applied an entry of its term, or does not know the cluster's time.
+         */
         NOT_READY,
         TOO_BUSY,
         TOO_LARGE

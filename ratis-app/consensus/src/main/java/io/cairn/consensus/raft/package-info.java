@@ -1,4 +1,7 @@
-/** What the log's logic needs from Raft, and what Raft needs from it. {@code ratis} implements it. */
+/**
+ * The interfaces between Cairn's consensus logic and the Raft library. The {@code ratis} package connects them to
+ * Ratis.
+ */
 @NullMarked
 package io.cairn.consensus.raft;
 

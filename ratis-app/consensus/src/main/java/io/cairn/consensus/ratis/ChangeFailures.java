@@ -11,8 +11,8 @@ import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 /** Distinguishes configuration changes that definitely failed from those with an unknown outcome. */
 final class ChangeFailures {
     /**
-     * Failures that guarantee that nothing was appended. Loss of leadership is not one of them: it is reported the same
-     * way whether or not the entry was replicated.
+     * Failures that guarantee that nothing was appended. Loss of leadership is not such a failure: it is reported the
+     * same way whether or not the entry was replicated.
      */
     private static final Set<Class<?>> DEFINITE = Set.of(
             LeaderNotReadyException.class,

@@ -23,7 +23,7 @@ record FollowerMonitor(Division division, EntryPause pause, Transfer transfer) i
 
     /** Gives up leadership. */
     interface Transfer {
-        /** @param successor null for any peer */
+        /** @param successor the next leader's id; null for any peer */
         CompletableFuture<?> to(@Nullable Long successor);
     }
 
@@ -53,7 +53,10 @@ record FollowerMonitor(Division division, EntryPause pause, Transfer transfer) i
         return before.isEmpty() ? List.of(current) : List.of(current, only(before, followers));
     }
 
-    /** Skips paused followers, which could not catch up and so would not take over. */
+    /**
+     * Returns the voter that responded most recently, or null. Skips paused followers, which could not catch up and so
+     * would not take over.
+     */
     private @Nullable Long mostRecentVoter() {
         return voters().stream()
                 .flatMap(List::stream)
@@ -71,7 +74,7 @@ record FollowerMonitor(Division division, EntryPause pause, Transfer transfer) i
     public long stalledAt() {
         long[] matches = division.getInfo().getFollowerMatchIndices();
         if (matches == null) {
-            // Not the leader.
+            // This peer is not the leader.
             return QuorumWatchdog.NOT_STALLED;
         }
         long flushed = division.getRaftLog().getFlushIndex();

@@ -8,12 +8,12 @@ final class HighWaterMark {
     private final LongSupplier source;
     private final AtomicLong highest = new AtomicLong();
 
-    /** @param source queried on every read */
+    /** @param source the supplier of values, which is queried on every read */
     HighWaterMark(LongSupplier source) {
         this.source = source;
     }
 
-    /** Never negative, and never lower than the result of an earlier call. */
+    /** Returns the highest value so far. It is never negative, and never lower than the result of an earlier call. */
     long value() {
         return highest.accumulateAndGet(source.getAsLong(), Math::max);
     }

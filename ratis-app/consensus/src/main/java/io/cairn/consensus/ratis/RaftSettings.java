@@ -17,16 +17,17 @@ import org.apache.ratis.server.RaftServerConfigKeys.Snapshot;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** Every Ratis knob that differs from its default, with the reason. */
+/** Every Ratis setting that differs from its default, with the reason. */
 final class RaftSettings {
-    /** Purging deletes whole files, so small ones keep the log close to what is needed. */
+    /** Purging deletes whole files, so small segments keep the Raft log close to the size that is needed. */
     static final long SEGMENT_BYTES = 8L << 20;
 
     private RaftSettings() {}
 
     static RaftProperties properties(RatisServer.Options options) {
         RaftProperties p = new OneDirectoryProperties(options.directory());
-        // Also set as a string, or a copy of these properties would fall back to a temporary directory.
+        // The directory is also set as a string, or a copy of these properties would fall back to a temporary
+        // directory.
         RaftServerConfigKeys.setStorageDir(p, List.of(options.directory().toFile()));
         p.set(RaftConfigKeys.Rpc.TYPE_KEY, RaftRpcType.class.getName());
         elections(p, options.electionTimeout());
@@ -43,9 +44,9 @@ final class RaftSettings {
         // timeout, and each takes several fsyncs.
         Rpc.setFirstElectionTimeoutMin(p, millis(timeout.toMillis() / 2));
         Rpc.setFirstElectionTimeoutMax(p, millis(timeout.toMillis()));
-        // The default of 10 s keeps an ex-leader from campaigning when it may be the only one that can win.
+        // The default of 10 s keeps an ex-leader from campaigning when it may be the only peer that can win.
         LeaderElection.setLeaderStepDownWaitTime(p, millis(timeout.toMillis()));
-        // A long pause must not close the server; what a resumed leader may do is guarded by terms.
+        // A long pause must not close the server; terms keep a resumed leader from doing harm.
         RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(1, TimeUnit.DAYS));
         // A joiner may take a long time to fetch a snapshot; the timeout applies to its replies, not the total.
         RaftServerConfigKeys.setStagingTimeout(p, TimeDuration.valueOf(60, TimeUnit.SECONDS));
@@ -59,7 +60,7 @@ final class RaftSettings {
         Log.setWriteBufferSize(p, SizeInBytes.valueOf(RaftLogFiles.ENTRY_BYTES_MAX + (1 << 10)));
         Log.setForceSyncNum(p, 1024);
         Log.setSegmentCacheNumMax(p, 2);
-        // Followers learn of commits from heartbeats; a log entry for each commit would double the log.
+        // Followers learn of commits from heartbeats; an entry for each commit would double the Raft log.
         Log.setLogMetadataEnabled(p, false);
         Log.setReadLockEnabled(p, false);
         Log.setPurgeUptoSnapshotIndex(p, true);
@@ -79,7 +80,7 @@ final class RaftSettings {
 
     private static void snapshots(RaftProperties p) {
         Snapshot.setAutoTriggerEnabled(p, false);
-        // Notification mode: we transfer snapshots ourselves; Ratis moves no files and swaps no directories.
+        // Cairn transfers snapshots itself, so Ratis moves no files and swaps no directories.
         Log.Appender.setInstallSnapshotEnabled(p, false);
     }
 

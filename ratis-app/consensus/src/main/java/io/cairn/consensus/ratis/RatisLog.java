@@ -53,16 +53,16 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
     /** Ratis' entry size limit, minus headroom for its framing. */
     public static final int ENTRY_BYTES_MAX = RaftLogFiles.ENTRY_BYTES_MAX - (1 << 20);
 
-    /** The largest size of a log segment, which is fully preallocated. */
+    /** The largest size of a Raft log segment, which is fully preallocated. */
     public static final long SEGMENT_BYTES = RaftSettings.SEGMENT_BYTES;
 
-    /** Cached because every read round and peer call needs the configuration. */
+    /** A Ratis configuration and its converted form, cached because every read round and peer call needs it. */
     private record Converted(RaftConfiguration from, Configuration to) {}
 
     /**
-     * The parts of a running log. During an install they are closed, and then replaced.
+     * The parts of a running Raft log. During a snapshot install they are closed, and then replaced.
      *
-     * @param closed completes when the division begins to close
+     * @param closed a future that completes when the division begins to close
      */
     record Running(
             Division division, Replicators replicators, FollowerMonitor followers, CompletableFuture<?> closed) {}
@@ -85,7 +85,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
         return current;
     }
 
-    /** Null until the log is open. */
+    /** Returns the Ratis division, or null until the Raft log is open. */
     @Nullable
     Division division() {
         Running current = running;
@@ -102,12 +102,12 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
                 .resolve("current");
     }
 
-    /** The files of a cluster's log, whether or not it is open. */
+    /** The files of a cluster's Raft log, whether or not it is open. */
     public static RaftLogFiles files(Path directory, long clusterId) {
         return new RaftLogFiles(directory(directory, clusterId));
     }
 
-    /** Whether the log exists yet. */
+    /** Whether the Raft log exists yet. */
     public boolean isOpen() {
         return running != null;
     }
@@ -157,7 +157,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
 
     /**
      * The highest commit index seen from any peer. During catch-up it exceeds {@link #commit}, which is limited to the
-     * local log.
+     * local Raft log.
      */
     public long clusterCommit() {
         return clusterCommit.value();
@@ -294,7 +294,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
         return CompletableFuture.anyOf(running().closed(), succeeded(server().snapshotManagementAsync(request)));
     }
 
-    /** Ratis reports a rejection as a normal reply; converts it to a failure. */
+    /** Converts a rejection, which Ratis reports as a normal reply, to a failure. */
     private static CompletableFuture<?> succeeded(CompletableFuture<RaftClientReply> reply) {
         return reply.thenApply(r -> {
             if (!r.isSuccess()) {
@@ -325,7 +325,8 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
             return succeeded(server().setConfigurationAsync(new SetConfigurationRequest(
                             clientId, server().getId(), groupId(), callId.incrementAndGet(), arguments)))
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ChangeFailures.classify(failure)))
-                    // Ratis replies under its monitor, where a caller that goes on to the next change would deadlock.
+                    // Ratis replies while holding its monitor, so a caller that began the next change on that thread
+                    // would deadlock.
                     .whenCompleteAsync((done, failure) -> {}, task -> DaemonThreads.start("reconfigured", task));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
@@ -333,8 +334,9 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
     }
 
     /**
-     * A leader that Ratis elects during joint consensus drops the old members at once, committed or not. That is safe only if
-     * every majority of the old voters overlaps every majority of the new ones (Ongaro's dissertation, section 4.1).
+     * Rejects a change of more than one voter. A leader that Ratis elects during joint consensus drops the old members
+     * at once, whether or not the joint configuration is committed. That is safe only if every majority of the old
+     * voters overlaps every majority of the new ones (Ongaro's dissertation, section 4.1).
      */
     private static void requireOneVoterAtMost(List<Participant> from, List<Participant> to) {
         Set<Long> changed = new HashSet<>();

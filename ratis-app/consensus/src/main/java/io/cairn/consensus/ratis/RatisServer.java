@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs Ratis behind the peer port, with Cairn's repairs around it. Thread-safe. */
+/** Runs Ratis behind the peer port, with Cairn's workarounds from the {@code repair} package. Thread-safe. */
 public final class RatisServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RatisServer.class);
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
@@ -60,7 +60,7 @@ public final class RatisServer implements AutoCloseable {
      * @param directory Ratis' storage directory
      * @param id this peer's Raft id
      * @param listen the peer port; null for none
-     * @param tls null for plaintext
+     * @param tls the TLS endpoint of the peer port; null for plaintext
      */
     public record Options(
             Path directory,
@@ -75,10 +75,10 @@ public final class RatisServer implements AutoCloseable {
     }
 
     /**
-     * What Ratis is connected to.
+     * The components of the peer that Ratis is connected to.
      *
-     * @param raft shows Ratis' state once there is a cluster
-     * @param handler serves the calls on the peer port that are not Raft's
+     * @param raft the Raft log, which exposes Ratis' state once there is a cluster
+     * @param handler the handler of non-Raft calls on the peer port
      * @param paused whether a peer, this one included, accepts no entries for lack of disk space; called for every message
      */
     public record Connections(RatisLog raft, CommitListener consumer, PeerHandler handler, LongPredicate paused) {}
@@ -94,15 +94,16 @@ public final class RatisServer implements AutoCloseable {
     private final RaftRpc rpc;
     private final PeerTraffic traffic;
 
-    /** Null unless the log is open. */
+    /** Null unless the Raft log is open. */
     private volatile @Nullable Opened opened;
 
     private boolean closed;
 
     /**
-     * What ends with a division.
+     * The resources that are released when a Ratis division closes.
      *
-     * @param timers one thread serves both: the watchdog acts only on a leader, the election timer only on a follower
+     * @param timers the single thread of the quorum watchdog and the election timer; the watchdog acts only on a
+     *     leader, the election timer only on a follower
      */
     private record Opened(RatisLog.Running running, ElectionTimer timer, Scheduler timers) {}
 
@@ -145,9 +146,9 @@ public final class RatisServer implements AutoCloseable {
     }
 
     /**
-     * Prepares the log.
+     * Creates the server without starting it.
      *
-     * @param clusterId 0 if this peer has no cluster yet; {@link #createRaftLog} supplies it later
+     * @param clusterId the cluster's id, or 0 if this peer has no cluster yet; {@link #createRaftLog} supplies it later
      * @param members the initial configuration, if there is a cluster
      */
     public static RatisServer open(Options options, Connections connections, long clusterId, Configuration members)
@@ -160,7 +161,10 @@ public final class RatisServer implements AutoCloseable {
         return raft;
     }
 
-    /** Opens the peer port and, when there is a cluster, the log. Raft calls are rejected until {@link #acceptRaftCalls}. */
+    /**
+     * Opens the peer port and, when there is a cluster, the Raft log. Raft calls are rejected until
+     * {@link #acceptRaftCalls}.
+     */
     public void start(long clusterId) throws IOException {
         server.start();
         if (clusterId != 0) {
@@ -168,7 +172,9 @@ public final class RatisServer implements AutoCloseable {
         }
     }
 
-    /** Creates the log for this peer's new cluster. Blocks. Raft calls are rejected until {@link #acceptRaftCalls}. */
+    /**
+     * Creates the Raft log for this peer's new cluster. Blocks. Raft calls are rejected until {@link #acceptRaftCalls}.
+     */
     public void createRaftLog(long clusterId, Configuration members) throws IOException {
         durability.watch(RatisLog.directory(options.directory(), clusterId));
         addGroup(RaftGroups.group(clusterId, members));
@@ -190,7 +196,7 @@ public final class RatisServer implements AutoCloseable {
         guard.rejectCallsFrom(senders);
     }
 
-    /** Lets a test stand in for the other peers without sockets: it calls the returned guard in their name. */
+    /** Lets a test stand in for the other peers without sockets: the test calls the returned guard on their behalf. */
     RaftCallGuard connect(RaftRpc.Network others) {
         rpc.sendThrough(others);
         return guard;
@@ -201,7 +207,9 @@ public final class RatisServer implements AutoCloseable {
         new Followed().died(RaftIds.peerId(leader));
     }
 
-    /** Adds the repairs that need a running division, and opens the log to the rest of the peer. */
+    /**
+     * Installs the workarounds that need a running division, and makes the Raft log available to the rest of the peer.
+     */
     private void openRaftLog(RaftGroupId group) throws IOException {
         Division division = server.getDivision(group);
         Duration timeout = options.electionTimeout();
@@ -228,8 +236,8 @@ public final class RatisServer implements AutoCloseable {
     }
 
     /**
-     * Takes on a fetched snapshot the way a start does: with Ratis closed, so that it reads log and configuration afresh.
-     * The peer port stays open, but no Raft message passes meanwhile.
+     * Installs a fetched snapshot as at startup: with Ratis closed, so that Ratis reads the Raft log and the
+     * configuration again. The peer port stays open, but no Raft message passes meanwhile.
      */
     private synchronized void install() throws IOException {
         if (closed) {
@@ -241,7 +249,7 @@ public final class RatisServer implements AutoCloseable {
         try {
             removeGroup(division);
             consumer.install();
-            // The store has a configuration by now, which takes the place of the initial one.
+            // The store has a configuration by now, which takes the place of the initial configuration.
             addGroup(RaftGroup.valueOf(division.getMemberId().getGroupId()));
         } catch (IOException | RuntimeException | Error e) {
             consumer.failed("the install of a snapshot", e);
@@ -255,7 +263,8 @@ public final class RatisServer implements AutoCloseable {
         stopRepairs();
         await(server.groupManagementAsync(GroupManagementRequest.newRemove(
                 ClientId.randomId(), server.getId(), 1, division.getMemberId().getGroupId(), false, false)));
-        // Ratis closes without its monitor, under which a heartbeat may still be writing a new term.
+        // Ratis closes without taking its monitor, so wait for a heartbeat that may still be writing a new term under
+        // that monitor.
         synchronized (division) {
             LOG.debug("closed the log in term {}", division.getInfo().getCurrentTerm());
         }
@@ -302,7 +311,7 @@ public final class RatisServer implements AutoCloseable {
         }
     }
 
-    /** Closes the log once all committed entries are applied. Blocks. */
+    /** Closes the Raft log once all committed entries are applied. Blocks. */
     @Override
     public synchronized void close() throws IOException {
         closed = true;

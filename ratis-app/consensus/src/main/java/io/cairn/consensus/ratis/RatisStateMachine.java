@@ -46,12 +46,15 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Turns Ratis' callbacks into calls of a {@link CommitListener} and of the repairs. */
+/** Turns Ratis' callbacks into calls to a {@link CommitListener} and to Cairn's workarounds for Ratis. */
 final class RatisStateMachine extends BaseStateMachine {
     private static final CompletableFuture<Void> FLUSHED = CompletableFuture.completedFuture(null);
     private static final CompletableFuture<Message> DONE = CompletableFuture.completedFuture(Message.EMPTY);
 
-    /** Bounds how far a power loss can set a peer back, for as long as it finds no majority. */
+    /**
+     * Bounds how much of its commit index a peer can lose in a power loss. The loss lasts until the peer reaches a
+     * majority.
+     */
     private static final Duration COMMIT_SYNC_INTERVAL = Duration.ofSeconds(1);
 
     private final CommitListener consumer;
@@ -78,7 +81,7 @@ final class RatisStateMachine extends BaseStateMachine {
         this.install = install;
     }
 
-    /** Ratis only needs a snapshot's last position; Cairn manages the files. */
+    /** Ratis only needs the term and index of a snapshot's last entry; Cairn manages the files. */
     private record LastIncluded(TermIndex termIndex) implements SnapshotInfo {
         @Override
         public TermIndex getTermIndex() {
@@ -114,14 +117,16 @@ final class RatisStateMachine extends BaseStateMachine {
         try {
             commitIndex().sync();
         } catch (IOException e) {
-            // Closing interrupts a sync.
+            // Closing interrupts a sync in progress, which is not a failure.
             if (!closing) {
                 consumer.failed("write of the commit index", e);
             }
         }
     }
 
-    /** Records the commit index before anyone can see an entry's effect. One write covers all that is committed by now. */
+    /**
+     * Records the commit index before anyone can see an entry's effect. One write covers all entries committed so far.
+     */
     private EntryId committed(long term, long raftIndex) throws IOException {
         EntryId entryId = RaftIds.entryId(term, raftIndex);
         if (entryId.index() > storedCommit()) {
@@ -130,7 +135,10 @@ final class RatisStateMachine extends BaseStateMachine {
         return entryId;
     }
 
-    /** Access that this peer has withdrawn must not return, even after a power loss. */
+    /**
+     * Whether the entry has an auth command. Access that this peer has revoked must stay revoked, even after a power
+     * loss.
+     */
     private static boolean changesAccess(Entry entry) {
         for (Batch batch : entry.batches()) {
             for (Command command : batch.commands()) {
@@ -142,7 +150,7 @@ final class RatisStateMachine extends BaseStateMachine {
         return false;
     }
 
-    /** Called by Ratis' log thread before it fsyncs and acknowledges its writes. */
+    /** Called by the thread that writes the Raft log, before it fsyncs and acknowledges its writes. */
     @Override
     public CompletableFuture<Void> flush(long index) {
         try {
@@ -169,7 +177,10 @@ final class RatisStateMachine extends BaseStateMachine {
         return reported.index() == 0 ? null : new LastIncluded(RaftIds.termIndex(reported));
     }
 
-    /** Takes none: Cairn has done that already. Ratis purges the log up to the index that this returns. */
+    /**
+     * Takes no snapshot, because Cairn has already taken it. Ratis purges the Raft log up to the index that this
+     * returns.
+     */
     @Override
     public long takeSnapshot() {
         return consumer.report().index() - 1;
@@ -250,9 +261,12 @@ final class RatisStateMachine extends BaseStateMachine {
         consumer.leadershipChanged();
     }
 
-    /** Ratis has not sent anything as the leader yet, and will not if this throws. */
+    /**
+     * Checks that this peer has the votes to lead. Ratis has not sent anything as the leader yet, and will not if this
+     * throws.
+     */
     private void requireElected(RaftGroupMemberId self) {
-        // Not through the log: an only voter may be elected before that has been opened.
+        // The division comes from the server, because a sole voter may be elected before RatisLog is open.
         Division division = JavaUtils.callAsUnchecked(() -> getServer().join().getDivision(self.getGroupId()));
         long term = division.getInfo().getCurrentTerm();
         if (!votes.elect(RaftIds.id(self.getPeerId()), term, RaftGroups.configuration(division.getRaftConf()))) {

@@ -6,8 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest time at which the published view is known to have been up to date. This is when the read index that the
- * view has reached was requested, not when the response arrived. Uses the monotonic clock. Thread-safe.
+ * The latest time at which the state that readers see (the view) is known to have been up to date. This is when the
+ * read index that the view has reached was requested, not when the response arrived. Uses the monotonic clock.
+ * Thread-safe.
  */
 final class Freshness {
     private static final long NEVER = -1;
@@ -39,7 +40,7 @@ final class Freshness {
         return known.get();
     }
 
-    /** Null if there has been no proof yet. */
+    /** The time since the proof; null if there has been no proof yet. */
     @Nullable
     Duration age(long proof) {
         return proof == NEVER ? null : Duration.ofNanos(now() - proof);

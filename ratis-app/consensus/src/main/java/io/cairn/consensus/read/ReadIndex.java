@@ -121,7 +121,7 @@ public final class ReadIndex {
         }
     }
 
-    /** Null while it is undecided. */
+    /** Records a peer's response, and returns whether a majority confirmed the term; null while that is undecided. */
     private @Nullable Boolean count(TermTally tally, long peer, boolean sameTerm) {
         synchronized (tally) {
             tally.record(peer, sameTerm);

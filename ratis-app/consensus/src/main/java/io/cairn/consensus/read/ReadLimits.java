@@ -13,7 +13,10 @@ final class ReadLimits {
     /** Covers the leader's confirmation round, its apply and the network round trip. */
     static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(3);
 
-    /** A partitioned peer should fail fast, so that the client can try another. */
+    /**
+     * How long a read with a staleness bound waits for the leader. A partitioned peer should fail fast, so that the
+     * client can try another.
+     */
     static final Duration PROOF_TIMEOUT = Duration.ofSeconds(1);
 
     /** Pause before a failed round is tried again. */

@@ -26,7 +26,10 @@ final class ReadRound {
         indexKnown = true;
     }
 
-    /** Whether it waits for an index from a former leader, which the next one's log may be too short to reach. */
+    /**
+     * Whether the round waits for an index from a former leader, which the new leader's Raft log may be too short to
+     * reach.
+     */
     boolean isOutdated(long currentTerm) {
         return indexKnown && term < currentTerm;
     }

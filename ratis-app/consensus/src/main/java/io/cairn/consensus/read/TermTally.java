@@ -21,7 +21,7 @@ final class TermTally {
         record(self, true);
     }
 
-    /** All voters but this one, each once. */
+    /** The ids of all voters except this peer, without duplicates. */
     List<Long> others(long self) {
         Set<Long> ids = new HashSet<>();
         for (List<Participant> half : List.of(configuration.current(), configuration.previous())) {

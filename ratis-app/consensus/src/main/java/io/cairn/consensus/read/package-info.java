@@ -1,4 +1,4 @@
-/** Linearizable reads without trusting the clock and without an entry in the log. */
+/** Linearizable reads without trusting the clock and without an entry in the Raft log. */
 @NullMarked
 package io.cairn.consensus.read;
 

@@ -33,8 +33,8 @@ final class Blocking {
     }
 
     /**
-     * @param failure begins the exception's message
-     * @throws PeerRefusalException if the future failed with one
+     * @param failure the prefix of the exception's message
+     * @throws PeerRefusalException if the future failed with that exception
      */
     static <T> T get(Future<T> future, Duration timeout, String failure) throws IOException {
         try {

@@ -2,7 +2,7 @@ package io.cairn.consensus.snapshot;
 
 import java.util.zip.CRC32C;
 
-/** Checksum of one chunk: TCP's own lets one damaged packet in 65536 pass, and a file is large. */
+/** The checksum of one chunk. TCP's checksum misses one damaged packet in 65536, which is too many for large files. */
 final class ChunkSum {
     private ChunkSum() {}
 

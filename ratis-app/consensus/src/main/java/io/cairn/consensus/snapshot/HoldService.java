@@ -14,10 +14,10 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Retains the leader's log after a snapshot that a peer receives from a follower, since the peer continues from that
- * log. Grants a hold only for a snapshot that the leader would have sent itself.
+ * Retains the leader's Raft log entries after a snapshot that a peer receives from a follower, since the peer needs
+ * those entries next. Grants a hold only for a snapshot that the leader would have sent itself.
  *
- * @param firstIndex reads where the log on disk begins; 0 if there is no log
+ * @param firstIndex the reader of the first index of the Raft log on disk, which returns 0 if there is no Raft log
  */
 record HoldService(RaftState raft, Blocking.Call<Long> firstIndex, OutgoingTransfers outgoing)
         implements PeerService.Call {
@@ -36,7 +36,7 @@ record HoldService(RaftState raft, Blocking.Call<Long> firstIndex, OutgoingTrans
         return CompletableFuture.completedFuture(PeerResponse.newBuilder().setHold(HoldResponse.getDefaultInstance()));
     }
 
-    /** Rejects a snapshot that is not in this leader's history or that its log does not continue from. */
+    /** Rejects a snapshot that is not in this leader's history or that its Raft log does not continue from. */
     private void checkContinues(EntryId lastIncluded) {
         if (!raft.leadsReady()) {
             throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "not the leader");
@@ -45,7 +45,7 @@ record HoldService(RaftState raft, Blocking.Call<Long> firstIndex, OutgoingTrans
             throw new PeerRefusalException(Refusal.Reason.WRONG_TERM, lastIncluded + " is not known to be committed");
         }
         long first = readFirstIndex();
-        // Ratis needs the previous entry's term to replicate, so the snapshot's last entry must be in the log.
+        // Ratis needs the previous entry's term to replicate, so the snapshot's last entry must be in the Raft log.
         if (first == 0 || first > lastIncluded.index()) {
             throw new PeerRefusalException(
                     Refusal.Reason.NOT_FOUND, "the Raft log begins at " + first + ", after " + lastIncluded);

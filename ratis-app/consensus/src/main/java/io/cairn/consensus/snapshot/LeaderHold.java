@@ -7,14 +7,14 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the leader to retain its log after a snapshot fetched from a follower, and reports progress to it. */
+/** Asks the leader to retain its Raft log after a snapshot fetched from a follower, and reports progress to it. */
 record LeaderHold(PeerCalls calls, String ownName) {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderHold.class);
 
     /**
-     * Blocks.
+     * Asks the leader for the hold. Blocks.
      *
-     * @throws IOException if the leader did not respond; without its log the snapshot is useless
+     * @throws IOException if the leader did not respond; without its Raft log the snapshot is useless
      */
     void acquire(long leader, IncomingTransfer receiving, long minIndex) throws IOException {
         Blocking.get(
@@ -23,7 +23,10 @@ record LeaderHold(PeerCalls calls, String ownName) {
                 "the leader did not confirm that it retains its Raft log");
     }
 
-    /** Ignores the response: if the leader has purged its log, it requests another install after the transfer. */
+    /**
+     * Renews the hold and reports progress. Ignores the response: if the leader has purged its Raft log, it requests
+     * another install after the transfer.
+     */
     void renew(long leader, IncomingTransfer receiving, long minIndex) {
         calls.call(leader, request(receiving, minIndex), TransferLimits.OFFER_TIMEOUT)
                 .whenComplete((response, failure) -> {

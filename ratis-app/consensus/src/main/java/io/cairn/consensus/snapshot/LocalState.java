@@ -8,7 +8,7 @@ import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 
-/** This peer's state machine, how far the log is applied to it, and its snapshots on disk. */
+/** This peer's state machine, how far the Raft log is applied to it, and its snapshots on disk. */
 public record LocalState(
         ReplicatedState store,
         ApplyProgress progress,
@@ -19,7 +19,7 @@ public record LocalState(
     /** Makes the snapshot that was received from another peer this peer's state. */
     @FunctionalInterface
     public interface Received {
-        /** Returns the position that the log continues from. The log must be closed. */
+        /** Returns the ID of the entry that the Raft log continues from. The Raft log must be closed. */
         EntryId install() throws IOException;
     }
 

@@ -20,7 +20,7 @@ final class OutgoingTransfer {
     private volatile long heardAt;
     private volatile long commit;
 
-    /** @param outrun whether the log was purged too early for the previous transfer */
+    /** @param outrun whether the Raft log was purged too early for the previous transfer */
     OutgoingTransfer(long peer, String peerName, TransferredSnapshot transferred, boolean outrun, long nanos) {
         this.peer = peer;
         this.peerName = peerName;
@@ -40,7 +40,7 @@ final class OutgoingTransfer {
 
     /**
      * @param hadBefore bytes that the receiver had before this chunk
-     * @param received bytes that it has including this chunk
+     * @param received bytes that the receiver has including this chunk
      */
     void progressed(long nanos, long hadBefore, long received, long reusedBytes) {
         reused = reusedBytes;
@@ -66,18 +66,24 @@ final class OutgoingTransfer {
         return nanos - heardAt > longest.toNanos();
     }
 
-    /** Whether the log was purged too early for this transfer or an earlier one. */
+    /** Whether the Raft log was purged too early for this transfer or an earlier one. */
     boolean isOutrun() {
         return outrun;
     }
 
-    /** Whether to throttle writes for this peer. Time-limited if the peer cannot even keep up with the log. */
+    /**
+     * Whether to throttle writes for this peer. Throttling ends after a time limit if the peer cannot even keep up with
+     * the Raft log.
+     */
     boolean needsThrottle(long nanos) {
         boolean following = isComplete() && nanos - completeAt > TransferLimits.CATCH_UP_THROTTLE_MAX.toNanos();
         return outrun && !following && !isSilent(nanos, TransferLimits.HOLD_IDLE_MAX);
     }
 
-    /** An offer alone does not count: a peer that requests no chunks may have found a better source. */
+    /**
+     * Whether the peer has begun but not finished fetching chunks. An offer alone does not count: a peer that requests
+     * no chunks may have found a better source.
+     */
     boolean isInProgress() {
         return started && !isComplete();
     }
@@ -103,7 +109,9 @@ final class OutgoingTransfer {
         return isComplete() ? 0 : Math.max(0, status(nanos).etaMillis());
     }
 
-    /** @param throttles whether this peer throttles writes for receivers that were outrun */
+    /**
+     * @param throttles whether this peer throttles writes for receivers whose previous transfer was outrun by a purge
+     */
     RaftLogHolds.Hold hold(long nanos, boolean throttles) {
         String source = transferred.isOwn() ? "" : " from " + transferred.from();
         String phase = isComplete()
@@ -121,8 +129,8 @@ final class OutgoingTransfer {
     /**
      * A snapshot that a peer is receiving.
      *
-     * @param lastIncluded its position; the peer needs the log after it
-     * @param bytes total size of its files
+     * @param lastIncluded the snapshot's last entry; the peer needs the Raft log after that entry
+     * @param bytes the total size of the snapshot's files
      * @param from the sender's name; empty for this peer
      */
     record TransferredSnapshot(EntryId lastIncluded, long bytes, String from) {

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the peers that fetch a snapshot from this peer, or from a follower of this leader. Each holds the log after
- * its snapshot until it has caught up or gone silent. Thread-safe.
+ * Tracks the peers that fetch a snapshot from this peer, or from a follower of this leader. Each such peer has a hold
+ * on the Raft log after its snapshot until it has caught up or gone silent. Thread-safe.
  */
 public final class OutgoingTransfers implements RaftLogHolds {
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingTransfers.class);
@@ -34,7 +34,8 @@ public final class OutgoingTransfers implements RaftLogHolds {
     /**
      * @param newestSnapshot the index of this peer's newest snapshot, or 0
      * @param commits a peer's last known commit index, or 0 if unknown
-     * @param leads whether this peer is the leader; only the leader throttles writes for outrun peers
+     * @param leads whether this peer is the leader; only the leader throttles writes for peers whose transfer was
+     *     outrun by a purge
      */
     public OutgoingTransfers(
             LongSupplier newestSnapshot, LongUnaryOperator commits, BooleanSupplier leads, Clock clock) {
@@ -46,7 +47,7 @@ public final class OutgoingTransfers implements RaftLogHolds {
     }
 
     /**
-     * Starts retaining the log for a peer that was offered one of this peer's snapshots.
+     * Starts retaining the Raft log for a peer that was offered one of this peer's snapshots.
      *
      * @param minIndex the minimum index that the peer must reach
      */
@@ -60,7 +61,7 @@ public final class OutgoingTransfers implements RaftLogHolds {
         return transfer != null && transfer.transferred().equals(transferred);
     }
 
-    /** Starts retaining the log for a peer that receives a snapshot from this or another peer. */
+    /** Starts retaining the Raft log for a peer that receives a snapshot from this or another peer. */
     void hold(long peer, String name, TransferredSnapshot transferred, long minIndex) {
         long now = clock.nanoTime();
         boolean outrun = isOutrun(byPeer.get(peer), minIndex, now);
@@ -88,7 +89,7 @@ public final class OutgoingTransfers implements RaftLogHolds {
         }
     }
 
-    /** Whether the peer needs a newer snapshot because the log after its previous one was purged. */
+    /** Whether the peer needs a newer snapshot because the Raft log after its previous snapshot was purged. */
     private static boolean isOutrun(@Nullable OutgoingTransfer before, long minIndex, long now) {
         return before != null
                 && !before.isSilent(now, TransferLimits.HOLD_IDLE_MAX)

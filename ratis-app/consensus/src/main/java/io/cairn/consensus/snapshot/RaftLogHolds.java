@@ -2,7 +2,7 @@ package io.cairn.consensus.snapshot;
 
 import java.util.List;
 
-/** The peers that need log entries which a snapshot already covers. Thread-safe. */
+/** The peers that need Raft log entries which a snapshot already covers. Thread-safe. */
 @FunctionalInterface
 public interface RaftLogHolds {
 
@@ -18,7 +18,7 @@ public interface RaftLogHolds {
     List<Hold> holds();
 
     /**
-     * Estimates how much longer the log is needed by peers whose previous transfer was outrun by a purge.
+     * Estimates how much longer the Raft log is needed by peers whose previous transfer was outrun by a purge.
      *
      * @return milliseconds, or -1 if there is no such peer
      */

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Explains why each log segment is still on disk.
+ * Explains why each Raft log segment is still on disk.
  *
  * @param covered index of the newest snapshot
- * @param reported index up to which the log may be purged
- * @param holds holds of peers that need more of the log
- * @param holdLimitBytes the log size at which holds are ignored
+ * @param reported index up to which the Raft log may be purged
+ * @param holds holds of peers that need more of the Raft log
+ * @param holdLimitBytes the Raft log size at which holds are ignored
  */
 record RaftLogReasons(long covered, long reported, List<RaftLogHolds.Hold> holds, long holdLimitBytes) {
     private static final long MIB = 1 << 20;

@@ -16,13 +16,13 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves requests for a snapshot outside the schedule, and reports on the snapshots and the log. */
+/** Serves requests for a snapshot outside the schedule, and reports on the snapshots and the Raft log. */
 record SnapshotAdmin(
         LocalState state, PurgeableRaftLog raftLog, SnapshotSchedule schedule, Snapshotter snapshotter, Clock clock)
         implements SnapshotControl {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotAdmin.class);
 
-    /** About the time to delete a segment. */
+    /** Roughly the time that it takes to delete a segment. */
     private static final Duration DELETION_POLL_INTERVAL = Duration.ofMillis(5);
 
     /** Replacing a snapshot reads the whole store. */
@@ -56,7 +56,7 @@ record SnapshotAdmin(
                 snapshotter.purge(target);
                 awaitDeletion(target.index());
             } catch (IOException e) {
-                // The snapshot is what was requested, and the response shows that the log is unchanged.
+                // The snapshot is what was requested, and the response shows that the Raft log is unchanged.
                 LOG.warn("{}", e.getMessage());
             }
         }
@@ -64,7 +64,10 @@ record SnapshotAdmin(
                 metadata(taken.snapshot()), taken.tookMicros(), taken.gaps(), before, raftLog.extent());
     }
 
-    /** Ratis deletes segments on a thread of its own. */
+    /**
+     * Waits until the segments up to the index are gone, or a timeout passes. Ratis deletes them on a thread of its
+     * own.
+     */
     private void awaitDeletion(long index) throws IOException {
         long deadline = clock.nanoTime() + Snapshotter.PURGE_TIMEOUT.toNanos();
         while (clock.nanoTime() - deadline < 0 && hasClosedSegmentUpTo(index)) {

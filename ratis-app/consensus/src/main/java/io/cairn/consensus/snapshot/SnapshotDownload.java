@@ -25,7 +25,9 @@ public final class SnapshotDownload {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
-    /** The others may be starting too, and take a snapshot only when one is due. */
+    /**
+     * How long to look for a snapshot. The other peers may be starting too, and take a snapshot only when one is due.
+     */
     private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(2);
 
     private final HelloClient hello;
@@ -35,7 +37,7 @@ public final class SnapshotDownload {
     private final Clock clock;
 
     /**
-     * @param hello bound to this peer's id and cluster
+     * @param hello a client bound to this peer's id and cluster
      * @param addresses host:port of the other peers
      * @param freeBytes disk bytes currently available for a transfer
      */
@@ -50,9 +52,9 @@ public final class SnapshotDownload {
 
     /**
      * @param minIndex the minimum snapshot index
-     * @param sources accepts the ids of the peers that may send it
+     * @param sources a filter for the ids of the peers that may send the snapshot
      * @param directory destination of the verified snapshot
-     * @throws IOException if no peer supplied one in time, or disk space is insufficient
+     * @throws IOException if no peer supplied a snapshot in time, or disk space is insufficient
      */
     public void fetch(long minIndex, LongPredicate sources, SnapshotStore local, Path directory) throws IOException {
         if (addresses.isEmpty()) {
@@ -90,7 +92,7 @@ public final class SnapshotDownload {
         try {
             SnapshotReceiver.Sender sender =
                     request -> hello.calls().callAt(address, id, request, TransferLimits.CHUNK_TIMEOUT);
-            // During startup, fails instead of waiting for disk space.
+            // During startup, the fetch fails instead of waiting for disk space.
             return receiver.fetch(id, sender, minIndex, receiving -> space.require(receiving.missing())) != null;
         } catch (NoSpaceException e) {
             throw e;

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches a snapshot when the leader has purged entries that this peer needs. Uses a follower's snapshot if the
- * leader agrees to retain the log after it, otherwise the leader's. Files are fsynced and verified in a separate
- * directory before the log is notified. An interrupted transfer resumes from any available peer, and data in local
+ * Fetches a snapshot when the leader has purged entries that this peer needs. Uses a follower's snapshot if the leader
+ * agrees to retain the Raft log after it, otherwise the leader's. Files are fsynced and verified in a separate
+ * directory before Ratis is notified. An interrupted transfer resumes from any available peer, and data in local
  * snapshots is reused.
  */
 public final class SnapshotFetcher implements Installs, AutoCloseable {
@@ -43,7 +43,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     private final Receiver self;
     private final SpaceCheck space;
 
-    /** The log position when the last transfer failed; null if it did not fail. */
+    /** The last entry that had been delivered when the last transfer failed; null if it did not fail. */
     private volatile @Nullable EntryId failedAt;
 
     /**
@@ -60,7 +60,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
             LongSupplier freeBytes,
             SnapshotReceiver.BlockCheck blocks) {}
 
-    /** @param scheduler runs the transfers, which block */
+    /** @param scheduler the scheduler that runs the transfers, which block */
     SnapshotFetcher(
             Receiver self,
             LocalState state,
@@ -110,7 +110,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         return done;
     }
 
-    /** @param result completed early if the fetch is cancelled */
+    /** @param result the future of the fetch, which is completed early if the fetch is cancelled */
     private record Request(long leader, Configuration members, long minIndex, CompletableFuture<?> result) {
         void checkCancelled() throws CancelledException {
             if (result.isDone()) {
@@ -120,8 +120,8 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     }
 
     /**
-     * True from the leader's install request until the snapshot has arrived or is no longer needed. Stays true after
-     * a failed transfer until the log advances. Thread-safe.
+     * True from the leader's install request until the snapshot has arrived or is no longer needed. Stays true after a
+     * failed transfer until the Raft log advances. Thread-safe.
      */
     public boolean inProgress() {
         EntryId failed = failedAt;
@@ -139,7 +139,10 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         return lastIncluded;
     }
 
-    /** Null if the leader has no snapshot and no other peer had a usable one. */
+    /**
+     * Returns the fetched snapshot's last entry, or null if the leader has no snapshot and no other peer had a usable
+     * one.
+     */
     private @Nullable EntryId fetchFromAny(Request request) throws IOException {
         Exception failure = null;
         for (long source : sources.inOrder(request.leader, request.members)) {
@@ -184,7 +187,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         }
     }
 
-    /** One source of one transfer. */
+    /** An attempt to fetch a snapshot from one source. */
     private final class Attempt implements SnapshotReceiver.Sender, SnapshotReceiver.Guard {
         private final long source;
         private final Request request;
@@ -197,7 +200,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
 
         private boolean sent;
 
-        /** Whether the source was retried since then. */
+        /** Whether the source was retried since it last sent data. */
         private boolean retried;
 
         Attempt(long source, Request request) {

@@ -3,14 +3,15 @@ package io.cairn.consensus.snapshot;
 import java.time.Duration;
 
 /**
- * When to take a snapshot and how much of the log to retain.
+ * When to take a snapshot and how much of the Raft log to retain.
  *
- * @param raftLogMaxBytes maximum log size on disk, including preallocation
- * @param segmentBytes size of one log file, the unit in which the log grows and is purged
- * @param raftLogEntriesMax entries that the log should not exceed, since each takes heap; overrides {@code everyEntries}
- * @param everyBytes batch bytes applied since the last snapshot
- * @param everyEntries entries applied since the last snapshot
- * @param maxAge time since the last snapshot, if anything changed
+ * @param raftLogMaxBytes maximum Raft log size on disk, including preallocation
+ * @param segmentBytes size of one Raft log file, the unit in which the Raft log grows and is purged
+ * @param raftLogEntriesMax entries that the Raft log should not exceed, since each entry takes heap space; overrides
+ *     {@code everyEntries}
+ * @param everyBytes the batch bytes applied since the last snapshot at which the next snapshot is due
+ * @param everyEntries the number of entries applied since the last snapshot at which the next snapshot is due
+ * @param maxAge the time since the last snapshot at which the next snapshot is due, if anything changed
  */
 public record SnapshotPolicy(
         long raftLogMaxBytes,
@@ -22,10 +23,10 @@ public record SnapshotPolicy(
     /** Segments that may be written between two disk checks. */
     private static final int SEGMENTS_AHEAD = 2;
 
-    /** Fraction of the log limit up to which a due snapshot waits for its turn. */
+    /** Fraction of the Raft log limit up to which a due snapshot waits for its turn. */
     private static final double WAIT_UNTIL = 0.5;
 
-    /** Fraction of the log limit up to which snapshotted entries are retained for lagging followers. */
+    /** Fraction of the Raft log limit up to which snapshotted entries are retained for lagging followers. */
     private static final double RETAIN_UNTIL = 0.75;
 
     boolean isDue(long bytes, long entries, Duration age) {
@@ -36,14 +37,14 @@ public record SnapshotPolicy(
     }
 
     /**
-     * Whether a due snapshot can wait for its turn. If not, it is taken immediately: writers may fill the other half
-     * of the log while it is written, and must not be blocked.
+     * Whether a due snapshot can wait for its turn. If not, it is taken immediately: writers may fill the other half of
+     * the Raft log while the snapshot is written, and must not be blocked.
      */
     boolean canWait(long raftLogBytes) {
         return raftLogBytes < raftLogMaxBytes * WAIT_UNTIL;
     }
 
-    /** Whether the log is too full to keep anything that a snapshot covers. */
+    /** Whether the Raft log is too full to keep anything that a snapshot covers. */
     boolean isUrgent(long raftLogBytes) {
         return raftLogBytes >= raftLogMaxBytes * RETAIN_UNTIL;
     }
@@ -54,29 +55,32 @@ public record SnapshotPolicy(
     }
 
     /**
-     * Whether the log is too full to be retained for a peer that is receiving a snapshot. Triggers early enough to
+     * Whether the Raft log is too full to be retained for a peer that is receiving a snapshot. Triggers early enough to
      * purge before writes would have to stop.
      */
     boolean overridesHolds(long raftLogBytes) {
         return raftLogBytes >= holdLimitBytes();
     }
 
-    /** The log size at which holds are ignored. */
+    /** The Raft log size at which holds are ignored. */
     long holdLimitBytes() {
         return Math.max(0, raftLogMaxBytes - (SEGMENTS_AHEAD + 1) * segmentBytes);
     }
 
-    /** How much the log may grow before holds are ignored, allowing for the next segment. */
+    /** How much the Raft log may grow before holds are ignored, allowing for the next segment. */
     long headroomBytes(long raftLogBytes) {
         return holdLimitBytes() - segmentBytes - raftLogBytes;
     }
 
-    /** Log bytes to keep behind the reported snapshot, for followers that lag. */
+    /** Bytes of the Raft log to keep behind the reported snapshot, for followers that lag. */
     long retainBytes() {
         return everyBytes;
     }
 
-    /** The same in entries. The other half of the log is for entries that no snapshot covers yet. */
+    /**
+     * Like {@link #retainBytes}, but in entries. The other half of the Raft log is for entries that no snapshot covers
+     * yet.
+     */
     long retainEntries() {
         return raftLogEntriesMax / 2;
     }

@@ -88,7 +88,7 @@ final class SnapshotReceiver {
      * @param directory a dedicated directory on the store's file system
      * @param name this peer's name
      * @param local snapshots whose files need not be fetched
-     * @param raftTerm the local term; nothing from a later term is received, unless this is 0
+     * @param raftTerm the local term; no snapshot from a later term is received, unless the local term is 0
      */
     SnapshotReceiver(
             Path directory,
@@ -111,7 +111,7 @@ final class SnapshotReceiver {
      * Fetches the peer's newest snapshot into the directory and verifies it. Blocks.
      *
      * @param peer the sender's id
-     * @return the snapshot's position, or null if the peer has none that is recent enough
+     * @return the ID of the snapshot's last entry, or null if the peer has no snapshot that is recent enough
      */
     @Nullable
     EntryId fetch(long peer, Sender sender, long minIndex, Guard guard) throws IOException {

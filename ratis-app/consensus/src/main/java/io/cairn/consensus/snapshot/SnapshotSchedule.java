@@ -9,26 +9,26 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to take a snapshot, how far to purge the log, and when to slow or stop writes. It does no I/O and never
- * blocks; {@link Snapshotter} carries out its decisions, in this order every {@link #POLL_INTERVAL}:
+ * Decides when to take a snapshot, how far to purge the Raft log, and when to slow or stop writes. It does no I/O and
+ * never blocks; {@link Snapshotter} carries out its decisions, in this order every {@link #POLL_INTERVAL}:
  *
  * <ol>
  *   <li>{@link #raftLogMeasured}
  *   <li>if {@link #isDue}: take a snapshot, then {@link #taken} or {@link #notTaken}
- *   <li>if there is a {@link #purgeTarget}: purge the log, then {@link #purged}
+ *   <li>if there is a {@link #purgeTarget}: purge the Raft log, then {@link #purged}
  * </ol>
  *
  * <p>Not thread-safe, except where stated.
  */
 public final class SnapshotSchedule {
-    /** At 100 MB of log a second, the log grows by about one segment between polls. */
+    /** At 100 MB of Raft log a second, the Raft log grows by about one segment between polls. */
     public static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** After this many polls without a new entry, only one in this many is made. */
+    /** After this many polls without a new entry, polling slows down by the same factor. */
     private static final int IDLE_SLOWDOWN = 10;
 
     /**
-     * How far the log is applied.
+     * How far the Raft log is applied.
      *
      * @param lastIncluded the last entry that a snapshot started now would include
      * @param bytes the size of all batches applied since the process started
@@ -54,7 +54,7 @@ public final class SnapshotSchedule {
     private final Clock clock;
     private final WriteThrottle throttle = new WriteThrottle();
 
-    /** The snapshots that the log has not been purged to yet, newest first. */
+    /** The snapshots that the Raft log has not been purged to yet, newest first. */
     private final Deque<ApplyPoint> unpurged = new ArrayDeque<>();
 
     private volatile long raftLogBytes;
@@ -63,7 +63,7 @@ public final class SnapshotSchedule {
     private long indexAtLastPoll;
     private long idlePolls;
 
-    /** @param start the position of the snapshot that this peer started from */
+    /** @param start the last entry of the snapshot that this peer started from */
     public SnapshotSchedule(SnapshotPolicy policy, EntryId start, Turns turns, RaftLogHolds holds, Clock clock) {
         this.policy = policy;
         this.turns = turns;
@@ -73,23 +73,23 @@ public final class SnapshotSchedule {
         this.lastNanos = clock.nanoTime();
     }
 
-    /** Whether this poll can be left out. Measuring the log is most of what an idle peer would do. */
+    /** Whether this poll can be skipped. Measuring the Raft log would otherwise be most of an idle peer's work. */
     public boolean skipsPoll(ApplyPoint applied) {
         idlePolls = applied.index() == indexAtLastPoll && policy.canWait(raftLogBytes) ? idlePolls + 1 : 0;
         indexAtLastPoll = applied.index();
         return idlePolls > IDLE_SLOWDOWN && idlePolls % IDLE_SLOWDOWN != 0;
     }
 
-    /** Records the log's size on disk. */
+    /** Records the Raft log's size on disk. */
     public void raftLogMeasured(long bytes) {
         raftLogBytes = bytes;
         throttle.update(policy.headroomBytes(bytes), holds.outrunNeedMillis());
     }
 
-    /** Whether the policy calls for a snapshot and it is this peer's turn, or the log is too full to wait. */
+    /** Whether the policy calls for a snapshot and it is this peer's turn, or the Raft log is too full to wait. */
     public boolean isDue(ApplyPoint applied) {
         if (policy.isUrgent(raftLogBytes) && isBehind(applied)) {
-            // A new snapshot frees nothing while a hold pins the log at or before the last one.
+            // A new snapshot frees nothing while a hold pins the Raft log at or before the last one.
             return purgeLimit() > last.index();
         }
         Duration age = Duration.ofNanos(clock.nanoTime() - lastNanos);
@@ -102,7 +102,7 @@ public final class SnapshotSchedule {
         return applied.index() > last.index();
     }
 
-    /** Records a durable snapshot, with what was applied when it began. */
+    /** Records a durable snapshot, with the apply progress at the time that it began. */
     public void taken(ApplyPoint snapshot) {
         last = snapshot;
         lastNanos = clock.nanoTime();
@@ -115,14 +115,14 @@ public final class SnapshotSchedule {
         turns.release();
     }
 
-    /** Records a snapshot that was installed from another peer. The install has purged the log already. */
+    /** Records a snapshot that was installed from another peer. The install has purged the Raft log already. */
     public void adopted(ApplyPoint snapshot) {
         last = snapshot;
     }
 
     /**
-     * The snapshot to purge the log to, or null. While space allows this is an older one, so that a follower that was
-     * briefly down can catch up from the log.
+     * The snapshot to purge the Raft log to, or null. While space allows this is an older snapshot, so that a follower
+     * that was briefly down can catch up from the Raft log.
      */
     public @Nullable EntryId purgeTarget(ApplyPoint applied) {
         return newestPurgeable(snapshot -> policy.isUrgent(raftLogBytes)
@@ -145,7 +145,7 @@ public final class SnapshotSchedule {
         return null;
     }
 
-    /** The last entry that no hold needs. Holds give way before writes would have to stop. */
+    /** The last entry that no hold needs. Holds are overridden before writes would have to stop. */
     private long purgeLimit() {
         long limit = Long.MAX_VALUE;
         for (RaftLogHolds.Hold hold : holds.holds()) {
@@ -159,7 +159,7 @@ public final class SnapshotSchedule {
         unpurged.removeIf(snapshot -> snapshot.index() <= target.index());
     }
 
-    /** The log's size on disk when it was last measured. Thread-safe. */
+    /** The Raft log's size on disk when it was last measured. Thread-safe. */
     public long raftLogBytes() {
         return raftLogBytes;
     }
@@ -169,12 +169,14 @@ public final class SnapshotSchedule {
         return policy.isFull(raftLogBytes);
     }
 
-    /** How long to delay the next log entry after one of this size; see {@link WriteThrottle}. Thread-safe. */
+    /**
+     * How long to delay the next Raft log entry after an entry of this size; see {@link WriteThrottle}. Thread-safe.
+     */
     public long writeDelayNanos(long entryBytes) {
         return throttle.delayNanos(entryBytes);
     }
 
-    /** Explains why log segments are retained. Thread-safe. */
+    /** Explains why Raft log segments are retained. Thread-safe. */
     RaftLogReasons reasons(long covered, long reported) {
         return new RaftLogReasons(covered, reported, holds.holds(), policy.holdLimitBytes());
     }

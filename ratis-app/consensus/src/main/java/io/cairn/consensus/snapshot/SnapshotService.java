@@ -34,7 +34,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sends this peer's newest snapshot to peers that need it. Its scheduler reads files and owns the pins. */
+/**
+ * Sends this peer's newest snapshot to peers that need it. Its scheduler reads files and owns the pins that keep
+ * snapshots from being deleted during a transfer.
+ */
 final class SnapshotService implements AutoCloseable {
     private static final class InUse {
         private final Pin pin;
@@ -58,10 +61,11 @@ final class SnapshotService implements AutoCloseable {
     /**
      * The local, sending peer.
      *
-     * @param term its Raft term
+     * @param term the peer's Raft term
      * @param bytesPerSecond rate limit across all receivers; 0 for unlimited
-     * @param sources see {@link io.cairn.consensus.disk.Provenance#sources}
-     * @param withheld whether its data must not be copied at present
+     * @param sources this peer and the members whose faults it may share; see
+     *     {@link io.cairn.consensus.disk.Provenance#sources}
+     * @param withheld whether the peer's data must not be copied at present
      */
     record Source(
             String name,
@@ -73,7 +77,7 @@ final class SnapshotService implements AutoCloseable {
 
     /** Notified of snapshots that cannot be sent. */
     interface Listener {
-        /** The snapshot is no longer offered once the listener has set it aside. */
+        /** Reports a corrupt snapshot. The snapshot is no longer offered once the listener has set it aside. */
         void damaged(Snapshot snapshot, CorruptSnapshotException found);
 
         /** A peer requested a snapshot at this index or later, and there is none. */
@@ -135,7 +139,9 @@ final class SnapshotService implements AutoCloseable {
                         .setManifest(ByteString.copyFrom(offered.manifest().encode())));
     }
 
-    /** The snapshot that the peer has partly received, if the log still continues from it; otherwise the newest. */
+    /**
+     * The snapshot that the peer has partly received, if the Raft log still continues from it; otherwise the newest.
+     */
     private @Nullable Snapshot offered(SnapshotRequest request) {
         EntryId part = new EntryId(request.getResumeTerm(), request.getResumeIndex());
         for (Snapshot snapshot : source.snapshots().list()) {
@@ -216,13 +222,13 @@ final class SnapshotService implements AutoCloseable {
         private final long bytesPerSecond;
         private long freeAt;
 
-        /** @param bytesPerSecond 0 for unlimited */
+        /** @param bytesPerSecond the rate limit; 0 for unlimited */
         RateLimit(long bytesPerSecond, long nanos) {
             this.bytesPerSecond = bytesPerSecond;
             this.freeAt = nanos;
         }
 
-        /** Largest chunk, so that no receiver waits for long. */
+        /** The maximum chunk size, chosen so that no receiver waits for long. */
         int chunkBytes() {
             long most = bytesPerSecond == 0 ? Long.MAX_VALUE : bytesPerSecond / TransferLimits.CHUNKS_PER_SECOND_MIN;
             return (int) Math.max(1, Math.min(TransferLimits.CHUNK_BYTES, most));

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the {@link SnapshotSchedule}: takes snapshots concurrently with apply, and purges the log. All changes to
- * the snapshot directory run on its scheduler. Thread-safe, except where stated.
+ * Carries out the {@link SnapshotSchedule}: takes snapshots concurrently with apply, and purges the Raft log. All
+ * changes to the snapshot directory run on its scheduler. Thread-safe, except where stated.
  */
 final class Snapshotter implements SnapshotService.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Snapshotter.class);
@@ -34,13 +34,13 @@ final class Snapshotter implements SnapshotService.Listener {
     /** Time for Ratis to process a purge and delete the files. */
     static final Duration PURGE_TIMEOUT = Duration.ofSeconds(20);
 
-    /** Time for a snapshot in progress and a final one. */
+    /** Time to finish a snapshot in progress and take a final snapshot. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Logs a failure that recurs ten times a second only every ten seconds. */
+    /** With this ratio, a failure that recurs ten times a second is logged only every ten seconds. */
     private static final int FAILURES_PER_LOG_LINE = 100;
 
-    /** @param gaps apply gaps while the snapshot was written */
+    /** @param gaps how long work waited for the apply thread while the snapshot was written */
     record Taken(Snapshot snapshot, long tookMicros, ApplyGaps gaps) {}
 
     private final LocalState state;
@@ -53,12 +53,12 @@ final class Snapshotter implements SnapshotService.Listener {
     private final AtomicInteger abandoned = new AtomicInteger();
     private int failures;
 
-    /** The last task; null until the stop begins. */
+    /** The result of the final task; null until shutdown begins. */
     private @Nullable CompletableFuture<Boolean> stopped;
 
     /**
-     * @param longestGapMicros receives the longest apply gap during each snapshot
-     * @param scheduler runs tasks that block; closed at the stop
+     * @param longestGapMicros the consumer of the longest wait for the apply thread during each snapshot
+     * @param scheduler the scheduler for blocking tasks, which is closed at shutdown
      */
     Snapshotter(
             LocalState state,
@@ -77,7 +77,7 @@ final class Snapshotter implements SnapshotService.Listener {
         this.scheduler = scheduler;
     }
 
-    /** Call once the log exists. */
+    /** Call once the Raft log exists. */
     void start() {
         scheduler.every(SnapshotSchedule.POLL_INTERVAL, this::poll);
     }
@@ -90,14 +90,14 @@ final class Snapshotter implements SnapshotService.Listener {
             if (raftLog.files().exists()) {
                 snapshotAndPurge();
             } else {
-                // A peer without its log must not vote, and Ratis would notice only at its next segment.
+                // A peer without its Raft log must not vote, and Ratis would notice only at its next segment.
                 failStop.stop(
                         "the Raft log was deleted under the running peer",
                         new NoSuchFileException(raftLog.files().directory().toString()));
             }
             failures = 0;
         } catch (IOException | RuntimeException | Error e) {
-            // The next poll retries; if it keeps failing, the log fills up and writes are rejected.
+            // The next poll retries; if it keeps failing, the Raft log fills up and writes are rejected.
             if (failures++ % FAILURES_PER_LOG_LINE == 0) {
                 LOG.error("snapshot or Raft log purge failed (attempt {}): {}", failures, e.toString(), e);
             }
@@ -119,7 +119,10 @@ final class Snapshotter implements SnapshotService.Listener {
         }
     }
 
-    /** Returns null if an install superseded the snapshot, or nothing is applied yet. On the scheduler only. */
+    /**
+     * Takes a snapshot. Returns null if an install superseded the snapshot, or nothing is applied yet. Call only on the
+     * scheduler.
+     */
     @Nullable
     Taken take() throws IOException {
         int abandonedBefore = abandoned.get();
@@ -168,7 +171,7 @@ final class Snapshotter implements SnapshotService.Listener {
         return snapshot;
     }
 
-    /** Lets Ratis delete the log segments up to a durable snapshot. On the scheduler only. */
+    /** Lets Ratis delete the Raft log segments up to a durable snapshot. Call only on the scheduler. */
     void purge(EntryId target) throws IOException {
         state.progress().allowPurge(target);
         CrashPoint.PURGE_ALLOWED.reached();
@@ -183,8 +186,9 @@ final class Snapshotter implements SnapshotService.Listener {
     }
 
     /**
-     * A snapshot shares tables with the live store: stops the peer if that is corrupt too, or else takes a new one. The log
-     * may stay purged meanwhile, since each snapshot has flushed the live store.
+     * Sets a corrupt snapshot aside. A snapshot shares tables with the live store, so this stops the peer if the store
+     * is corrupt too, and otherwise takes a new snapshot. The Raft log may stay purged meanwhile, since each snapshot
+     * has flushed the live store.
      */
     CompletableFuture<Boolean> replace(Snapshot snapshot, CorruptSnapshotException found) {
         return run("could not replace the corrupt snapshot", () -> {
@@ -211,7 +215,7 @@ final class Snapshotter implements SnapshotService.Listener {
         });
     }
 
-    /** Takes on the snapshot that was received from another peer. The log must be closed. Blocks. */
+    /** Installs the snapshot that was received from another peer. The Raft log must be closed. Blocks. */
     void install() throws IOException {
         abandon();
         Blocking.get(submit(this::installReceived), TransferLimits.INSTALL_TIMEOUT, "cannot install the snapshot");
@@ -266,7 +270,7 @@ final class Snapshotter implements SnapshotService.Listener {
         return stopped != null;
     }
 
-    /** Runs a task on the scheduler. Fails with {@link UnavailableException} once the stop has begun. */
+    /** Runs a task on the scheduler. Fails with {@link UnavailableException} once shutdown has begun. */
     synchronized <T> CompletableFuture<T> submit(Blocking.Call<T> task) {
         return stopped == null
                 ? Blocking.submit(scheduler, task)

@@ -20,7 +20,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Assembles a peer's snapshots: taking them, purging the log up to them, and transferring them between peers. */
+/**
+ * Assembles the components that take a peer's snapshots, purge the Raft log up to them, and transfer them between
+ * peers.
+ */
 public final class Snapshotting implements AutoCloseable {
     private final OutgoingTransfers outgoing;
     private final SnapshotSchedule schedule;
@@ -30,7 +33,7 @@ public final class Snapshotting implements AutoCloseable {
     private final SnapshotFetcher fetcher;
 
     /**
-     * Registers its services with the network.
+     * Creates the components and registers their services with the network.
      *
      * @param incoming the directory for a snapshot that is being received
      */
@@ -86,7 +89,7 @@ public final class Snapshotting implements AutoCloseable {
                 snapshots.maxAge());
     }
 
-    /** Call once the log exists. */
+    /** Call once the Raft log exists. */
     public void start() {
         snapshotter.start();
     }
@@ -114,7 +117,7 @@ public final class Snapshotting implements AutoCloseable {
         CloseStack.inOrder(fetcher, snapshotter::stop);
     }
 
-    /** Takes no final snapshot; see {@link #stop}. */
+    /** Stops without a final snapshot; see {@link #stop}. */
     @Override
     public void close() {
         CloseStack.inOrder(fetcher, snapshotter::halt, sender);

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Allows a transfer only while its remaining bytes fit on the disk, and logs periodically when they do not.
+ * Allows a transfer only while its remaining bytes fit on the disk, and logs an error periodically when they do not.
  * Single-threaded, except that any thread may read the reason.
  */
 final class SpaceCheck {
@@ -46,7 +46,7 @@ final class SpaceCheck {
 
     /**
      * Waits for disk space if the last transfer did not fit. No requests are sent meanwhile, so other peers retain
-     * nothing for this one. Eventually allows a retry anyway, because the required size may have changed.
+     * nothing for this peer. Eventually allows a retry anyway, because the required size may have changed.
      */
     void await() throws IOException {
         long deadline = clock.nanoTime() + TransferLimits.SPACE_TIMEOUT.toNanos();

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /** Limits and timeouts for snapshot transfers and snapshot turns. */
 final class TransferLimits {
-    /** One chunk: large enough to be fast, small enough not to hold up Raft on the same connection. */
+    /** The size of one chunk: large enough to be fast, small enough not to hold up Raft on the same connection. */
     static final int CHUNK_BYTES = 1 << 20;
 
     /** Timeout for a chunk request; the transfer then resumes where it stopped. */
@@ -13,7 +13,10 @@ final class TransferLimits {
     /** Timeout for a peer's snapshot offer; the next peer is then tried. */
     static final Duration OFFER_TIMEOUT = Duration.ofSeconds(5);
 
-    /** How long an active source may stall before switching to another, which has to resend most of the data. */
+    /**
+     * How long an active source may stall before the receiver switches to another source, which has to resend most of
+     * the data.
+     */
     static final Duration SOURCE_SILENCE_MAX = Duration.ofSeconds(5);
 
     /** Delay between retries to an unresponsive source. */
@@ -37,13 +40,16 @@ final class TransferLimits {
     /** A snapshot is unpinned after this long without a chunk request. */
     static final Duration PIN_IDLE_MAX = Duration.ofSeconds(60);
 
-    /** An install may wait for a snapshot in progress, and take one itself. Beyond this time the disk hangs. */
+    /**
+     * Timeout for a snapshot install, which may wait for a snapshot in progress and take a snapshot itself. Beyond this
+     * time, the disk is assumed to hang.
+     */
     static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(10);
 
     /** How often progress is logged. */
     static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
-    /** A receiver's hold on the log expires after this long without contact. */
+    /** A receiver's hold on the Raft log expires after this long without contact. */
     static final Duration HOLD_IDLE_MAX = Duration.ofSeconds(30);
 
     /** How long writes stay throttled once a peer has its snapshot; it must eventually keep up unaided. */
@@ -55,7 +61,7 @@ final class TransferLimits {
     /** Polling interval while waiting for a turn; about the length of a turn. */
     static final Duration TURN_REQUEST_INTERVAL = Duration.ofMillis(200);
 
-    /** The leader responds from memory. */
+    /** Timeout for a turn request; short, because the leader responds from memory. */
     static final Duration TURN_REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
     /** After this long without a response, assume that there is no leader and snapshot without a turn. */
@@ -64,10 +70,12 @@ final class TransferLimits {
     /** A turn expires after this long: its holder is dead, or its disk is too slow to wait for. */
     static final Duration TURN_MAX = Duration.ofSeconds(60);
 
-    /** How long the leader waits for followers that have had no turn since its last one; they may not need one. */
+    /**
+     * How long the leader waits for followers that have had no turn since its own last turn; they may not need a turn.
+     */
     static final Duration LEADER_WAIT_MAX = Duration.ofSeconds(10);
 
-    /** Far more than the number of members in a cluster. */
+    /** The maximum number of peers whose last turn is remembered; far more than the number of members in a cluster. */
     static final int TURN_HISTORY_MAX = 100;
 
     private TransferLimits() {}

@@ -143,8 +143,8 @@ public final class TurnService implements Turns {
     }
 
     /**
-     * The leader's schedule of snapshot turns: never a majority at once, and the leader last, because a snapshot
-     * slows a peer's disk and the others have to compensate. Times are from {@link Clock#nanoTime}.
+     * The leader's schedule of snapshot turns: a majority never has turns at the same time, and the leader goes last,
+     * because a snapshot slows a peer's disk and the others have to compensate. Times are from {@link Clock#nanoTime}.
      */
     static final class TurnTable {
         private final Map<Long, Long> grantedAt = new HashMap<>();
@@ -168,7 +168,7 @@ public final class TurnService implements Turns {
          *
          * @param others the responsive followers
          * @param lastNanos when the leader's last turn ended
-         * @param waitForOthers whether to keep waiting for followers that have had no turn since
+         * @param waitForOthers whether to keep waiting for followers that have had no turn since {@code lastNanos}
          */
         synchronized boolean acquireLast(
                 long self, Collection<Long> others, int voters, long lastNanos, boolean waitForOthers, long nanos) {

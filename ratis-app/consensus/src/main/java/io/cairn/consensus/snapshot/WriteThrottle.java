@@ -6,10 +6,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Throttles writes for a transfer that they have already outrun once. On the first attempt writes have priority: the
- * log is retained until it is full, then purged, and the receiver starts over with what has changed. If it cannot fetch
- * that before the log fills again, this would repeat forever. So from the second attempt on, log growth is limited to
- * make the remaining space last. Updated by the {@link SnapshotSchedule}; any thread may query it.
+ * Throttles writes for a snapshot transfer that writes have already outrun once by forcing a purge of the Raft log. On
+ * the first attempt writes have priority: the Raft log is retained until it is full, then purged, and the receiver
+ * starts over with what has changed. If it cannot fetch the changes before the Raft log fills again, this would repeat
+ * forever. So from the second attempt on, Raft log growth is limited to make the remaining space last. Updated by the
+ * {@link SnapshotSchedule}; any thread may query it.
  */
 final class WriteThrottle {
     private static final Logger LOG = LoggerFactory.getLogger(WriteThrottle.class);
@@ -30,8 +31,8 @@ final class WriteThrottle {
     private volatile long bytesPerSecond = NO_LIMIT;
 
     /**
-     * @param headroomBytes how much the log may grow before it is purged regardless of holds
-     * @param needMillis see {@link RaftLogHolds#outrunNeedMillis}
+     * @param headroomBytes how much the Raft log may grow before it is purged regardless of holds
+     * @param needMillis how much longer receivers need the Raft log; see {@link RaftLogHolds#outrunNeedMillis}
      */
     void update(long headroomBytes, long needMillis) {
         long before = bytesPerSecond;
@@ -50,7 +51,7 @@ final class WriteThrottle {
         }
     }
 
-    /** How long to delay the next log entry after one of the given size. */
+    /** How long to delay the next Raft log entry after an entry of the given size. */
     long delayNanos(long entryBytes) {
         long limit = bytesPerSecond;
         return limit == NO_LIMIT

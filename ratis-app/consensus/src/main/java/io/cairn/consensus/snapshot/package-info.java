@@ -1,6 +1,7 @@
 /**
- * Snapshots, and the log that they bound. {@code SnapshotSchedule} decides when to take one and how far to purge;
- * {@code Snapshotter} does it. {@code SnapshotService} sends snapshots to peers, {@code SnapshotFetcher} receives them.
+ * Snapshots, which bound the size of the Raft log. {@code SnapshotSchedule} decides when to take a snapshot and how far
+ * to purge; {@code Snapshotter} does it. {@code SnapshotService} sends snapshots to peers, {@code SnapshotFetcher}
+ * receives them.
  */
 @NullMarked
 package io.cairn.consensus.snapshot;

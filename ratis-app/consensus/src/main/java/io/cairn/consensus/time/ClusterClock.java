@@ -37,10 +37,10 @@ public final class ClusterClock implements PeerService.Call, AutoCloseable {
     /** Bounds how long a corrected clock goes unnoticed. */
     static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(2);
 
-    /** A sample is behind by up to the time that its response took. */
+    /** The timeout of a clock request. A sample is behind by up to the time that its response took. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** A sole voter ignores a longer jump of its clock. A shorter one may be a machine that was suspended. */
+    /** A sole voter ignores a longer jump of its clock. A shorter jump may mean that the machine was suspended. */
     static final Duration SOLE_JUMP_MAX = Duration.ofDays(30);
 
     /** What a wall clock showed at a time of this peer's monotonic clock. */
@@ -77,7 +77,10 @@ public final class ClusterClock implements PeerService.Call, AutoCloseable {
         scheduler.every(SAMPLE_INTERVAL, this::sampleAll);
     }
 
-    /** Milliseconds since the epoch; may go back when a clock is corrected. If empty, it is worth asking again soon. */
+    /**
+     * The cluster's time in milliseconds since the epoch; may go back when a clock is corrected. Empty until a majority
+     * has been sampled, so callers should retry soon.
+     */
     public OptionalLong millis() {
         Sample now = agreed;
         if (now == null) {

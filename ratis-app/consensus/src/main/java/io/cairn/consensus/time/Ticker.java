@@ -14,12 +14,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** Timers fire when an entry is applied. While this peer leads, it proposes a {@link Command.Tick} when one is due. Thread-safe. */
+/**
+ * Proposes a {@link Command.Tick} when a timer is due and this peer is the leader, because timers fire only when an
+ * entry is applied. Thread-safe.
+ */
 public final class Ticker implements Consensus.Listener, AutoCloseable {
     /** Entries within this time share one check, so that few of them wake the scheduler. */
     static final Duration CHECK_DELAY = Duration.ofMillis(10);
 
-    /** The cluster's time may be corrected during a wait. Also the pause after a tick that failed. */
+    /**
+     * The longest wait between checks, since the cluster's time may be corrected during a wait. Also the pause after a
+     * tick that failed.
+     */
     static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
     private final BooleanSupplier leads;

@@ -1,4 +1,4 @@
-/** The time in the log: what the voters' clocks agree on, and entries for timers that are due. */
+/** The time of Raft log entries: the time that the voters' clocks agree on, and the entries that fire due timers. */
 @NullMarked
 package io.cairn.consensus.time;
 

@@ -18,7 +18,9 @@ import java.util.concurrent.TimeUnit;
  * connections, and must not depend on a name service that may itself depend on the cluster. Thread-safe.
  */
 final class AddressResolver {
-    /** Shared, so that a connection for entries benefits from one for votes. */
+    /**
+     * The shared instance, so that a connection for entries can use the address that a connection for votes has found.
+     */
     static final AddressResolver SYSTEM = new AddressResolver(InetAddress::getAllByName);
 
     /** How long a lookup may take if there is an address to fall back on; short compared to an election. */
@@ -30,7 +32,7 @@ final class AddressResolver {
 
     private final NameService names;
 
-    /** Lookups are rare, and the idle threads of a pool would outlive a closed peer. */
+    /** Starts a thread per lookup: lookups are rare, and the idle threads of a pool would outlive a closed peer. */
     private final Executor threads = lookup -> DaemonThreads.start("peer-resolver", lookup);
 
     /** At most one lookup per host is running, which bounds the threads. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class EventLoops implements AutoCloseable {
     private static final FastThreadLocal<Executor> CURRENT = new FastThreadLocal<>();
 
-    /** One loop per two cores; the others are left to the log, the store and the JIT. */
+    /** One loop per two cores; the others are left to the Raft log, the store and the JIT. */
     private final EventLoopGroup group =
             Sockets.loops("client-io", Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 

@@ -59,7 +59,10 @@ final class EventStepLoop implements StepLoop {
         }
     }
 
-    /** An earlier timer is kept: one step too many costs less than a new timer for each step. */
+    /**
+     * Schedules a wakeup. A timer that fires earlier is kept, because an extra step costs less than a new timer for
+     * each step.
+     */
     private void wakeWithin(long nanos) {
         ScheduledFuture<?> last = timer;
         if (last != null && !last.isDone() && last.getDelay(TimeUnit.NANOSECONDS) <= nanos) {

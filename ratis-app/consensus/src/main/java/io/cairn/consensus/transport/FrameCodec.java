@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * (1), the id (4) and the body. Also sends keep-alives and closes a silent connection.
  */
 final class FrameCodec extends ByteToMessageDecoder {
-    /** "CAIRN/2\n" in ASCII. Unreleased builds sent a 1, and must not form a cluster with this one. */
+    /** "CAIRN/2\n" in ASCII. Unreleased builds sent version 1, and must not form a cluster with this build. */
     static final long PREFACE = 0x434149524E2F320AL;
 
     private static final int HEADER_BYTES = 9;
@@ -44,7 +44,8 @@ final class FrameCodec extends ByteToMessageDecoder {
                 .writeInt(frame.id())
                 .writeBytes(frame.body());
         connection.writeAndFlush(bytes).addListener(write -> {
-            // A closed connection has reported why, and has no handlers left: Netty would log each pending write.
+            // A closed connection has already reported its failure, and has no handlers left: Netty would log each
+            // pending write.
             if (!write.isSuccess() && connection.isActive()) {
                 connection.pipeline().fireExceptionCaught(write.cause());
             }
@@ -91,7 +92,7 @@ final class FrameCodec extends ByteToMessageDecoder {
         }
     }
 
-    /** Discards the rest, which would otherwise be decoded when the connection closes. */
+    /** Discards the unread input, which would otherwise be decoded when the connection closes. */
     private static CorruptedFrameException corrupt(ByteBuf in, String reason) {
         in.skipBytes(in.readableBytes());
         return new CorruptedFrameException(reason);

@@ -57,7 +57,7 @@ final class PeerConnection {
                         loop);
     }
 
-    /** Without the brackets of an IPv6 address. */
+    /** The host, without the brackets of an IPv6 address. */
     private String host() {
         return address.replaceAll("[\\[\\]]|:\\d*$", "");
     }

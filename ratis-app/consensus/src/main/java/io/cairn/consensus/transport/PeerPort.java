@@ -84,7 +84,7 @@ public final class PeerPort implements AutoCloseable {
         connection.pipeline().addLast(new Requests(responder));
     }
 
-    /** The bound port, also if 0 was requested. */
+    /** The bound port, even if port 0 was requested. */
     public int port() {
         return ((InetSocketAddress) listener.localAddress()).getPort();
     }

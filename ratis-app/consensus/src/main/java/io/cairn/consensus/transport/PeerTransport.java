@@ -27,7 +27,7 @@ public final class PeerTransport implements AutoCloseable {
     private final Map<Route, PeerConnection> connections = new HashMap<>();
 
     /**
-     * @param name the name of its thread
+     * @param name the name of the transport's thread
      * @param tls null for plaintext
      */
     public PeerTransport(String name, @Nullable TlsEndpoint tls) {

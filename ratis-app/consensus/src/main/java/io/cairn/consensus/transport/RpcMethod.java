@@ -1,8 +1,8 @@
 package io.cairn.consensus.transport;
 
 /**
- * The kinds of request. Each has its own connection, so that a heartbeat never waits behind a large message. The ordinal
- * is sent over the wire: add new constants at the end.
+ * The kinds of request. Each kind has its own connection, so that a heartbeat never waits behind a large message. The
+ * ordinal is sent over the wire: add new constants at the end.
  */
 public enum RpcMethod {
     /** One of Cairn's own calls, which may block or be large. */

@@ -28,7 +28,7 @@ final class Sockets {
 
     private static final int CACHED_SMALL_BUFFERS = 32;
 
-    /** One arena: Netty's default reserves a chunk for each thread. */
+    /** Uses a single arena, because Netty's default reserves a chunk for each thread. */
     private static final ByteBufAllocator BUFFERS =
             new PooledByteBufAllocator(true, 0, 1, PAGE_BYTES, CHUNK_ORDER, CACHED_SMALL_BUFFERS, 0, false);
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /** Limits and timeouts of connections between peers. */
 public final class TransportLimits {
-    /** Holds the largest log entry with a margin. */
+    /** Holds the largest Raft log entry with a margin. */
     public static final int MESSAGE_BYTES_MAX = 16 << 20;
 
     /** Unsent bytes per connection. More than this means that the other side has stopped reading. */

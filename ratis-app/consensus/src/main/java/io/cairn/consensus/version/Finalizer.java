@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Finalizes an upgrade from any peer. A peer that joins is either an invited member or replaces one that is down, and both
- * are obstacles; one that is invited later is checked by the leader when it joins.
+ * Finalizes an upgrade from any peer. A joining peer cannot escape the version check: it is either already invited or
+ * replaces a member that is down, and both cases block the upgrade. A peer that is invited later is checked by the
+ * leader when it joins.
  *
  * @param caughtUp a linearizable read
  */

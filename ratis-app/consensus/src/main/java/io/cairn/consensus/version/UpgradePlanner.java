@@ -47,7 +47,10 @@ record UpgradePlanner(Versions active, List<Member> listed, Responses responses)
                 .orElseThrow();
     }
 
-    /** Among equal versions, the machine that most members have, so that the odd one out is blamed. */
+    /**
+     * The features with the newest state machine. Among equal versions, picks the machine that most members have, so
+     * that the deviating member is reported.
+     */
     private FeaturesResponse newestMachine() {
         Collection<FeaturesResponse> all = responses.received().values();
         return Collections.max(
@@ -58,7 +61,7 @@ record UpgradePlanner(Versions active, List<Member> listed, Responses responses)
                                 .count()));
     }
 
-    /** Returns null if the member is not in the way. */
+    /** Describes why the member blocks the upgrade; null if it does not. */
     private @Nullable String obstacle(long id, Versions target, FeaturesResponse newest) {
         FeaturesResponse theirs = responses.received().get(id);
         if (theirs == null) {

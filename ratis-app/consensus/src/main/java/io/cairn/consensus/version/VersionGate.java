@@ -11,7 +11,8 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * Keeps a command out of the log until the cluster version allows it, since it would stop a member of an older build.
+ * Keeps a command out of the Raft log until the cluster version allows it, since it would stop a member of an older
+ * build.
  *
  * @param version the cluster version that this peer has applied
  * @param caughtUp a linearizable read

@@ -1,4 +1,4 @@
-/** The cluster version: how it is raised, and what it keeps out of the log until then. */
+/** Raises the cluster version, and keeps commands that need a higher version out of the Raft log until then. */
 @NullMarked
 package io.cairn.consensus.version;
 

@@ -133,11 +133,18 @@ class DataDirectoryTest {
     }
 
     @Test
-    void shouldShutOtherUsersOutOfANewDirectoryAndOfAnOldOne() throws Exception {
+    void shouldShutOtherUsersOutOfANewDirectory() throws Exception {
         Path data = folder.resolve("n1");
         found();
         open("n1", "t").close();
         assertEquals(List.of(), Directories.openToOthers(data));
+    }
+
+    @Test
+    void shouldShutOtherUsersOutOfAnOldDirectory() throws Exception {
+        Path data = folder.resolve("n1");
+        found();
+        open("n1", "t").close();
 
         Path table =
                 Files.createFile(Files.createDirectory(data.resolve("store")).resolve("table"));

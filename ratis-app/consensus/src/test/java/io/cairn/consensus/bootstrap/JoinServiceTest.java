@@ -310,10 +310,13 @@ class JoinServiceTest {
     }
 
     @Test
-    void shouldDecideOnlyWhileItLeadsAndNothingElseChanges() {
+    void shouldDecideOnlyWhileItLeads() {
         raft.ready = false;
         assertEquals(Refusal.Reason.NOT_LEADER, refusal(request("n3", NEW, "h:3", Step.LISTEN)));
-        raft.ready = true;
+    }
+
+    @Test
+    void shouldNotDecideDuringAnotherChange() {
         raft.configuration = new Configuration(List.of(N1, N2), List.of(N1, N2, N3));
         assertEquals(Refusal.Reason.TOO_BUSY, refusal(request("n3", NEW, "h:3", Step.LISTEN)));
     }

@@ -97,9 +97,13 @@ class RestoredFoundersTest {
     }
 
     @Test
-    void shouldBeginByTheClockAndIgnoreOneThatIsWrong() {
+    void shouldBeginByTheClock() {
         assertEquals(BY_CLOCK, firstRevision(withClocks(NOW, NOW, NOW)));
         assertEquals(BY_CLOCK + 100_000, firstRevision(withClocks(NOW + 1000, NOW + 1000, NOW + 1000)));
+    }
+
+    @Test
+    void shouldIgnoreAClockThatIsWrong() {
         assertEquals(BY_CLOCK, firstRevision(withClocks(NOW + YEAR, NOW, NOW)));
         assertEquals(BY_CLOCK, firstRevision(withClocks(0, NOW, NOW)));
         assertFalse(withClocks(0, NOW, NOW).clockIsBehind());

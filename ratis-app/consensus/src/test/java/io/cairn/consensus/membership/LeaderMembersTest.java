@@ -345,12 +345,20 @@ class LeaderMembersTest {
     }
 
     @Test
-    void shouldUpdateTheMemberTableAndTheRaftAddress() {
+    void shouldRejectAnUpdateOfAnUnknownMemberOrToATakenUrl() {
         assertRejected(Reason.NOT_FOUND, new MemberChange.Update(NEW, List.of("http://x:1")));
         assertRejected(Reason.URL_EXISTS, new MemberChange.Update(2, List.of("http://h:3")));
+    }
+
+    @Test
+    void shouldNotReconfigureForAnUpdateWithoutANewAddress() {
         leader.execute(new MemberChange.Update(2, List.of("garbage")));
         leader.execute(new MemberChange.Update(2, List.of("http://h:2", "http://y:2")));
         assertEquals(List.of(), raft.reconfigured, "an address that is none, and the one it has");
+    }
+
+    @Test
+    void shouldUpdateTheMemberTableAndTheRaftAddress() {
         leader.execute(new MemberChange.Update(2, List.of("http://x:1")));
         assertEquals(List.of("http://x:1"), members().get(1).peerUrls());
         assertEquals(List.of(List.of(N1, new Participant(2, "x:1", true), N3)), raft.reconfigured);

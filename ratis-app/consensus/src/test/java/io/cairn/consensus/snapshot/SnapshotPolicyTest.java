@@ -38,10 +38,14 @@ class SnapshotPolicyTest {
     }
 
     @Test
-    void shouldBeUrgentAtThreeQuartersAndFullTwoSegmentsBeforeTheLimit() {
+    void shouldBeUrgentAtThreeQuarters() {
         long urgent = LOG_MAX / 4 * 3;
         assertEquals(false, policy.isUrgent(urgent - 1));
         assertEquals(true, policy.isUrgent(urgent));
+    }
+
+    @Test
+    void shouldBeFullTwoSegmentsBeforeTheLimit() {
         long full = LOG_MAX - 2 * RatisLog.SEGMENT_BYTES;
         assertEquals(false, policy.isFull(full - 1));
         assertEquals(true, policy.isFull(full));

@@ -57,7 +57,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** cairn.v1.Admin: this peer's status, snapshots and log. */
+/** cairn.v1.Admin: this peer's status, snapshots and Raft log. */
 public final class AdminService extends AdminGrpc.AdminImplBase implements Streaming {
     /**
      * A snapshot takes milliseconds plus the fsync and checksums of new files; past this deadline something is wrong.
@@ -186,7 +186,10 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
                 outcome -> NoteBackupResponse.getDefaultInstance());
     }
 
-    /** The permission is not checked at apply time, and local state may lack recent changes of users. */
+    /**
+     * Checks the permission on a linearizable view, because it is not checked at apply time and the local state may
+     * lack recent changes to users.
+     */
     @Override
     public void finalizeUpgrade(FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> call) {
         Caller caller = Caller.ofCall();

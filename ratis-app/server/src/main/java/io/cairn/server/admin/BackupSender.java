@@ -25,13 +25,16 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
-/** Streams the files that a caller lacks. A stalled caller blocks only its own stream, until a timeout. */
+/**
+ * Streams the backup files that the caller does not have yet. A stalled caller blocks only its own stream, until a
+ * timeout.
+ */
 final class BackupSender implements Streaming {
 
     /** Large enough to keep per-message overhead low, small enough to detect a slow reader. */
     private static final int CHUNK_BYTES = 256 << 10;
 
-    /** Each pins a snapshot and a view; operators take one backup at a time. */
+    /** Each stream pins a snapshot and a view; operators take one backup at a time. */
     private static final int STREAMS_MAX = 2;
 
     private static final BackupStreams.Errors ERRORS = new BackupStreams.Errors(
@@ -97,7 +100,7 @@ final class BackupSender implements Streaming {
                 .build();
     }
 
-    /** False when the caller has disconnected. */
+    /** Sends one file. Returns false if the caller has disconnected. */
     private boolean send(PinnedFiles files, FileSum file, StreamObserver<SaveBackupResponse> call, Readiness client)
             throws IOException, InterruptedException {
         CRC32C sum = new CRC32C();

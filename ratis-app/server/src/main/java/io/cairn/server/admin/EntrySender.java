@@ -21,8 +21,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves committed entries to whoever archives the Raft log, and remembers how far behind that is. The age is not replicated:
- * each report would be an entry to archive. Thread-safe.
+ * Serves committed Raft log entries to the archiver, and remembers how far behind the archive is. The archive's age is
+ * not replicated, because each report of it would be another entry to archive. Thread-safe.
  */
 public final class EntrySender {
     /** Bounds the memory of a call; one entry may exceed it. */
@@ -41,13 +41,16 @@ public final class EntrySender {
         this.clock = clock;
     }
 
-    /** Milliseconds since the archive had all acknowledged writes; -1 if no archiver has told this peer. */
+    /** Milliseconds since the archive had all acknowledged writes; -1 if no archiver has reported to this peer. */
     public long archivedAgeMillis() {
         Report last = report;
         return last == null ? -1 : last.ageMillis() + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - last.nanos());
     }
 
-    /** Reads the disk. The view must be linearizable, or a partitioned peer would look like an idle cluster. */
+    /**
+     * Reads the requested Raft log entries from disk. The view must be linearizable, or a partitioned peer would look
+     * like an idle cluster.
+     */
     ReadEntriesResponse read(ReadEntriesRequest request, View view) {
         CommittedEntries.Builder entries = CommittedEntries.newBuilder()
                 .setClusterId(clusterId.getAsLong())

@@ -11,7 +11,7 @@ import io.cairn.server.rpc.PeerInfo;
 import java.util.function.BooleanSupplier;
 
 /**
- * Reports the log's status in the terms of the client API.
+ * Reports the Raft replica's status in the terms of the client API.
  *
  * @param serves whether the client port is open
  */

@@ -3,11 +3,12 @@ package io.cairn.server.budget;
 import io.cairn.consensus.ClientId;
 
 /**
- * What one connection holds of a {@link Budget}. A small allowance is always available, so that a quiet client is served
- * whatever the others hold. Closing the connection returns everything. Thread-safe; never blocks.
+ * The bytes that one connection holds of a {@link Budget}. A small allowance is always available, so that a quiet
+ * client is served however much other clients hold. Closing the connection releases all its bytes. Thread-safe; never
+ * blocks.
  */
 public final class Account {
-    /** Enough for typical requests and responses, and small beside what a connection costs anyway. */
+    /** Enough for typical requests and responses, and small compared with the fixed cost of a connection. */
     static final long ALLOWANCE_BYTES = 4 << 10;
 
     private final Budget budget;
@@ -56,7 +57,10 @@ public final class Account {
         return !closed;
     }
 
-    /** Takes the bytes in any case. Returns false if the connection has closed, or must be closed for overdrawing. */
+    /**
+     * Takes the bytes even if they are not available. Returns false if the connection has closed, or must be closed for
+     * overdrawing the budget.
+     */
     public synchronized boolean charge(long bytes) {
         if (closed) {
             return false;

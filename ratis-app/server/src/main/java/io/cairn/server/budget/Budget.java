@@ -8,12 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 
 /**
- * A number of bytes that clients share. What can wait is {@linkplain #acquire acquired} in turns. What has already
- * arrived is {@linkplain #charge charged} regardless, and may overdraw the budget to twice its limit before connections
- * are closed. Thread-safe; never blocks.
+ * A number of bytes that clients share. Work that can wait {@linkplain #acquire acquires} its bytes, with clients
+ * taking turns. Data that has already arrived is {@linkplain #charge charged} unconditionally, and may overdraw the
+ * budget to twice its limit before connections are closed. Thread-safe; never blocks.
  */
 public final class Budget {
-    /** A shortage is remembered for longer than connections take between two checks for stalled transfers. */
+    /** How long a shortage is remembered: longer than the interval at which connections check for stalled transfers. */
     private static final long SHORTAGE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private record Claim(Account owner, long bytes, Runnable granted) {}
@@ -32,7 +32,7 @@ public final class Budget {
         this(name, used -> limitBytes);
     }
 
-    /** @param limit gives the current limit from the bytes in use */
+    /** @param limit a function from the bytes in use to the current limit */
     Budget(String name, LongUnaryOperator limit) {
         this.name = name;
         this.limit = limit;
@@ -76,7 +76,7 @@ public final class Budget {
 
     /**
      * Takes the bytes when it is the client's turn. A claim above half the limit is granted once half is available, so
-     * that none waits for an idle peer.
+     * that no claim has to wait until the peer is idle.
      *
      * @param granted runs on any thread, possibly before this method returns; must not block
      */

@@ -4,7 +4,7 @@ import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** A client's address, for logs and statistics. */
+/** A client's address, for log messages and statistics. */
 public final class ClientAddress {
     /** Clients of a Unix socket have no address, but they are on this machine. */
     private static final InetSocketAddress LOCAL = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

@@ -15,25 +15,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one connection holds of its port's budgets. The connection is closed if it stops making progress with bytes that
- * others are short of. The accounts and {@link #abort} are thread-safe; all else is for the connection's event loop.
+ * The bytes that one connection holds of its port's budgets. The connection is closed if it stops making progress while
+ * it holds bytes that other connections need. The accounts and {@link #abort} are thread-safe; everything else is
+ * confined to the connection's event loop.
  */
 public final class ConnectionMemory {
-    /** A healthy client sends a request, or reads some of a response, much sooner. */
+    /**
+     * The timeout for a stalled transfer. A healthy client sends a request, or reads part of a response, much sooner.
+     */
     public static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
 
-    /** For a request that is complete. Longer than any read or write may take, so that an election closes nothing. */
+    /**
+     * The timeout for handling a fully received request. It is longer than any read or write may take, so that an
+     * election does not close connections.
+     */
     private static final Duration HANDLING_TIMEOUT = Duration.ofSeconds(15);
 
-    /** Less than this is no progress: a client could otherwise hold a budget with a byte now and then. */
+    /**
+     * Fewer bytes do not count as progress; otherwise a client could hold its share of a budget by sending an
+     * occasional byte.
+     */
     private static final int PROGRESS_BYTES = 16 << 10;
 
     private static final long POLL_SECONDS = 1;
 
-    /** Calls that a connection may always have, such as a watch, a lease's renewals and a request beside them. */
+    /**
+     * The number of calls that a connection may always have open, such as a watch, a lease keep-alive stream and one
+     * more request.
+     */
     private static final int CALLS_ALLOWED = 3;
 
-    /** The most that those may cost each. */
+    /** The maximum size of the state of a call that is always allowed. */
     private static final long ALLOWED_CALL_BYTES = 12 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionMemory.class);
@@ -71,7 +83,7 @@ public final class ConnectionMemory {
         return memory;
     }
 
-    /** For a channel that was passed to {@link PortBudgets#admit}. */
+    /** Returns the memory of a channel that was passed to {@link PortBudgets#admit}. */
     public static ConnectionMemory of(Channel channel) {
         return Objects.requireNonNull(channel.attr(KEY).get(), "the connection was not admitted");
     }
@@ -92,7 +104,10 @@ public final class ConnectionMemory {
         return budgets.spools();
     }
 
-    /** Charges state that the connection keeps until it closes. If there is no memory for it, closes it now. */
+    /**
+     * Charges state that the connection keeps until it closes. Closes the connection at once if the memory is not
+     * available.
+     */
     public void grow(long bytes) {
         if (!acquireState(bytes)) {
             abort("could not be admitted", state.budget());
@@ -107,7 +122,7 @@ public final class ConnectionMemory {
         return admitted;
     }
 
-    /** @param bytes as passed to {@link #beginCall} */
+    /** @param bytes the size that was passed to {@link #beginCall} */
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes.
     public void endCall(long bytes) {
         state.release(bytes);
@@ -144,7 +159,10 @@ public final class ConnectionMemory {
         }
     }
 
-    /** Starts timing something that holds bytes of the budget until the client does its part. */
+    /**
+     * Starts the stall timeout for a request or response that holds bytes of the budget until the client has sent or
+     * read it.
+     */
     public Transfer begin(Budget budget) {
         Transfer transfer = new Transfer(budget);
         transfer.progress();
@@ -172,7 +190,7 @@ public final class ConnectionMemory {
         }
     }
 
-    /** Closes the connection at once; HTTP/2 would wait for its calls to end. */
+    /** Closes the connection at once; a graceful HTTP/2 shutdown would wait for the open calls to end. */
     void abort(String why, Budget budget) {
         if (aborted || !channel.isOpen()) {
             return;
@@ -195,7 +213,7 @@ public final class ConnectionMemory {
         List.of(state, requests, buffers, responses).forEach(Account::close);
     }
 
-    /** See {@link #begin}. */
+    /** A request or response in transit; see {@link #begin}. */
     public final class Transfer {
         private final Budget budget;
         private long deadline;
@@ -218,7 +236,7 @@ public final class ConnectionMemory {
             }
         }
 
-        /** The request is complete, and it is the peer's turn. */
+        /** Marks the request as fully received, and starts the longer timeout in which the peer handles it. */
         public void received() {
             allow(HANDLING_TIMEOUT);
         }

@@ -9,17 +9,19 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** A fixed number of threads at which clients take turns, one task each. Thread-safe. */
+/** A fixed-size thread pool that serves clients round-robin, one task at a time. Thread-safe. */
 public final class FairPool {
     private final int waitingMax;
     private final FairQueue<Runnable> queue = new FairQueue<>();
 
-    /** Holds one anonymous turn for each task in the fair queue, which bounds it. */
+    /** Queues one placeholder for each task in the fair queue, so the fair queue's limit bounds this queue too. */
     private final ThreadPoolExecutor threads;
 
     private final Runnable turn = this::runNext;
 
-    /** @param waitingMax tasks that may wait; as many again are accepted from clients that have none waiting */
+    /**
+     * @param waitingMax the maximum number of queued tasks; twice this limit applies to a client with no queued task
+     */
     public FairPool(String name, int threads, int waitingMax) {
         this.waitingMax = waitingMax;
         this.threads = new ThreadPoolExecutor(
@@ -47,7 +49,7 @@ public final class FairPool {
         }
     }
 
-    /** Drops the tasks that wait, and interrupts those that run. */
+    /** Drops queued tasks and interrupts running tasks. */
     public void stop() {
         threads.shutdownNow();
     }

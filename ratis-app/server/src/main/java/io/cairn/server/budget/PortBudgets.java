@@ -9,17 +9,20 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Everything that the clients of one port can make a peer hold. Ports share nothing, so that the callers of one cannot
- * use up another's memory. docs/operations.md says what happens when each budget is exhausted. Thread-safe.
+ * The budgets for all memory and spool files that the clients of one port can make a peer hold. Ports share no budget,
+ * so that the clients of one port cannot use up the memory of another port. docs/operations.md says what happens when
+ * each budget is exhausted. Thread-safe.
  */
 public final class PortBudgets {
-    /** The state of a connection in Netty and gRPC. */
+    /** The size of a connection's state in Netty and gRPC. */
     private static final long CONNECTION_BYTES = 12 << 10;
 
-    /** With the buffers of a TLS engine. */
+    /** The size of a connection's state, including the buffers of a TLS engine. */
     private static final long TLS_CONNECTION_BYTES = 32 << 10;
 
-    /** For each budget of the metrics port: a few hundred connections, or a dozen scrapes at once. */
+    /**
+     * The size of each budget of the metrics port: enough for a few hundred connections, or a dozen scrapes at once.
+     */
     private static final long METRICS_PORT_BYTES = 4 << 20;
 
     private final String port;
@@ -34,16 +37,16 @@ public final class PortBudgets {
     /**
      * The most that may be held, in bytes.
      *
-     * @param connections for the state of connections and calls
-     * @param requests for requests, from their first byte until their response is sent
-     * @param responses for responses that clients have not read yet
+     * @param connections the limit for the state of connections and calls
+     * @param requests the limit for requests, from their first byte until their response is sent
+     * @param responses the limit for responses that clients have not read yet
      */
     public record Sizes(long connections, long requests, long responses) {}
 
     public PortBudgets(String port, Sizes sizes, SpoolDisk disk) {
         this.port = port;
         connections = new Budget("connections", sizes.connections());
-        // The halves leave space for overdrawing.
+        // A budget may be overdrawn to twice its limit, so each limit is at most half of the given size.
         requests = new Budget("requests", sizes.requests() / 2);
         buffers = new Budget("buffers", sizes.requests() / 4);
         renewals = new Budget("renewals", sizes.requests() / 8);
@@ -56,7 +59,7 @@ public final class PortBudgets {
         return new PortBudgets("client", sizes, disk);
     }
 
-    /** It takes no request bodies. */
+    /** Returns the budgets of the metrics port, which accepts no request bodies. */
     public static PortBudgets ofMetricsPort(SpoolDisk disk) {
         return new PortBudgets("metrics", new Sizes(METRICS_PORT_BYTES, 0, METRICS_PORT_BYTES), disk);
     }
@@ -65,27 +68,27 @@ public final class PortBudgets {
         return port;
     }
 
-    /** The state of open connections and calls. */
+    /** The budget for the state of open connections and calls. */
     public Budget connections() {
         return connections;
     }
 
-    /** Requests whose turn has come. */
+    /** The budget for requests that have been admitted. */
     public Budget requests() {
         return requests;
     }
 
-    /** What clients have sent before their turn, and unfinished frames. */
+    /** The budget for request data that arrived before the request was admitted, and for incomplete frames. */
     public Budget buffers() {
         return buffers;
     }
 
-    /** Lease renewals that streams have in progress. */
+    /** The budget for lease renewals that streams have in progress. */
     public Budget renewals() {
         return renewals;
     }
 
-    /** Responses in memory. */
+    /** The budget for responses that are kept in memory. */
     public Budget responses() {
         return responses;
     }
@@ -99,8 +102,8 @@ public final class PortBudgets {
     }
 
     /**
-     * Charges a new connection, which {@link ConnectionMemory#of} finds from then on. Closes it if the budget is exhausted
-     * by connections that are all busy. Call it on the connection's event loop.
+     * Charges a new connection, which {@link ConnectionMemory#of} finds from then on. Closes the connection if the
+     * budget is exhausted by connections that are all busy. Call it on the connection's event loop.
      */
     public void admit(Channel channel, boolean tls) {
         ConnectionMemory memory = ConnectionMemory.attach(channel, this);
@@ -109,7 +112,10 @@ public final class PortBudgets {
         channel.closeFuture().addListener(closed -> open.remove(memory));
     }
 
-    /** Closes the connection that has had no call for longest; false if all but the given one have calls. */
+    /**
+     * Closes the connection that has been idle longest. Returns false if no connection other than the requester is
+     * idle.
+     */
     boolean evictIdleOtherThan(ConnectionMemory requester) {
         Optional<ConnectionMemory> idle = open.stream()
                 .filter(other -> other != requester && other.isIdle())

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * the writer and all readers have closed it. Reads and writes throw {@link SpoolException}.
  */
 public final class Spool extends OutputStream {
-    /** The unit of heap and of writes to the file; far below the size at which G1 treats an array as humongous. */
+    /**
+     * The unit of heap allocation and of writes to the file; far below the size at which G1 treats an array as
+     * humongous.
+     */
     private static final int CHUNK_BYTES = 32 << 10;
 
     /** Disk space is acquired in these steps, which also bounds the number of open files. */
@@ -162,7 +165,7 @@ public final class Spool extends OutputStream {
         return new Reader();
     }
 
-    /** Gives up the writer's reference. Idempotent. */
+    /** Releases the writer's reference. Idempotent. */
     @Override
     public void close() {
         if (!closed) {
@@ -228,7 +231,10 @@ public final class Spool extends OutputStream {
             return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
         }
 
-        /** At most a chunk: the JDK reads a file through a direct buffer of the same size, and keeps that buffer. */
+        /**
+         * Reads at most one chunk, because the JDK reads a file through a direct buffer of the same size, and keeps
+         * that buffer.
+         */
         @Override
         public int read(byte[] bytes, int offset, int length) {
             int part = (int) Math.min(Math.min(length, CHUNK_BYTES), remaining());

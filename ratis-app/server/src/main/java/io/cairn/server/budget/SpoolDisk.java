@@ -7,10 +7,13 @@ import java.util.function.LongUnaryOperator;
 /**
  * Where responses that do not fit in memory are kept.
  *
- * @param limit gives the bytes that spools may have from those that they have now
+ * @param limit a function from the disk space that spools use now to the space that they may use, in bytes
  */
 public record SpoolDisk(Path directory, LongUnaryOperator limit) {
-    /** The free space of the data directory's disk, short of the level at which the peer would reject writes. */
+    /**
+     * Lets spools use the free space of the data directory's disk, except for 1.5 times the threshold at which the peer
+     * rejects writes.
+     */
     public static SpoolDisk of(ConsensusOptions consensus) {
         Path directory = consensus.dataDir();
         long bytes = consensus.disk().refuseBytes() / 2 * 3;

@@ -17,7 +17,9 @@ import org.slf4j.LoggerFactory;
 
 /** Where the {@link Spool}s of a port get their memory and their files. Thread-safe. */
 public final class Spools {
-    /** One response leaves most of the memory to the others. */
+    /**
+     * Divides the memory budget to give the limit for one response, so that most memory remains for other responses.
+     */
     private static final int SHARE_OF_ONE = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(Spools.class);
@@ -57,7 +59,7 @@ public final class Spools {
         return memory;
     }
 
-    /** A larger spool moves to a file. */
+    /** The memory limit for one spool; a larger spool moves to a file. */
     long memoryBytesOfOne() {
         return memory.limit() / SHARE_OF_ONE;
     }

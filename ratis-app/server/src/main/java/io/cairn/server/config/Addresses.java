@@ -35,7 +35,10 @@ final class Addresses {
         return all;
     }
 
-    /** Only a default can be no URL at all: an empty value may come from an unset variable. */
+    /**
+     * Splits a list of URLs. Only a default may be an empty list, because an empty value that was given may come from
+     * an unset variable.
+     */
     static List<String> urls(SettingValue given) {
         if (given.isDefault() && given.text().isEmpty()) {
             return List.of();
@@ -69,7 +72,7 @@ final class Addresses {
         return url.startsWith(UNIX) && !url.equals(UNIX);
     }
 
-    /** {@code n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380}, in the order given. */
+    /** Parses {@code n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380}, keeping the given order. */
     static Map<String, HostPort> byName(SettingValue given) throws ConfigException {
         Map<String, HostPort> all = new LinkedHashMap<>();
         for (String pair : given.text().split(COMMA, -1)) {

@@ -20,7 +20,8 @@ final class ConfigAssembly {
     private final boolean peerPort;
 
     /**
-     * @param member whether the data directory belongs to a cluster already, so that {@code --initial-cluster} decides nothing
+     * @param member whether the data directory belongs to a cluster already, so that {@code --initial-cluster} has no
+     *     effect
      * @param peerPort whether to open the peer port
      */
     ConfigAssembly(Layers layers, boolean member, boolean peerPort) {
@@ -111,7 +112,7 @@ final class ConfigAssembly {
                 AuthSettings.authentication(layers));
     }
 
-    /** A URL for HTTP serves gRPC as well, so it must not be open to anyone who could not reach gRPC anyway. */
+    /** An HTTP client URL serves gRPC as well, so it must not be open to anyone who could not reach gRPC anyway. */
     private List<HostPort> clientPorts() throws ConfigException {
         List<HostPort> grpc = Addresses.ports(given(Setting.LISTEN_CLIENT_URLS));
         SettingValue given = given(Setting.LISTEN_CLIENT_HTTP_URLS);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The file of {@code --config-file}: Java properties, or etcd's YAML. */
 record ConfigFile(Path path, String text) {
-    /** How a document of YAML or JSON begins. */
+    /** Matches the first line of a YAML or JSON document. */
     private static final Pattern YAML_START = Pattern.compile("---.*|\\{.*|[\\w-]+:(\\s.*)?");
 
     static ConfigFile read(Path path) throws ConfigException {
@@ -27,7 +27,10 @@ record ConfigFile(Path path, String text) {
         }
     }
 
-    /** etcd takes a file of any name, and k3s calls it {@code config}. */
+    /**
+     * Whether the file is etcd's YAML. The name alone cannot tell: etcd accepts any file name, and k3s uses
+     * {@code config}.
+     */
     boolean isEtcdFormat() {
         String name = path.toString();
         return name.endsWith(".yml") || name.endsWith(".yaml") || !name.endsWith(".properties") && beginsAsYaml();

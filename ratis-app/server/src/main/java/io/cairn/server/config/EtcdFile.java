@@ -68,7 +68,10 @@ final class EtcdFile {
         throw ConfigFile.unreadable(file.path(), "'" + value + "' is not KEY: VALUE");
     }
 
-    /** Allowed names are {@code allowed-cn} in the section and {@code --peer-cert-allowed-cn} as a flag. */
+    /**
+     * Returns the flag name for a key in a section. The {@code allowed-} keys are irregular: for example,
+     * {@code allowed-cn} in the peer section is {@code --peer-cert-allowed-cn}.
+     */
     private static String flag(String section, String name) {
         if (name.startsWith("allowed-")) {
             return (section.equals(PEER) ? PEER : "client-") + "cert-" + name;

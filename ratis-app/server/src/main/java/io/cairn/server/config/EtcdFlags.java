@@ -27,7 +27,7 @@ final class EtcdFlags {
             "discovery-endpoints", NO_DISCOVERY,
             "discovery-srv", NO_DISCOVERY));
 
-    /** On by default in etcd, so an operator who sets one to false expects an effect. */
+    /** These flags are on by default in etcd, so an operator who sets one of them to false expects an effect. */
     private static final Set<String> ALWAYS_ON = Set.of("strict-reconfig-check", "pre-vote");
 
     /** etcd's other names for Cairn's settings. */
@@ -38,7 +38,7 @@ final class EtcdFlags {
     private static final Map<String, Setting> GATES = Map.of(
             "InitialCorruptCheck", Setting.INITIAL_CORRUPT_CHECK, "CompactHashCheck", Setting.COMPACT_HASH_CHECK);
 
-    /** Cairn always skips this check, so it is {@code false} that cannot be ignored. */
+    /** Cairn always skips the check that this flag disables, so the value {@code false} cannot be ignored. */
     private static final String SKIP_SAN = "peer-skip-client-san-verification";
 
     static {
@@ -58,7 +58,8 @@ final class EtcdFlags {
                 "snapshot-count max-snapshots" + " max-wals snapshot-catchup-entries");
         ignore("the Raft log is in the data directory", "wal-dir");
         ignore("it follows from --election-timeout", "heartbeat-interval initial-election-tick-advance");
-        // CandidateIT and LeaderMembersTest verify these two, and PowerLossIT the one about syncing.
+        // CandidateIT and LeaderMembersTest verify the claim about these two flags, and PowerLossIT verifies that the
+        // Raft log is always synced.
         ignore("Cairn always does this", "strict-reconfig-check pre-vote");
         ignore("there is no v2 API", "enable-v2 enable-v2v3 v2-deprecation");
         ignore("Cairn always syncs its Raft log", "unsafe-no-fsync");
@@ -99,8 +100,8 @@ final class EtcdFlags {
     }
 
     /**
-     * Takes a flag that Cairn has, under this name or another, warns about one that has no effect, and rejects one that
-     * must not be ignored.
+     * Handles one flag: stores it if Cairn has the setting under this or another name, warns if it has no effect, and
+     * rejects it if it must not be ignored.
      *
      * @param text the flag's value; empty or false is accepted silently
      * @return false if the flag is unknown, or not allowed in a file
@@ -135,7 +136,10 @@ final class EtcdFlags {
         return instead != null || reason != null;
     }
 
-    /** Both gates are alpha in etcd, so {@code AllAlpha} sets those that are not named. */
+    /**
+     * Applies {@code --feature-gates}. Both supported gates are alpha in etcd, so {@code AllAlpha} sets each gate that
+     * is not named explicitly.
+     */
     private static void gates(String text, String origin, Layers layers) {
         Map<String, String> gates = new LinkedHashMap<>();
         for (String gate : text.split(",")) {

@@ -17,7 +17,7 @@ final class EtcdValues {
             Setting.CORRUPT_CHECK_TIME,
             Setting.COMPACT_HASH_CHECK_TIME);
 
-    /** For etcd's "no quota": more than any disk has. */
+    /** The quota that stands for etcd's "no quota": more than any disk has. */
     private static final String UNLIMITED = "1024TiB";
 
     static final String DEFAULT_NAME = "default";
@@ -67,7 +67,10 @@ final class EtcdValues {
         }
     }
 
-    /** Separate, since the data directory may depend on the name, and the other values on the data directory. */
+    /**
+     * Translates the peer's name. This is a separate step, since the data directory may depend on the name, and the
+     * other values may depend on the data directory.
+     */
     void translateName() {
         if (layers.get(Setting.NAME).isDefault()
                 && isAlone()
@@ -76,7 +79,10 @@ final class EtcdValues {
         }
     }
 
-    /** Templates leave a comma at the end, and {@code member add} lists members that have not started without a name. */
+    /**
+     * Tolerates the trailing comma that templates leave, and the nameless entries that {@code member add} prints for
+     * members that have not started.
+     */
     private void initialCluster() {
         SettingValue given = layers.get(Setting.INITIAL_CLUSTER);
         String members = given.text().replaceFirst(",$", "");
@@ -119,7 +125,10 @@ final class EtcdValues {
         }
     }
 
-    /** Ratis listens on one address, and peers call only the advertised one. */
+    /**
+     * Keeps only one of several peer listen URLs: Ratis listens on one address, and peers call only the advertised
+     * address.
+     */
     private void onePeerUrl() throws ConfigException {
         SettingValue listen = layers.get(Setting.LISTEN_PEER_URLS);
         List<HostPort> all = Addresses.several(listen);
@@ -139,7 +148,10 @@ final class EtcdValues {
         }
     }
 
-    /** Container command lines advertise 0.0.0.0, which is harmless in a single-member cluster. */
+    /**
+     * Replaces an advertised 0.0.0.0 with the loopback address in a single-member cluster, where it is harmless.
+     * Container command lines often advertise it.
+     */
     private void singleMember() throws ConfigException {
         SettingValue given = layers.get(Setting.INITIAL_ADVERTISE_PEER_URLS);
         HostPort advertised = Addresses.one(given);

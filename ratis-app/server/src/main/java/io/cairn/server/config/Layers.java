@@ -39,7 +39,7 @@ final class Layers {
         return new EnumMap<>(given);
     }
 
-    /** Warns of each of these earlier values that another has replaced since, and remembers it. */
+    /** Warns about each earlier value that has since been overridden, and records the overridden value. */
     void warnOfReplaced(Map<Setting, SettingValue> earlier) {
         earlier.forEach((setting, value) -> {
             if (!value.text().equals(get(setting).text())) {

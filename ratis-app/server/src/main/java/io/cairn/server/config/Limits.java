@@ -4,7 +4,9 @@ import java.time.Duration;
 
 /** The bounds of settings, each with its rationale. */
 final class Limits {
-    /** The log needs space for entries not yet snapshotted, growth during a snapshot, and preallocated segments. */
+    /**
+     * The Raft log needs space for entries not yet snapshotted, growth during a snapshot, and preallocated segments.
+     */
     static final long LOG_BYTES_MIN = 64L << 20;
 
     /** Below this a peer would do little but take snapshots. */
@@ -13,7 +15,10 @@ final class Limits {
     /** Below this a peer would do little but take snapshots. */
     static final long SNAPSHOT_ENTRIES_MIN = 100;
 
-    /** The log keeps growing while a snapshot is made; twice its trigger leaves space for that. */
+    /**
+     * The Raft log keeps growing while a snapshot is taken; twice the size that triggers a snapshot leaves space for
+     * that.
+     */
     static final int LOG_BYTES_PER_SNAPSHOT_RAFT_LOG_BYTES = 2;
 
     /** At a lower rate, receivers would consider the sender dead. */
@@ -24,10 +29,10 @@ final class Limits {
     /** One snapshot may be in transfer to another peer while the next is created. */
     static final long SNAPSHOT_KEEP_MIN = 2;
 
-    /** Each one pins disk space; more belong in a backup. */
+    /** Each snapshot pins disk space; further snapshots belong in a backup. */
     static final long SNAPSHOT_KEEP_MAX = 100;
 
-    /** The revision is sampled ten times per retention period, and each compaction is a log entry. */
+    /** The revision is sampled ten times per retention period, and each compaction is a Raft log entry. */
     static final Duration RETENTION_MIN = Duration.ofSeconds(1);
 
     /** A shorter timeout mistakes a GC pause for a dead leader. */
@@ -39,12 +44,12 @@ final class Limits {
     /** A smaller request could not hold the longest names that other settings allow. */
     static final long REQUEST_BYTES_MIN = 1L << 10;
 
-    /** A larger request does not fit in a log entry, and etcd warns above this size. */
+    /** A larger request does not fit in a Raft log entry, and etcd warns above this size. */
     static final long REQUEST_BYTES_MAX = 10L << 20;
 
     static final long TXN_OPS_MIN = 1;
 
-    /** A larger transaction would stall all other writes, and would barely fit in a log entry. */
+    /** A larger transaction would stall all other writes, and would barely fit in a Raft log entry. */
     static final long TXN_OPS_MAX = 100_000;
 
     /** Each watch is notified at this interval. */

@@ -4,7 +4,7 @@ import io.cairn.consensus.MemoryPlan;
 
 /** Reads --memory-limit. The start scripts have read it too, to size the JVM, but leave validation to this class. */
 final class MemoryLimit {
-    /** The limit of the peer's cgroup, in bytes. Set by scripts/lib/memory.sh, if there is one. */
+    /** The limit of the peer's cgroup, in bytes. scripts/lib/memory.sh sets this variable if there is a limit. */
     static final String CGROUP_VARIABLE = "CAIRN_CGROUP_MEMORY";
 
     private static final long MIB = 1 << 20;

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 
 /**
  * Reads a peer's configuration. Precedence per setting, highest first: flags, CAIRN_ variables, ETCD_ variables, the
- * --config-file, the data directory, defaults. As with etcd, a file in its format comes before ETCD_ variables. The only I/O
- * is reading that file, and opening a socket if a port must be chosen.
+ * --config-file, the data directory, defaults. As with etcd, a file in etcd's format takes precedence over ETCD_
+ * variables. The only I/O is reading that file, and opening a socket if a port must be chosen.
  */
 public final class PeerConfigReader {
     static final String FROM_DATA_DIRECTORY = "from the data directory";
@@ -27,10 +27,10 @@ public final class PeerConfigReader {
     }
 
     /**
-     * Throws {@link ConfigException} with one line for the operator.
+     * Reads the settings, or throws {@link ConfigException} with a one-line message for the operator.
      *
      * @param args {@code --flag=value} or {@code --flag value}; the last of several wins
-     * @param env as returned by {@link System#getenv()}
+     * @param env the environment, as returned by {@link System#getenv()}
      * @param warnings receives one line per ignored setting
      * @param directories reads the identity in a data directory
      */
@@ -44,8 +44,8 @@ public final class PeerConfigReader {
     }
 
     /**
-     * Reads the settings of a peer inside a program, which ignores the environment and opens only the ports that it is
-     * asked to. It has a peer port if any setting names a peer URL.
+     * Reads the settings of an embedded peer, which ignores the environment and opens only the ports that it is asked
+     * to. It has a peer port if any setting names a peer URL.
      */
     public static PeerConfig readEmbedded(
             String[] args, Consumer<String> warnings, Function<Path, Optional<PersistedSettings>> directories)
@@ -82,7 +82,10 @@ public final class PeerConfigReader {
         }
     }
 
-    /** A directory that loses to another source of settings may hold the data. Ignoring it could found a new, empty cluster. */
+    /**
+     * Fails if a data directory that was overridden by another source of settings holds a peer's data. Ignoring that
+     * directory could create a new, empty cluster.
+     */
     private static void requireSameDataDirectory(Layers layers, Function<Path, Optional<PersistedSettings>> directories)
             throws ConfigException {
         SettingValue ignored = layers.replaced(Setting.DATA_DIR).orElse(null);
@@ -146,7 +149,7 @@ public final class PeerConfigReader {
                 .toString();
     }
 
-    /** Supplies the settings that were left out. */
+    /** Fills in omitted settings from the values that an earlier start saved in the data directory. */
     private static void complete(Layers layers, PersistedSettings earlier) {
         if (earlier.name().equals(EtcdValues.DEFAULT_NAME)) {
             layers.putIfAbsent(Setting.NAME, earlier.name(), FROM_DATA_DIRECTORY);

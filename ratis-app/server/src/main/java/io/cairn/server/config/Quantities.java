@@ -17,7 +17,7 @@ final class Quantities {
 
     private Quantities() {}
 
-    /** Bytes, from {@code 1048576}, {@code 64MiB} or {@code 8GiB}. */
+    /** Parses a size in bytes, such as {@code 1048576}, {@code 64MiB} or {@code 8GiB}. */
     static long size(SettingValue given) throws ConfigException {
         Matcher matcher = SIZE.matcher(given.text().toLowerCase(Locale.ROOT));
         Long unit = matcher.matches() ? BYTES_BY_UNIT.get(matcher.group(2)) : null;
@@ -27,7 +27,7 @@ final class Quantities {
         return product(given, matcher.group(1), unit);
     }
 
-    /** In the format of {@link GoDuration}. */
+    /** Parses a duration in the format of {@link GoDuration}. */
     static Duration duration(SettingValue given) throws ConfigException {
         return duration(given, "");
     }

@@ -5,11 +5,12 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One row per thing an operator can set. The flag, the environment variable, the key in the file, {@code --help} and
- * conf/peer.properties all come from this table. {@code DATA_DIR} is {@code --data-dir}, so renaming a constant
- * renames its flag.
+ * The table of all settings, with one constant for each. The flag, the environment variable, the key in the file,
+ * {@code --help} and conf/peer.properties all come from this table. {@code DATA_DIR} is {@code --data-dir}, so renaming
+ * a constant renames its flag.
  *
- * <p>A default may refer to another setting as {@code ${flag}}, and to the data directory as {@code ${CAIRN_DATA}}.
+ * <p>A default may refer to another setting as {@code ${flag}}, and to the default parent of data directories as
+ * {@code ${CAIRN_DATA}}.
  */
 enum Setting {
     NAME("NAME", "n1", "name of this peer; must be unique in the cluster"),
@@ -232,7 +233,7 @@ enum Setting {
         return placeholder.equals("true|false");
     }
 
-    /** A file cannot name another file. */
+    /** Whether a configuration file may contain this setting; it cannot name another configuration file. */
     boolean allowedInFile() {
         return this != CONFIG_FILE;
     }

@@ -13,7 +13,10 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The sources of settings. Each rejects unknown names and suggests the closest known one. */
+/**
+ * The sources of settings. Each source rejects an unknown name and suggests the closest known name, except that an
+ * unknown ETCD_ variable only causes a warning.
+ */
 final class SettingSources {
     private static final String DASHES = "--";
     private static final String COMMAND_LINE = "from the command line";
@@ -23,7 +26,10 @@ final class SettingSources {
     /** Accepts one or two dashes, as etcd does. */
     private static final Pattern FLAG = Pattern.compile("--?(?<key>[A-Za-z][^=]*)(=(?<value>.*))?", Pattern.DOTALL);
 
-    /** Variables of the scripts and the CLI, inherited by the peers they start. Images often set the version. */
+    /**
+     * Variables of the scripts and the CLI, inherited by the peers they start. Container images often set
+     * CAIRN_VERSION.
+     */
     private static final Set<String> OTHER_VARIABLES = Set.of(
             "CAIRN_HOME",
             "CAIRN_DATA",
@@ -42,7 +48,7 @@ final class SettingSources {
             "CAIRN_CERT",
             "CAIRN_KEY");
 
-    /** Kubernetes injects these into every pod alongside a service named cairn or etcd. */
+    /** Kubernetes injects these variables into every pod alongside a service named cairn or etcd. */
     private static final Pattern SERVICE_LINK =
             Pattern.compile("(CAIRN|ETCD)(_[A-Z0-9_]+)?_(SERVICE_(HOST|PORT)(_.*)?|PORT(_\\d+_(TCP|UDP)(_.*)?)?)");
 

@@ -65,7 +65,7 @@ record SettingValue(Setting setting, String text, String origin) {
         return name;
     }
 
-    /** Null when nothing was given. */
+    /** Returns the value as a path, or null if it is empty. */
     @Nullable
     Path optionalPath() throws ConfigException {
         return text.isEmpty() ? null : path();

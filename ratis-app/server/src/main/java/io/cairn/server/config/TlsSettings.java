@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class TlsSettings {
     private static final String TLS_1_2 = "TLS1.2";
     private static final String TLS_1_3 = "TLS1.3";
-    /** Suites that Go has and Java may not. Hardening guides still list those with an RSA key exchange. */
+    /**
+     * Weak cipher suites that Go supports and Java may not. Hardening guides still list the suites with an RSA key
+     * exchange.
+     */
     private static final Pattern WEAK = Pattern.compile(
             "TLS_(ECDHE_RSA|ECDHE_ECDSA|RSA)_WITH_(RC4_128|3DES_EDE_CBC)_SHA|TLS_RSA_WITH_AES_(128|256)_(CBC|GCM)_SHA(256|384)?");
 
@@ -63,7 +66,10 @@ final class TlsSettings {
                 null);
     }
 
-    /** As in etcd, only the URL turns TLS on. An operator who sets these without it may believe that the port is protected. */
+    /**
+     * As in etcd, only the URL turns TLS on. An operator who sets TLS options without an https URL may believe that the
+     * port is protected.
+     */
     void warnOfUnusedSettings() throws ConfigException {
         warnIfPlaintext(
                 Setting.LISTEN_CLIENT_URLS,
@@ -153,7 +159,7 @@ final class TlsSettings {
         Set<String> known = known();
         List<String> suites = new ArrayList<>();
         for (String name : given.text().split(",")) {
-            // Go had names for these two before IANA did.
+            // Go named the two ChaCha20 suites before IANA did, without the _SHA256 suffix.
             String suite = name.strip().replaceFirst("_CHACHA20_POLY1305$", "$0_SHA256");
             if (known.contains(suite)) {
                 suites.add(suite);

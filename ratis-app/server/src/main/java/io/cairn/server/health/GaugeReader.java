@@ -17,7 +17,10 @@ public record GaugeReader(MetricRegistry metrics) {
         return (long) read("etcd_server_quota_backend_bytes").orElse(0);
     }
 
-    /** Empty if the port, which is {@code client} or {@code peer}, has no TLS. */
+    /**
+     * The days until the certificate of the port ({@code client} or {@code peer}) expires; empty if the port has no
+     * TLS.
+     */
     public OptionalDouble certificateDaysLeft(String port) {
         return read(MetricName.of("cairn_certificate_days_left", "port", port));
     }

@@ -18,38 +18,50 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Judges a peer's status. It alone has the thresholds: {@code cairn doctor} and the page print the findings, and the alerts read them
- * from a metric. Thread-safe.
+ * Evaluates the health rules against a peer's status. The thresholds are defined only here: {@code cairn doctor} and
+ * the web UI show the findings, and the alerts read them from a metric. Thread-safe.
  */
 public final class HealthRules {
-    /** Of a limit: high enough to avoid false alarms, and low enough to leave time to react. */
+    /**
+     * The fraction of a limit above which a finding is reported: high enough to avoid false alarms, and low enough to
+     * leave time to react.
+     */
     private static final double ALMOST = 0.8;
 
-    /** In committed entries. At five times as many, a peer rejects the writes of its own clients. */
+    /**
+     * The largest healthy lag, in committed entries. At five times this lag, a peer rejects the writes of its own
+     * clients.
+     */
     private static final long LAG_MAX = 1000;
 
     /** The cluster's time is sampled with a timeout of one second, and may be that far behind. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(2);
 
-    /** One backup may fail and be retried, and a member may be down for maintenance during one check. */
+    /**
+     * The number of intervals after which a backup or check is overdue. One backup may fail and be retried, and a
+     * member may be down for maintenance during one check.
+     */
     private static final int MISSED_MAX = 2;
 
-    /** Outlasts an election and a restart of the schedule. */
+    /** How far the archive may fall behind: longer than an election and a restart of the backup schedule. */
     private static final Duration ARCHIVE_AGE_MAX = Duration.ofMinutes(1);
 
-    /** A scrape reads the gauges of all rules, and computing the status accesses the disk. */
+    /**
+     * How long the findings are cached. A scrape reads the gauges of all rules, and computing the status accesses the
+     * disk.
+     */
     private static final Duration SCRAPE_CACHE_TIME = Duration.ofMillis(200);
 
     private final MetricRegistry metrics;
     private final GaugeReader gauges;
 
-    /** @param metrics has the size of the data and the lifetime of the certificates */
+    /** @param metrics the registry with the gauges for the data size, the quota and certificate expiry */
     public HealthRules(MetricRegistry metrics) {
         this.metrics = metrics;
         this.gauges = new GaugeReader(metrics);
     }
 
-    /** Adds the gauge {@code cairn_finding} for each rule, which is 1 while the status has such a finding. */
+    /** Adds the gauge {@code cairn_finding} for each rule, which is 1 while the status has a finding for that rule. */
     public void register(Supplier<PeerStatusResponse> status) {
         Gauge<List<String>> broken = new CachedGauge<>(SCRAPE_CACHE_TIME.toMillis(), TimeUnit.MILLISECONDS) {
             @Override
@@ -170,7 +182,7 @@ public final class HealthRules {
                 () -> Rule.BACKUP_OVERDUE.ofCluster(last + scheduled(interval), age));
     }
 
-    /** Only the peer from which the Raft log is archived knows the age. */
+    /** Only the peer from which the Raft log is archived knows the archive's age. */
     private static Optional<Finding> archive(PeerStatusResponse status) {
         long age = status.getBackupArchiveAgeMs();
         String problem = age < 0

@@ -3,7 +3,7 @@ package io.cairn.server.health;
 import io.cairn.api.admin.Finding;
 import java.util.Locale;
 
-/** What can be wrong, and what to do then. */
+/** The problems that health checks detect, each with advice for the operator. */
 enum Rule {
     LAGGING("wait; if this persists, its disk or its CPU is too slow: look for 'slow:' in its log"),
     DISK_LOW("free disk space; the peer then recovers automatically"),
@@ -28,12 +28,12 @@ enum Rule {
         this.advice = advice;
     }
 
-    /** As conf/monitoring/alerts.yml names it. */
+    /** The rule's name, as used in conf/monitoring/alerts.yml. */
     String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** @param problem phrased to follow the peer's name */
+    /** @param problem a description of the problem, phrased to follow the peer's name */
     Finding ofPeer(String problem) {
         return Finding.newBuilder()
                 .setRule(label())
@@ -42,7 +42,7 @@ enum Rule {
                 .build();
     }
 
-    /** @param ageMillis the age millis of what is overdue; negative if it has never happened */
+    /** @param ageMillis the time since the overdue task last succeeded; negative if it never has */
     Finding ofCluster(String problem, long ageMillis) {
         return ofPeer(problem).toBuilder()
                 .setOverdueAgeMs(ageMillis < 0 ? Long.MAX_VALUE : ageMillis)

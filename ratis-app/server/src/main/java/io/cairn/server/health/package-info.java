@@ -1,4 +1,4 @@
-/** The rules by which a peer judges its health, for {@code cairn doctor}, the page and the alerts alike. */
+/** The rules by which a peer judges its health, for {@code cairn doctor}, the web UI and the alerts. */
 @NullMarked
 package io.cairn.server.health;
 

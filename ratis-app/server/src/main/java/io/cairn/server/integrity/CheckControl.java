@@ -8,7 +8,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** What operators can do with the full checks. Thread-safe; never blocks. */
 public interface CheckControl {
-    /** Completes with the index of the check, or of a later one. Fails with {@link UnavailableException}. */
+    /**
+     * Begins a check. Completes with the Raft log index of that check, or of a later check. Fails with
+     * {@link UnavailableException}.
+     */
     CompletableFuture<Long> begin(Requester requester);
 
     /** The newest check that this peer knows of. */
@@ -17,6 +20,9 @@ public interface CheckControl {
     /** The time between scheduled checks; zero if there are none. */
     Duration interval();
 
-    /** What is known to be wrong with this peer's store, if it is the only member and so cannot repair it; otherwise empty. */
+    /**
+     * Describes the known damage to this peer's store if the peer is the only member, and so cannot repair it;
+     * otherwise empty.
+     */
     String damage();
 }

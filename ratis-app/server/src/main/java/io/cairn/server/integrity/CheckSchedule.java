@@ -5,14 +5,19 @@ import io.cairn.store.model.CheckStatus;
 import java.time.Duration;
 
 /**
- * Decides when a check begins. The times of earlier checks are replicated, so restarts and elections neither
- * repeat nor postpone one. Not thread-safe.
+ * Decides when a check begins. The times of earlier checks are replicated, so restarts and elections neither repeat nor
+ * postpone a check. Not thread-safe.
  */
 final class CheckSchedule {
-    /** A cluster that was never checked is left alone while it is being set up, restored or upgraded. */
+    /**
+     * The delay before a cluster's first check, so that no check runs while it is being set up, restored or upgraded.
+     */
     static final Duration FIRST_DELAY = Duration.ofMinutes(10);
 
-    /** After an incomplete check; doubles with each further one, up to the interval. */
+    /**
+     * The delay before an incomplete check is repeated. It doubles with each further incomplete check, up to the check
+     * interval.
+     */
     static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
     /** Leaves a peer that has copied a snapshot time to catch up, before all members read all their data. */
@@ -35,7 +40,7 @@ final class CheckSchedule {
     }
 
     /**
-     * Whether a check should begin once the newest has ended.
+     * Whether a check should begin once the newest check has ended.
      *
      * @param nowMillis the cluster's time
      * @param allRespond whether a check could be complete now; otherwise repeating an incomplete one early is pointless
@@ -58,10 +63,10 @@ final class CheckSchedule {
     }
 
     /**
-     * Whether this peer should begin a check because none has confirmed the snapshot that it copied. A later one that is
-     * incomplete is left to the leader to repeat.
+     * Whether this peer should begin a check because no check has confirmed the snapshot that it copied. If a check
+     * after the copy is incomplete, the leader repeats it instead.
      *
-     * @param index the last one in that snapshot; 0 if there is no such copy
+     * @param index the last Raft log index in the copied snapshot; 0 if there is no unconfirmed copy
      */
     boolean isDueForCopy(CheckStatus status, long index) {
         if (index != copiedIndex) {

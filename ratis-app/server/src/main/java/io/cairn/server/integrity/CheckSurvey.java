@@ -21,9 +21,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
-/** Describes the newest check: the reports in the log, and what the members that have not reported are doing. Thread-safe. */
+/**
+ * Describes the newest check: the reports in the Raft log, and what the members that have not reported are doing.
+ * Thread-safe.
+ */
 final class CheckSurvey {
-    /** For a member to apply the check's entry, or to respond again, before the check counts as ended without it. */
+    /**
+     * The time that a member gets to apply the check's entry, or to respond again, before the check counts as ended
+     * without it.
+     */
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
@@ -38,7 +44,7 @@ final class CheckSurvey {
     private final LongFunction<CheckProgressResponse> own;
     private final Clock clock;
 
-    /** The check on which no survey has found a member working since {@link #idleSince}; 0 if none. */
+    /** The index of the check on which no member has been seen working since {@link #idleSince}; 0 if there is none. */
     private long idleIndex;
 
     private long idleSince;

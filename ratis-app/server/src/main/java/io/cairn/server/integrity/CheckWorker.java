@@ -25,20 +25,26 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Does this peer's part of each check that the log begins, and reports the result through the log. Thread-safe. */
+/**
+ * Runs this peer's part of each check that a Raft log entry begins, and reports the result through the Raft log.
+ * Thread-safe.
+ */
 final class CheckWorker implements Consensus.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CheckWorker.class);
 
-    /** Outlasts some elections. A check that cannot report for longer is incomplete, and is repeated. */
+    /**
+     * How long to keep trying to report: enough for several elections. After that, the check is incomplete and is
+     * repeated.
+     */
     private static final Duration REPORT_TIMEOUT = Duration.ofMinutes(1);
 
     /** A damaged peer tells the others if it can, but must stop in any case. */
     private static final Duration DAMAGE_REPORT_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Between two attempts at a report. */
+    /** The pause between two attempts to propose a report. */
     private static final Duration REPORT_PAUSE = Duration.ofMillis(200);
 
-    /** A cancelled check still reads to the end of a table. */
+    /** How long to wait for a cancelled check, which still reads to the end of a table. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     private final ReplicatedStore replicated;
@@ -46,12 +52,12 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
     private final UnrepairedDamage damage;
     private final Clock clock;
 
-    /** Its queue is short, because each check cancels the one before. */
+    /** Runs the checks. Its queue stays short, because each check cancels the previous one. */
     private final ExecutorService thread = Executors.newSingleThreadExecutor(DaemonThreads.named("check-reader"));
 
     private volatile @Nullable Job job;
 
-    /** @param ended completes with the reason why this peer no longer works on the check */
+    /** @param ended a future that completes with the reason why this peer no longer works on the check */
     private record Job(LocalCheck check, CompletableFuture<String> ended) {}
 
     CheckWorker(ReplicatedStore replicated, UnrepairedDamage damage, Clock clock) {
@@ -68,7 +74,10 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
         }
     }
 
-    /** On the apply thread, so the store is still at that entry, unless the entry is replayed onto a later state. */
+    /**
+     * Runs on the apply thread, so the store is still at the check's entry, unless that entry is being replayed onto a
+     * later state.
+     */
     private synchronized void begin(long index) {
         cancel("a newer check has begun");
         View view = replicated.store().view();
@@ -95,7 +104,10 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
         }
     }
 
-    /** Cancels a check that a restarted peer has begun again while it replayed the log, once it finds its report there. */
+    /**
+     * Cancels the running check if the Raft log already has this peer's report on it. This happens when a restarted
+     * peer begins the check again while it replays the Raft log.
+     */
     void dropIfReported() {
         Job current = job;
         if (current != null && isReported(current.check()) && !current.check().isRead()) {
@@ -184,7 +196,7 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
                 .build();
     }
 
-    /** Waits briefly, because the reading keeps the store's files open. */
+    /** Cancels the running check and waits briefly for it, because it keeps the store's files open. */
     @Override
     public void close() {
         synchronized (this) {

@@ -31,13 +31,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares this peer's running checksum, and the results of its state machine, with those of the voters. It runs in the background,
- * and no write waits for it. Each peer judges only itself:
+ * Compares this peer's running checksum, and the results of its state machine, with those of the voters. It runs in the
+ * background, and no write waits for it. Each peer judges only itself:
  *
  * <ul>
- *   <li>If the machine had another result here, and no majority confirms it, the peer stops and names the entry.
- *   <li>Otherwise, if a majority of {@link Witnesses} agrees on another checksum, the data is damaged, and the peer stops for a repair.
- *   <li>If the checksums differ and there is no such majority, it raises the CORRUPT alarm.
+ *   <li>If the state machine's result on this peer differs, and no majority confirms it, the peer stops and names the
+ *       entry.
+ *   <li>Otherwise, if a majority of {@link Witnesses} agrees on another checksum, the data is damaged, and the peer
+ *       stops for a repair.
+ *   <li>If the checksums differ and there is no such majority, the peer raises the CORRUPT alarm.
  * </ul>
  *
  * <p>Its state is confined to the scheduler.
@@ -47,7 +49,7 @@ public final class DivergenceCheck implements AutoCloseable {
 
     static final Duration INTERVAL = Duration.ofMillis(250);
 
-    /** An entry is compared this many rounds after it was applied, so that the others have it. */
+    /** An entry is compared this many rounds after it was applied, so that the other members have applied it too. */
     static final int DELAY_ROUNDS = 3;
 
     /** Rounds without a majority before the alarm: a voter that is only slow gets three seconds to break the tie. */
@@ -64,13 +66,13 @@ public final class DivergenceCheck implements AutoCloseable {
     private final FailStop failStop;
     private final Scheduler scheduler;
 
-    /** The newest entry at each of the last rounds. */
+    /** The last applied index at each of the most recent rounds. */
     private final Queue<Long> applied = new ArrayDeque<>();
 
     private long confirmedIndex;
     private int disputedRounds;
 
-    /** While voters lag too far for a verdict: an entry that they have applied. */
+    /** The index of an entry that lagging voters have applied, set while they are too far behind for a verdict. */
     private long reachedIndex = Long.MAX_VALUE;
 
     public DivergenceCheck(
@@ -97,7 +99,7 @@ public final class DivergenceCheck implements AutoCloseable {
     }
 
     private CompletableFuture<PeerResponse.Builder> respond(ChecksumRequest request) {
-        // The checksum comes first: the results of an entry are complete only once the store has written it.
+        // Read the checksum first: the results of an entry are complete only once the store has written it.
         OptionalInt checksum = store.checksums().after(request.getIndex());
         long last = store.checksums().lastIndex();
         long through = checksum.isPresent() ? request.getIndex() : Math.min(request.getIndex(), last);
@@ -121,7 +123,10 @@ public final class DivergenceCheck implements AutoCloseable {
         }
     }
 
-    /** A complete check covers the running checksum. Older entries may still differ on a peer whose store was replaced. */
+    /**
+     * Treats a complete full check as a confirmation, since it covers the running checksum. The checksums of older
+     * entries may still differ on a peer whose store was replaced.
+     */
     private void confirmByCompleteCheck() {
         CheckStatus checks = store.checks();
         if (checks.isComplete() && checks.index() > confirmedIndex) {
@@ -129,7 +134,7 @@ public final class DivergenceCheck implements AutoCloseable {
         }
     }
 
-    /** One round. Ends as soon as a majority agrees, so that a voter that is down delays nothing. */
+    /** One round of comparison. Ends as soon as a majority agrees, so that a voter that is down delays nothing. */
     private final class Comparison {
         private final long index;
         private final Set<Long> voters = network.configuration().get().current().stream()
@@ -209,7 +214,10 @@ public final class DivergenceCheck implements AutoCloseable {
             }
         }
 
-        /** Voters that have yet to respond may add the witnesses that are missing. */
+        /**
+         * Acts on a majority that disagrees with this peer. If its voters are not independent, waits for the remaining
+         * voters, which may supply the missing witnesses.
+         */
         private void weigh(Set<Long> majority, boolean independent) {
             if (results.isDisputed()) {
                 return;
@@ -239,7 +247,10 @@ public final class DivergenceCheck implements AutoCloseable {
             }
         }
 
-        /** By as many of the others as would outvote this peer, or else by all that responded. */
+        /**
+         * The highest unconfirmed index applied by enough other voters to outvote this peer or, if there are too few,
+         * by all that responded with such an index.
+         */
         private long reachedByMajority() {
             return lastIndices.stream()
                     .filter(last -> last > confirmedIndex)
@@ -255,7 +266,9 @@ public final class DivergenceCheck implements AutoCloseable {
         disputedRounds = 0;
     }
 
-    /** A proposal that fails is repeated by the next round. */
+    /**
+     * Counts a disputed round, and raises the CORRUPT alarm after too many. The next round repeats a failed proposal.
+     */
     private void disputed(long index) {
         confirmByCompleteCheck();
         disputedRounds = isAlarmed() || index <= confirmedIndex ? 0 : disputedRounds + 1;
@@ -271,7 +284,9 @@ public final class DivergenceCheck implements AutoCloseable {
         return store.alarms().contains(CheckStatus.DISPUTE);
     }
 
-    /** While the alarm is raised, nothing is replaced: an operator decides. */
+    /**
+     * Stops this peer for a repair, except while the CORRUPT alarm is raised: then an operator decides what to replace.
+     */
     private void outvoted(long index, Set<Long> majority) {
         confirmByCompleteCheck();
         if (isAlarmed() || index <= confirmedIndex) {

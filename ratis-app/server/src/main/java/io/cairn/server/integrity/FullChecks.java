@@ -30,13 +30,19 @@ import org.slf4j.LoggerFactory;
 public final class FullChecks implements CheckControl, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FullChecks.class);
 
-    /** An outvoted peer serves this much longer. A poll reads only memory unless there is something to do. */
+    /** An outvoted peer keeps serving for up to this long. A poll reads only memory unless there is something to do. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-    /** A large store takes longer than a supervisor waits for a start, so its check goes on while the peer serves. */
+    /**
+     * How long startup waits for the initial check. Checking a large store takes longer than a process supervisor waits
+     * for a start, so the check then continues while the peer serves.
+     */
     private static final Duration INITIAL_WAIT = Duration.ofSeconds(30);
 
-    /** Some heartbeats, even at a long election timeout. */
+    /**
+     * A member that is silent for this long counts as unresponsive. This spans several heartbeats, even with a long
+     * election timeout.
+     */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
     private final ReplicatedStore replicated;
@@ -52,10 +58,10 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     /** Confined to {@link #thread}. */
     private final CheckSchedule schedule;
 
-    /** The last check whose verdict on this peer has been acted on, and that left it running. */
+    /** The index of the last check whose verdict on this peer has been handled without stopping the peer. */
     private final AppliedIndex judged = new AppliedIndex();
 
-    /** Call before the log starts. */
+    /** Call before the Raft node starts. */
     public FullChecks(ReplicatedStore replicated, Witnesses witnesses, CorruptionChecks settings, FailStop failStop) {
         this.witnesses = witnesses;
         this.replicated = replicated;
@@ -120,13 +126,19 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         return schedule.isDue(tally.status(), compacted, replica.timeMillis(), allRespond);
     }
 
-    /** False if the log has moved on, so that the next poll looks at that. */
+    /**
+     * Whether the check has ended. Returns false if its status has changed since the tally, so that the next poll
+     * evaluates the new status.
+     */
     private boolean hasEnded(Tally tally) {
         return survey.describe().join().getEnded()
                 && replicated.store().checks().equals(tally.status());
     }
 
-    /** While the alarm of a dispute is raised, nothing is replaced: an operator decides. */
+    /**
+     * Acts on the check's verdict on this peer. While the CORRUPT alarm of a dispute is raised, no store is replaced:
+     * an operator decides.
+     */
     private void judge(Tally tally) {
         long index = tally.status().index();
         HashVerdict verdict = tally.verdict(replica.memberId());
@@ -151,7 +163,10 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         }
     }
 
-    /** A copy is no witness until a check has compared it with all other members, so it asks for one. */
+    /**
+     * A peer that copied a snapshot is not an independent witness until a check has compared it with all other members.
+     * Records such a confirmation, or begins a check to obtain it.
+     */
     private void confirmCopy(Tally tally) throws IOException {
         Provenance provenance = replica.provenance();
         CheckStatus status = tally.status();

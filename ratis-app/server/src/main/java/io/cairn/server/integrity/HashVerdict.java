@@ -6,7 +6,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What a comparison of the members' hashes of one state means for one of them. Only voters make a majority. */
+/**
+ * The verdict on one member after comparing all members' hashes of the same state. Only voters count toward a majority.
+ */
 public sealed interface HashVerdict {
     /** A majority has this peer's hash. */
     record Confirmed() implements HashVerdict {}
@@ -14,7 +16,7 @@ public sealed interface HashVerdict {
     /** @param majority the ids of the voters that agree on another hash */
     record Outvoted(Set<Long> majority) implements HashVerdict {}
 
-    /** A voter has another hash, and no majority agrees on any. */
+    /** A voter has another hash, and no majority agrees on any hash. */
     record Disputed() implements HashVerdict {}
 
     /** Too few voters have responded, and all of them have this peer's hash. */

@@ -16,18 +16,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** This peer's reading for one check: the hash of a pinned state, then its tables, then its snapshots. Thread-safe. */
+/**
+ * This peer's work for one check: hashes a pinned state, then verifies the peer's tables and snapshots. Thread-safe.
+ */
 final class LocalCheck {
     /**
-     * A pinned state keeps rows on the disk that were overwritten or deleted since. At the {@link Throttle}, this is enough to hash
-     * tens of gigabytes.
+     * How long a state may stay pinned, since pinning keeps overwritten and deleted rows on disk. At the rate of the
+     * {@link Throttle}, this is enough to hash tens of gigabytes.
      */
     static final Duration PIN_MAX = Duration.ofHours(6);
 
-    /** Those rows count against the quota, so they would keep an operator from clearing the NOSPACE alarm. */
+    /**
+     * How long a state may stay pinned during a NOSPACE alarm. Pinned rows count against the quota, so they would keep
+     * an operator from clearing the alarm.
+     */
     static final Duration PIN_WITHOUT_SPACE_MAX = Duration.ofMinutes(1);
 
-    /** What the reading found; the hash is of the pinned state. */
+    /** The result of the check: the hash of the pinned state, and the corrupt snapshots that were replaced. */
     record Reading(int hash, List<String> replacedSnapshots) {}
 
     private final View pinned;
@@ -78,11 +83,11 @@ final class LocalCheck {
         int hash;
         try (pinned) {
             requireWanted();
-            // So that a complete check also settles a dispute about the running checksum.
+            // Include the running checksum, so that a complete check also settles a dispute about it.
             hash = pinned.stateHash(throttle) ^ runningChecksum;
         }
         hashed = true;
-        // Before the snapshots, which share tables with the store.
+        // Verify the tables before the snapshots, which share tables with the store.
         activity = "reading its tables";
         store.tables().verify(throttle);
         activity = "reading its snapshots";
@@ -137,7 +142,7 @@ final class LocalCheck {
                 .isPresent();
     }
 
-    /** Of the entry that began the check. */
+    /** The index of the Raft log entry that began the check. */
     long index() {
         return index;
     }

@@ -8,11 +8,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the {@link DivergenceCheck} that tells a state machine which is not deterministic from damaged data. No repair would
- * help against the former. Not thread-safe.
+ * The part of the {@link DivergenceCheck} that distinguishes a nondeterministic state machine from damaged data. A
+ * repair does not help against nondeterminism. Not thread-safe.
  */
 final class ResultComparison {
-    /** Rounds that a dispute waits for a further opinion: a voter that lags or restarts gets about 15 s. */
+    /** Rounds that a dispute waits for another voter's result: a voter that lags or restarts gets about 15 s. */
     static final int DISPUTED_ROUNDS_MAX = 60;
 
     /** Rounds that a peer still responds after it has lost a dispute, so that the others learn its result before it stops. */
@@ -26,7 +26,10 @@ final class ResultComparison {
 
     private @Nullable Dispute dispute;
 
-    /** An entry with differing results. The opinions are kept, since the peers forget them as they apply further entries. */
+    /**
+     * An entry with differing results. The members' hashes are kept here, since the peers forget them as they apply
+     * further entries.
+     */
     private static final class Dispute {
         final Result result;
         final Map<Long, Integer> hashes = new HashMap<>();

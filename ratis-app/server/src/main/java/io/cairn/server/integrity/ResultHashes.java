@@ -12,7 +12,10 @@ import java.util.stream.Collectors;
  * entry's running checksum. Thread-safe.
  */
 public final class ResultHashes {
-    /** The number of entries in which the machine ran: several seconds at full speed, in a few MB. */
+    /**
+     * How many entries' results are kept, counting only entries in which the machine ran: several seconds at full
+     * speed, in a few MB.
+     */
     static final int KEPT = 16_384;
 
     private final String machine;
@@ -25,12 +28,12 @@ public final class ResultHashes {
      */
     record Result(long index, int hash, Bytes firstKey) {}
 
-    /** @param machine its name, for messages */
+    /** @param machine the state machine's name, for messages */
     public ResultHashes(String machine) {
         this.machine = machine;
     }
 
-    /** Records the calls of the machine in an entry so far. */
+    /** Records the hash of the state machine's calls so far in one entry. */
     public synchronized void record(long index, int hash, Bytes firstKey) {
         results.put(index, new Result(index, hash, firstKey));
         if (results.size() > KEPT) {
@@ -38,7 +41,7 @@ public final class ResultHashes {
         }
     }
 
-    /** What is still known of the entries after one index, up to and including another, in order. */
+    /** The retained results of the entries after {@code after}, up to and including {@code through}, in order. */
     synchronized List<Result> between(long after, long through) {
         return List.copyOf(
                 results.subMap(after, false, Math.max(after, through), true).values());
@@ -49,7 +52,7 @@ public final class ResultHashes {
         return between(after, through).stream().collect(Collectors.toMap(Result::index, Result::hash));
     }
 
-    /** Why a peer stops whose result no majority confirms. */
+    /** The message with which a peer stops when no majority confirms its result. */
     String notDeterministic(Result own) {
         String changed = own.firstKey().isEmpty() ? "no key" : "the key '" + own.firstKey() + "' first";
         return "the state machine " + machine + " is not deterministic: Raft log entry " + own.index()

@@ -27,7 +27,7 @@ record Tally(CheckStatus status, Configuration configuration, boolean disputed) 
                 .allMatch(member -> status.report(member).isPresent());
     }
 
-    /** @param member has reported a hash */
+    /** @param member the ID of a member that has reported a hash */
     HashVerdict verdict(long member) {
         Set<Long> voters = configuration.current().stream()
                 .filter(Participant::voter)
@@ -36,7 +36,7 @@ record Tally(CheckStatus status, Configuration configuration, boolean disputed) 
         return HashVerdict.of(member, status.hashes(), voters);
     }
 
-    /** The voters that agree against some member, if there are such. */
+    /** The majority of voters that outvotes some member, if there is one. */
     Optional<Set<Long>> outvotingMajority() {
         return status.hashes().keySet().stream()
                 .map(this::verdict)
@@ -46,7 +46,9 @@ record Tally(CheckStatus status, Configuration configuration, boolean disputed) 
                 .findAny();
     }
 
-    /** @param independent false if the {@link #outvotingMajority} may consist of copies */
+    /**
+     * @param independent false if the {@link #outvotingMajority} may consist of members that copied each other's data
+     */
     MemberCheck.Builder describe(Report report, boolean independent) {
         MemberCheck.Builder member = MemberCheck.newBuilder().setNote(report.note());
         if (report.damaged()) {

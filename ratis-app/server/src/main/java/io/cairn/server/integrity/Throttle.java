@@ -6,8 +6,8 @@ import java.util.concurrent.CancellationException;
 import java.util.function.LongConsumer;
 
 /**
- * Slows a reader down by letting it rest between slices of work. Bytes alone would not do: small rows cost
- * CPU far below any rate. For one thread, except {@link #bytes}.
+ * Slows a reader down by letting it rest between slices of work. A byte rate limit alone is not enough, because small
+ * rows saturate a core far below that rate. Single-threaded, except {@link #bytes}.
  */
 final class Throttle implements LongConsumer {
     /** A quarter of what a small cloud disk delivers. */
@@ -16,13 +16,16 @@ final class Throttle implements LongConsumer {
     /** Leaves nine tenths of a core to clients. */
     static final int REST_PER_WORK = 9;
 
-    /** About as long as a write takes, so that one which waits for the core is not delayed much. */
+    /**
+     * The length of a slice of work: about as long as a write takes, so that a write that waits for the core is not
+     * delayed much.
+     */
     private static final long SLICE_NANOS = Duration.ofMillis(1).toNanos();
 
     /** On a busy machine a slice is mostly the wait for a core, and resting nine times that would starve the check. */
     private static final long REST_NANOS_MAX = Duration.ofMillis(20).toNanos();
 
-    /** Bounds the time until the guard is asked again. */
+    /** Bounds the time until the guard runs again. */
     private static final long SLEEP_NANOS_MAX = Duration.ofMillis(50).toNanos();
 
     private static final double NANOS_PER_BYTE = (double) Duration.ofSeconds(1).toNanos() / BYTES_PER_SECOND_MAX;
@@ -33,7 +36,7 @@ final class Throttle implements LongConsumer {
     private long sliceBytes;
     private long sliceBegan;
 
-    /** @param guard runs between slices, and throws to end the work */
+    /** @param guard a callback that runs between slices, and throws to end the work */
     Throttle(Clock clock, Runnable guard) {
         this.clock = clock;
         this.guard = guard;
@@ -66,7 +69,7 @@ final class Throttle implements LongConsumer {
         }
     }
 
-    /** How much has been read. */
+    /** The number of bytes read so far. */
     long bytes() {
         return bytes;
     }

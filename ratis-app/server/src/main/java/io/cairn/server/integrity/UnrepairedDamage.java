@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Damage in the store of a cluster's only member. Nobody has another copy and most requests do not need the bad block, so
- * that member keeps serving. Known only until the peer stops, since its next start may replace the store. Thread-safe.
+ * Damage in the store of a cluster's only member. There is no other copy and most requests do not need the bad block,
+ * so that member keeps serving. The damage is remembered only until the peer stops, since its next start may replace
+ * the store. Thread-safe.
  */
 final class UnrepairedDamage {
     private static final Logger LOG = LoggerFactory.getLogger(UnrepairedDamage.class);
@@ -22,7 +23,7 @@ final class UnrepairedDamage {
         this.failStop = failStop;
     }
 
-    /** Stops the peer for a fault of a read, unless that is such damage. */
+    /** Stops the peer after a failed read, unless the cause is damaged data and this peer is the only member. */
     void readFailed(String what, Throwable cause) {
         boolean isDamage = cause instanceof FaultException fault && fault.isDamage();
         if (!isDamage || !isOnlyMember.getAsBoolean()) {
@@ -39,7 +40,7 @@ final class UnrepairedDamage {
         description = "";
     }
 
-    /** Empty if none is known, or if there are other members by now. */
+    /** Describes the damage; empty if no damage is known, or if the cluster has other members by now. */
     String description() {
         return !description.isEmpty() && isOnlyMember.getAsBoolean() ? description : "";
     }

@@ -20,7 +20,10 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Decides whether the voters that agree with each other may outvote a peer. Thread-safe; never blocks. */
 public final class Witnesses {
-    /** As long as a voter gets to break a tie. A member that stays silent is no witness. */
+    /**
+     * The same time that a voter gets to break a tie. A member that does not respond in time does not count as a
+     * witness.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final Provenance own;
@@ -37,7 +40,10 @@ public final class Witnesses {
                                 .setProvenance(ProvenanceResponse.newBuilder().addAllSources(own.sources()))));
     }
 
-    /** Whether these voters are still a majority if those that share a source count as one. Never fails. */
+    /**
+     * Whether these voters are still a majority if voters whose data was copied from the same source count as one.
+     * Never fails.
+     */
     public CompletableFuture<Boolean> areMajority(Set<Long> agreeing) {
         Map<Long, Set<Long>> sources = new ConcurrentHashMap<>();
         CompletableFuture<?>[] queries = agreeing.stream()
@@ -57,7 +63,9 @@ public final class Witnesses {
                 .thenApply(response -> Set.copyOf(response.getProvenance().getSourcesList()));
     }
 
-    /** Members of which no two share a source. Originals come before their copies, which have more sources. */
+    /**
+     * Selects members so that no two share a source. Originals are preferred to their copies, which have more sources.
+     */
     private static Set<Long> independent(Map<Long, Set<Long>> sources) {
         List<Map.Entry<Long, Set<Long>>> members = new ArrayList<>(sources.entrySet());
         members.sort(Comparator.comparingInt(member -> member.getValue().size()));

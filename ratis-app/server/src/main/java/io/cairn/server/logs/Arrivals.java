@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The readers that wait for a log to grow. They hold neither a thread nor a view. Thread-safe. */
 public final class Arrivals implements Store.AppendListener {
-    /** As many as may queue for a read thread, since one append can wake them all. */
+    /**
+     * The maximum number of waiting readers: as many as may queue for a read thread, since one append can wake them
+     * all.
+     */
     static final int WAITING_MAX = 16_384;
 
     private final Map<String, Set<CompletableFuture<Void>>> waiting = new HashMap<>();
@@ -21,8 +24,8 @@ public final class Arrivals implements Store.AppendListener {
     private boolean stopped;
 
     /**
-     * Completes on the apply thread when the log may have grown, or fails with the client-facing error. Complete it to stop
-     * waiting.
+     * Returns a future that completes on the apply thread when the log may have grown, or fails with the client-facing
+     * error. Complete the future to stop waiting.
      */
     synchronized CompletableFuture<Void> next(String log) {
         if (stopped || count == WAITING_MAX) {
@@ -60,7 +63,7 @@ public final class Arrivals implements Store.AppendListener {
         readersOf(null).forEach(reader -> reader.completeExceptionally(EtcdError.STOPPED.exception()));
     }
 
-    /** @param logs null for all */
+    /** @param logs the names of the logs; null for all logs */
     private synchronized List<CompletableFuture<Void>> readersOf(@Nullable Set<String> logs) {
         List<CompletableFuture<Void>> readers = new ArrayList<>();
         for (String log : logs == null ? waiting.keySet() : logs) {

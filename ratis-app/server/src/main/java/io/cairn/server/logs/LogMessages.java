@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the requests of {@code log.proto}, and converts between its messages and operations. Null means valid. */
+/**
+ * Validates the requests of {@code log.proto}, and converts between its messages and operations. The checks return null
+ * for a valid request.
+ */
 public final class LogMessages {
     private LogMessages() {}
 

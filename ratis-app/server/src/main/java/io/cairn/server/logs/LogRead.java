@@ -14,9 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One call of Read. A read that may wait needs no ReadIndex to get records: they never change, so whatever this peer has at
- * a position is right. Everything else, be it an error or the lack of records, comes from a linearizable view. So a peer
- * that lags never denies what another has shown, and one that is cut off fails the read once the wait is over.
+ * One call of the Read method. A read that may wait needs no ReadIndex to return records: records never change, so
+ * whatever this peer has at a position is correct. Errors and empty results come from a linearizable view. A lagging
+ * peer therefore never denies a record that another peer has returned, and a partitioned peer fails the read once the
+ * wait is over.
  */
 final class LogRead {
     /** Frees the call of a client that vanished without closing its connection. */
@@ -28,7 +29,7 @@ final class LogRead {
     private final ServerCallStreamObserver<ReadResponse> call;
     private final RequiredPermission permission;
 
-    /** @param request valid */
+    /** @param request a request that has passed validation */
     LogRead(ServiceContext context, ReadRequest request, StreamObserver<ReadResponse> call) {
         this.context = context;
         this.request = request;
@@ -41,7 +42,7 @@ final class LogRead {
             respond(context.reads().linearizable());
             return;
         }
-        // Before the look at the log, so that no append falls between the two.
+        // Register before inspecting the log, so that an append between the two steps is not missed.
         CompletableFuture<Void> woken = arrivals.next(request.getLog());
         boolean waits = false;
         try (View view = context.reads().local()) {
@@ -65,7 +66,10 @@ final class LogRead {
         respond(woken.thenComposeAsync(done -> view(), context.replies().replier()));
     }
 
-    /** The local view if it has the first record for this caller, otherwise a linearizable one. */
+    /**
+     * The local view if it has the first requested record and permits the caller to read it, otherwise a linearizable
+     * view.
+     */
     private CompletableFuture<View> view() {
         View view = context.reads().local();
         boolean suffices = false;

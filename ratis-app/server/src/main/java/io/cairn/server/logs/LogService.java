@@ -33,7 +33,7 @@ public final class LogService implements LogGrpc.AsyncService, BindableService, 
     private final ServiceContext context;
     private final Arrivals arrivals;
 
-    /** @param context its proposals honor {@link RequestIds} */
+    /** @param context the service context, whose proposals must honor {@link RequestIds} */
     public LogService(ServiceContext context, Arrivals arrivals) {
         this.context = context;
         this.arrivals = arrivals;

@@ -11,7 +11,10 @@ import java.util.function.Predicate;
 
 /** Writes the records of one read until the page is full. Not thread-safe. */
 final class RecordPage implements Predicate<LogView.LogRecord> {
-    /** With {@link #RECORDS_MAX}, the most that stays in the lane of small reads. A larger record has a page to itself. */
+    /**
+     * Together with {@link #RECORDS_MAX}, the largest page that still counts as a small read. A larger record has a
+     * page to itself.
+     */
     static final int BYTES_MAX = 256 << 10;
 
     static final int RECORDS_MAX = 4096;

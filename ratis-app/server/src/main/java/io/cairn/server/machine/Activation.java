@@ -21,18 +21,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether commands for the state machine may enter the log, where they would stop a member that lacks it. Until
- * the cluster has an active machine, the members are asked for theirs; once all have the same, it is activated through
- * the log. Thread-safe.
+ * Decides whether state machine commands may enter the Raft log, where they would stop any member that lacks the
+ * machine. Until the cluster has an active machine, this class asks the members which machine they have; once all have
+ * the same one, it is activated through the Raft log. Thread-safe.
  */
 final class Activation {
-    /** No member is known to be in the way, but there is no majority or no leader yet. */
+    /** No member is known to prevent activation, but there is no majority or no leader yet. */
     private static final Obstacle PENDING =
             new Obstacle(new UnavailableException(UnavailableException.Reason.NOT_SENT), false);
 
     /**
-     * @param failure what a command fails with
-     * @param lasting whether it takes an operator to remove it, so that a command need not wait
+     * A reason why commands may not enter the Raft log.
+     *
+     * @param failure the exception that a command fails with
+     * @param lasting whether only an operator can remove the obstacle, so that a command need not wait
      */
     record Obstacle(RuntimeException failure, boolean lasting) {
         Obstacle(String reason, boolean lasting) {
@@ -46,7 +48,7 @@ final class Activation {
     private final Proposals proposals;
     private CompletableFuture<?> attempt = CompletableFuture.completedFuture(null);
 
-    /** Null until a majority has responded. */
+    /** The members' latest responses; null until a majority has responded. */
     private volatile @Nullable Responses members;
 
     Activation(
@@ -60,7 +62,7 @@ final class Activation {
         this.proposals = proposals;
     }
 
-    /** Asks the members, unless the machine is active or an attempt is under way. Never fails. */
+    /** Tries to activate the machine, unless it is already active or an attempt is under way. Never fails. */
     synchronized CompletableFuture<?> attempt() {
         if (attempt.isDone() && versions.get().machine() == null) {
             attempt = features.get().thenCompose(this::received).exceptionally(retriedLater -> null);
@@ -78,7 +80,7 @@ final class Activation {
                 : CompletableFuture.completedFuture(null);
     }
 
-    /** Returns null if commands may enter the log. */
+    /** Returns null if commands may enter the Raft log. */
     @Nullable
     Obstacle obstacle() {
         Responses responses = members;

@@ -25,7 +25,7 @@ final class MachineClassLoader extends ClassLoader {
 
     private final Map<String, byte[]> files;
 
-    /** @param files by their path in a jar */
+    /** @param files the contents of the files, keyed by their path in a jar */
     MachineClassLoader(Map<String, byte[]> files) {
         super("state-machine", getPlatformClassLoader());
         this.files = files;

@@ -30,7 +30,7 @@ import java.util.zip.ZipFile;
 
 /** Loads the state machine in a jar or in a single source file. */
 public final class MachineFile {
-    /** Of a file, and of a jar once unpacked: it is kept on the heap. */
+    /** The maximum size of the file, and of a jar's unpacked contents, which are kept on the heap. */
     static final int BYTES_MAX = 32 << 20;
 
     /** Enough to tell two builds apart. */
@@ -134,7 +134,7 @@ public final class MachineFile {
                 // Libraries have classes whose optional dependencies are absent.
                 unloadable = e;
             } catch (ClassNotFoundException | SecurityException notTheJars) {
-                // A class in a package of Cairn or of the JDK.
+                // Skip a class that is in a package of Cairn or of the JDK.
             }
         }
         if (found.isEmpty() && unloadable != null) {

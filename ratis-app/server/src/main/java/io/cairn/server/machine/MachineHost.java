@@ -35,8 +35,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the application's state machine on the log, and stops a peer that does not have the one that its cluster runs.
- * Thread-safe.
+ * Runs the application's state machine on the commands in the Raft log, and stops a peer that does not have the state
+ * machine that its cluster runs. Thread-safe.
  */
 public final class MachineHost implements AutoCloseable {
     /** Bounds how long a member that was restarted with or without its state machine goes unnoticed. */
@@ -60,7 +60,7 @@ public final class MachineHost implements AutoCloseable {
     private volatile boolean started;
 
     /**
-     * Call before the log starts.
+     * Call before the Raft node starts.
      *
      * @param peer this peer's name
      * @param skipped commands and timers to reject without running them
@@ -126,7 +126,7 @@ public final class MachineHost implements AutoCloseable {
         }
     }
 
-    /** For the comparison with other peers. Stays empty without a state machine. */
+    /** The hashes of the machine's results, for comparison with other peers. Empty without a state machine. */
     public ResultHashes results() {
         return results;
     }
@@ -139,9 +139,9 @@ public final class MachineHost implements AutoCloseable {
     }
 
     /**
-     * Executes a command of the embedding program on every peer, exactly once and in log order.
+     * Executes a command of the embedding program on every peer, exactly once and in Raft log order.
      *
-     * @param proposals the way into the log, which may enforce a quota
+     * @param proposals the entry point for proposals to the Raft log, which may enforce a quota
      * @return {@link Outcome.MachineResult}, {@link Outcome.Failed} or {@link Outcome.Rejected}. Fails as in
      *     {@link Proposals#propose}, or with a {@link NoStateMachineException}
      */
@@ -152,10 +152,10 @@ public final class MachineHost implements AutoCloseable {
     }
 
     /**
-     * Runs a query on this peer. One that waits for its turn holds no view, so it may read a later state.
+     * Runs a query on this peer. A query that waits for its turn holds no view, so it may read a later state.
      *
-     * @param after yields the oldest state that the query may read; it is closed here
-     * @param check runs first, on the state that the query reads; what it throws fails the result
+     * @param after a future view of the oldest state that the query may read; this method closes the view
+     * @param check a callback that runs first, on the state that the query reads; an exception from it fails the result
      * @return {@link Outcome.MachineResult}, or {@link Outcome.Failed} with what the machine threw or with a
      *     {@link QueryLimitException}. Fails as {@code after} does, with an {@link UnavailableException}, a
      *     {@link NoStateMachineException}, or the store's {@link io.cairn.store.model.FaultException}
@@ -170,7 +170,10 @@ public final class MachineHost implements AutoCloseable {
         });
     }
 
-    /** For clients' commands: replaces {@link Outcome.Reason#NO_STATE_MACHINE} with a failure that says why. */
+    /**
+     * Wraps the proposals of clients' commands to replace {@link Outcome.Reason#NO_STATE_MACHINE} with a failure that
+     * says why.
+     */
     public Proposals explaining(Proposals proposals) {
         return (command, requester) -> {
             boolean explained = replicated.store().versions().machine() == null;
@@ -191,7 +194,7 @@ public final class MachineHost implements AutoCloseable {
             return new NoStateMachineException(peer + " was started without a state machine");
         }
         Obstacle obstacle = parts.activation().obstacle();
-        // Without an obstacle, it has been activated just now.
+        // Without an obstacle, the machine has only just been activated.
         return obstacle == null ? new UnavailableException(UnavailableException.Reason.NOT_SENT) : obstacle.failure();
     }
 

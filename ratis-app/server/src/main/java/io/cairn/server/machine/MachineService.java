@@ -41,7 +41,7 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
                 Bytes query, CompletableFuture<View> after, ClientId client, Consumer<View> check);
     }
 
-    /** @param context its proposals honor {@link RequestIds} */
+    /** @param context the service context, whose proposals must honor {@link RequestIds} */
     public MachineService(ServiceContext context, Querying machine) {
         this.context = context;
         this.machine = machine;

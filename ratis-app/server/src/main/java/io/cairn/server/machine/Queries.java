@@ -31,23 +31,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the state machine's queries, on threads of their own at which clients take turns. Java cannot stop a thread, so a
- * query that exceeds its time loses its keys and its place, and is left to run on. Thread-safe.
+ * Runs the state machine's queries on dedicated threads, which clients share fairly. Java cannot stop a thread, so a
+ * query that times out loses its access to the keys and its slot, and is left running. Thread-safe.
  */
 final class Queries implements AutoCloseable {
-    /** Shorter than the time that the client gives its first attempt, so that it does not take the query to the next. */
+    /**
+     * Shorter than the time that the client gives its first attempt, so that the client does not retry the query on the
+     * next peer.
+     */
     static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** Each may hold a result and a page of keys outside of any budget. */
+    /** The maximum number of running queries. Each may hold a result and a page of keys outside of any budget. */
     static final int RUNNING_MAX = 4;
 
-    /** Queries that have timed out and still run. Each can keep a core busy. */
+    /** The maximum number of queries that have timed out and still run. Each can keep a core busy. */
     static final int ABANDONED_MAX = 32;
 
     /** Leaves most of {@link #ABANDONED_MAX} to other clients. */
     static final int ABANDONED_PER_CLIENT_MAX = 4;
 
-    /** As many again are accepted from clients that have none waiting. */
+    /** The limit on waiting queries. A client that has no query waiting is admitted up to twice this limit. */
     private static final int WAITING_MAX = 4096;
 
     private static final Duration SWEEP_INTERVAL = Duration.ofMillis(100);

@@ -13,11 +13,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one query, which another thread can take away at any time. The view is in use only inside the methods
- * here, never while the machine's code runs, so a query that does not end keeps nothing open.
+ * One query's access to the keys, which another thread can revoke at any time. The view is in use only inside the
+ * methods here, never while the machine's code runs, so a query that does not end keeps nothing open.
  */
 final class QueryKeys implements Keys {
-    /** A scan reads ahead of its visitor: little at first, since many want only the first keys. */
+    /** A scan reads ahead of its visitor: only a little at first, since many scans need only the first keys. */
     private static final int FIRST_PAGE_KEYS = 8;
 
     private static final int PAGE_KEYS_MAX = 1024;
@@ -28,7 +28,7 @@ final class QueryKeys implements Keys {
     private boolean revoked;
     private volatile @Nullable FaultException fault;
 
-    /** Takes over the view. */
+    /** Takes ownership of the view. */
     QueryKeys(View view) {
         this.view = view;
     }

@@ -11,7 +11,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Passes a command's changes on, and remembers them. */
+/** Forwards a command's changes to the underlying transaction, and records them. */
 public final class RecordingTransaction implements Transaction {
     private final Transaction transaction;
     private final RecordingKeys own;

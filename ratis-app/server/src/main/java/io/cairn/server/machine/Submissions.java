@@ -16,11 +16,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the commands of an embedding program to the log, in the order of their submission. The first ones wait for the
- * {@link Activation}. Thread-safe.
+ * Admits the commands of an embedding program to the Raft log, in the order of their submission. Early commands wait
+ * for the {@link Activation}. Thread-safe.
  */
 final class Submissions implements AutoCloseable {
-    /** The proposer would not queue more of them either. */
+    /** The maximum number of waiting commands. The proposer would not queue more than this either. */
     private static final int WAITING_MAX = 8192;
 
     private record Waiting(

@@ -18,7 +18,10 @@ import org.slf4j.LoggerFactory;
  * on request.
  */
 public final class Supervisor implements StateMachine {
-    /** All writes wait meanwhile, and a healthy command takes microseconds. */
+    /**
+     * How often to look for a stuck command. All writes wait while a command runs, and a healthy one takes
+     * microseconds.
+     */
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /** Enough to recognize a command in a message. */

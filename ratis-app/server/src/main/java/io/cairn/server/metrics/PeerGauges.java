@@ -58,7 +58,7 @@ public final class PeerGauges {
     }
 
     /**
-     * Adds the gauges of the full checks. As with backups, one that never happened is infinitely old.
+     * Adds the gauges of the full checks. As with backups, a check that never happened is infinitely old.
      *
      * @param interval the interval between scheduled checks; zero if there are none
      */
@@ -133,7 +133,7 @@ public final class PeerGauges {
                         .ordinal());
     }
 
-    /** A backup that was never made is infinitely old, so that one alert covers both. */
+    /** A backup that was never made is infinitely old, so that one alert covers both missing and overdue backups. */
     private void addBackups() {
         view("cairn_backup_age_seconds", view -> age(view.backups().ageMillis(System.currentTimeMillis())));
         view("cairn_backup_interval_seconds", view -> view.backups().intervalMillis() / MILLIS_PER_SECOND);
@@ -151,7 +151,7 @@ public final class PeerGauges {
         registry.register(name, new ComputedCounter(() -> value.applyAsLong(peer.status())));
     }
 
-    /** Omitted while the peer has no readable state. */
+    /** Adds a gauge that reads the local view. The gauge is omitted while the peer has no readable state. */
     private void view(String name, Function<View, Object> value) {
         gauge(name, () -> {
             try (View view = reads.local()) {

@@ -129,7 +129,7 @@ public final class PrometheusText {
         return labels.isEmpty() ? last : labels + "," + last;
     }
 
-    /** Integers without exponent: people read this page too. */
+    /** Formats integers without an exponent, because people read the metrics page too. */
     static String number(double value) {
         if (Double.isInfinite(value)) {
             return value > 0 ? "+Inf" : "-Inf";

@@ -11,11 +11,14 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs which members this peer cannot reach while it has no leader, and whether the cluster knows it at a wrong address. */
+/**
+ * Logs a warning about the members that this peer cannot reach while it has no leader, and another if the cluster has a
+ * wrong address for this peer.
+ */
 public final class ConnectivityWarnings implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectivityWarnings.class);
 
-    /** Longer than an election, so that two checks in a row do not see the same one. */
+    /** Longer than an election, so that two checks in a row do not see the same election. */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
 
     /** Repeats a warning every half minute. */

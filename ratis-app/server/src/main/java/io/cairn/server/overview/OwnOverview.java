@@ -54,7 +54,10 @@ public final class OwnOverview implements Supplier<PeerOverview> {
         return overview.build();
     }
 
-    /** The latencies of these unary methods together; empty if none is served yet. All have the same buckets. */
+    /**
+     * The combined latencies of these unary methods; empty if none is served yet. All their timers have the same
+     * buckets.
+     */
     private CallDurations durations(List<String> methods) {
         List<BucketTimer> timers = new ArrayList<>();
         for (String method : methods) {

@@ -25,7 +25,10 @@ public record Reachability(PeerNetwork network, String advertisedUrl)
     /** Longer than a connection attempt, so that its failure is reported; shorter than the CLI's default timeout. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
-    /** The system call before the reason, and the socket address after it. */
+    /**
+     * Matches the details that Netty adds to an error message: the system call before the reason, and the socket
+     * address after it.
+     */
     private static final Pattern NETTY_DETAIL = Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: |: \\S*/\\S+$");
 
     @Override
@@ -41,7 +44,7 @@ public record Reachability(PeerNetwork network, String advertisedUrl)
                         .build());
     }
 
-    /** Whether the cluster knows this peer at another address than its settings name. */
+    /** Whether the cluster has an address for this peer that differs from the one in the peer's settings. */
     boolean hasMoved() {
         return network.configuration().get().current().stream()
                 .anyMatch(member -> member.id() == network.ownId() && !advertisedUrl.endsWith("//" + member.address()));

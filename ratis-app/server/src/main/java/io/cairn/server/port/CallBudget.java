@@ -32,10 +32,13 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
 
     private static final int ORDINARY_FIELDS = 32;
 
-    /** The heap of a parsed field and of what the handlers make of it, roughly. */
+    /** The approximate heap size of a parsed field and of the objects that handlers derive from it. */
     private static final int FIELD_BYTES = 96;
 
-    /** The queues of reads and writes drop a cancelled request within their timeout of seven seconds. */
+    /**
+     * How long a cancelled request stays charged at most. The queues of reads and writes drop a cancelled request
+     * within their timeout of seven seconds.
+     */
     private static final long CANCELLED_SECONDS = 10;
 
     private final ServerCallHandler<InputStream, InputStream> next;
@@ -43,8 +46,8 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
     private final PortBudgets budgets;
 
     /**
-     * @param method with the marshallers that the handler parses with
-     * @param next must not throw
+     * @param method the method's descriptor, with the marshallers that the handler uses for parsing
+     * @param next the next handler, which must not throw
      */
     CallBudget(MethodDescriptor<?, ?> method, ServerCallHandler<InputStream, InputStream> next, PortBudgets budgets) {
         Object prototype =
@@ -131,7 +134,8 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
             }
             MethodDescriptor<?, ?> method = call.getMethodDescriptor();
             boolean retained = method.getType().clientSendsOneMessage();
-            // Nothing would limit how long a lock or a stream holds the charge. Backups list many files, but are few.
+            // Nothing would limit how long a lock or a stream holds the charge. Backup requests are exempt: they list
+            // many files, but there are few of them.
             boolean endless = OpenStreams.isStream(method) && !isBackup(method) || isLongPoll(method);
             if (fieldBytes > budgets.requests().limit() || retained && endless) {
                 throw EtcdError.REQUEST_TOO_LARGE.exception();
@@ -157,7 +161,9 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
             return covered;
         }
 
-        /** The stream has returned its bytes, but the request may still be in a queue. */
+        /**
+         * The HTTP/2 stream has released its charge, but the request may still be in a queue, so it is charged here.
+         */
         @Override
         public void onCancel() {
             CompletableFuture<Void> handled = call.handled();

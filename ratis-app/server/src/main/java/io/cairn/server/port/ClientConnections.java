@@ -19,7 +19,7 @@ public final class ClientConnections {
     private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
     private volatile State state = State.SERVED;
 
-    /** Applies to all connections, new ones included. */
+    /** The state of all connections, including new ones. */
     public enum State {
         SERVED,
         /** Open, but nothing is read or written. */

@@ -34,7 +34,7 @@ final class ClientListeners {
     /** Event loops for Unix sockets; TCP ports share the peer's. */
     private final List<EventLoopGroup> loops = new ArrayList<>();
 
-    /** @param build applies the settings common to all servers */
+    /** @param build a function that applies the common settings and builds the server */
     ClientListeners(
             EventLoops shared,
             List<SocketAddress> addresses,

@@ -40,7 +40,7 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
     /** The start of the HTTP/2 preface; no HTTP/1 method starts this way. */
     private static final String HTTP_2 = "PRI";
 
-    /** Clients always send first. Same as etcd's TLS handshake timeout. */
+    /** How long to wait for the first bytes; clients always send first. Same as etcd's TLS handshake timeout. */
     private static final long FIRST_BYTES_SECONDS = 10;
 
     /** The common name of the client's certificate; absent unless it identifies a user. */
@@ -66,8 +66,8 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
     /**
      * Serves both protocols.
      *
-     * @param http serves connections that speak HTTP/1, called on their event loops
-     * @param tls null to disable TLS
+     * @param http the handler for connections that speak HTTP/1, called on their event loops
+     * @param tls the TLS endpoint; null to disable TLS
      * @param plain addresses that stay plaintext even with TLS enabled
      */
     static ServerCredentials with(

@@ -39,8 +39,8 @@ public final class ClientServer {
     /**
      * Where the port listens.
      *
-     * @param addresses any number; Unix sockets among them never have TLS
-     * @param tls null to disable TLS
+     * @param addresses any number of addresses; Unix sockets among them never have TLS
+     * @param tls the TLS endpoint; null to disable TLS
      * @param plaintext addresses that stay plaintext even with TLS enabled
      */
     public record Binding(
@@ -53,7 +53,7 @@ public final class ClientServer {
     /**
      * The port stays closed until {@link #open}.
      *
-     * @param http serves connections that speak HTTP/1; must not block
+     * @param http the handler for connections that speak HTTP/1; must not block
      */
     public ClientServer(
             EventLoops loops,
@@ -73,7 +73,8 @@ public final class ClientServer {
     }
 
     private static NettyServerBuilder configure(NettyServerBuilder builder, RequestLimits limits, PortBudgets budgets) {
-        // One connection may have half of all calls. Its client queues any more, which beats rejecting them.
+        // One connection may have half of all calls. Its client queues further calls, which is better than rejecting
+        // them.
         long share = budgets.connections().limit() / 2 / InboundFrames.CALL_BYTES;
         return builder.maxConcurrentCallsPerConnection((int) Math.min(limits.streams(), share))
                 .flowControlWindow(RequestAdmission.WINDOW_BYTES)

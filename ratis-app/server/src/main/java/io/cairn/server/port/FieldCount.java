@@ -9,8 +9,8 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the fields of an encoded message without parsing it. Two bytes on the wire can become objects of a hundred, so
- * the length of a request does not bound its heap.
+ * Counts the fields of an encoded message without parsing it. Two bytes on the wire can become a hundred bytes of
+ * objects, so the length of a request does not bound its heap usage.
  */
 final class FieldCount {
     /** Deeper than any request may be nested; the parser rejects the rest. */
@@ -27,7 +27,7 @@ final class FieldCount {
     /**
      * Counts up to the first malformed field, at which the parser will stop too.
      *
-     * @param message supports marks; it is left where it was
+     * @param message a stream that supports marks; its position is restored afterwards
      */
     static int of(InputStream message, int length, Descriptor type) throws IOException {
         FieldCount count = new FieldCount(message);
@@ -53,7 +53,7 @@ final class FieldCount {
                 case WireFormat.WIRETYPE_LENGTH_DELIMITED ->
                     delimited(type.findFieldByNumber(WireFormat.getTagFieldNumber(tag)), (int) varint(), depth);
                 default -> {
-                    // The bounds of a group have no payload.
+                    // The start and end tags of a group have no payload.
                 }
             }
         }

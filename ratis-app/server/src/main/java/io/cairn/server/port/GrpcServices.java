@@ -40,9 +40,9 @@ public final class GrpcServices implements AutoCloseable {
     private static final long CANCEL_SECONDS = 1;
 
     /**
-     * What records the calls.
+     * The components that record calls: metrics, traffic monitoring and tracing.
      *
-     * @param traces null if tracing is off
+     * @param traces the source of spans; null if tracing is off
      */
     public record Telemetry(
             MetricRegistry metrics,
@@ -56,7 +56,10 @@ public final class GrpcServices implements AutoCloseable {
     private final Server inProcess;
     private final Future<?> leaderChecks;
 
-    /** @param electionTimeout this peer's; streams that require a leader end after several timeouts without one */
+    /**
+     * @param electionTimeout this peer's election timeout; streams that require a leader end after several timeouts
+     *     without a leader
+     */
     public GrpcServices(
             ServiceContext context,
             List<BindableService> services,
@@ -88,7 +91,7 @@ public final class GrpcServices implements AutoCloseable {
         counts = new CallCounts(telemetry.metrics(), definitions);
         inProcess = build(InProcessServerBuilder.forName(InProcessServerBuilder.generateName()))
                 .start();
-        // Last, so that a failure above leaves nothing scheduled.
+        // This comes last, so that a failure above leaves nothing scheduled.
         leaderChecks = SharedScheduler.every(electionTimeout, leaderLoss::check);
     }
 
@@ -108,7 +111,7 @@ public final class GrpcServices implements AutoCloseable {
     /**
      * An in-process channel to all services.
      *
-     * @param callbacks runs the caller's listeners; must not reject tasks
+     * @param callbacks the executor that runs the caller's listeners; must not reject tasks
      */
     public ManagedChannel channel(Executor callbacks) {
         return InProcessChannelBuilder.forAddress(inProcess.getListenSockets().get(0))
@@ -130,7 +133,7 @@ public final class GrpcServices implements AutoCloseable {
                 .filter(Streaming.class::isInstance)
                 .map(Streaming.class::cast)
                 .forEach(Streaming::endStreams);
-        // Only after the port is closed, or clients would reconnect to it.
+        // End the streams only after the port is closed, or their clients would reconnect to it.
         admission.endStreams();
         try {
             for (Server server : listeners) {

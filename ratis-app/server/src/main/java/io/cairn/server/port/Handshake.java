@@ -20,7 +20,7 @@ final class Handshake extends ChannelInboundHandlerAdapter {
     private final Handshakes handshakes;
     private final Function<Attributes, ChannelHandler> next;
 
-    /** @param next creates the next handler from the client's attributes */
+    /** @param next a function that creates the next handler from the client's attributes */
     Handshake(TlsEndpoint tls, Handshakes handshakes, Function<Attributes, ChannelHandler> next) {
         this.tls = tls;
         this.handshakes = handshakes;
@@ -54,7 +54,7 @@ final class Handshake extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Already reported by the handshake completion event. */
+    /** Only closes the connection, because the handshake completion event has already reported the failure. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         ctx.close();

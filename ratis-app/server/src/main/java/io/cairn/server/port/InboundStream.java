@@ -10,9 +10,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the messages of one HTTP/2 stream, and passes each to gRPC complete, once it has read the one before. A message is collected only once its length
- * has been admitted. It is copied to the heap, since a slice of a network buffer would keep all of that buffer.
- * Event loop only.
+ * Collects the messages of one HTTP/2 stream, and passes each complete message to gRPC once gRPC has read the previous
+ * one. A message is collected only once its length has been admitted. It is copied to the heap, since a slice of a
+ * network buffer would keep all of that buffer. Event loop only.
  */
 final class InboundStream {
     /** Each gRPC message begins with a flag and its length. */
@@ -64,9 +64,9 @@ final class InboundStream {
     }
 
     /**
-     * @param oneMessage whether the call has a single request, which stays charged until the stream closes. Others are
-     *     charged until gRPC has read them
-     * @param reject ends the call if there is no space for it to wait
+     * @param oneMessage whether the call has a single request, which stays charged until the stream closes. The
+     *     requests of other calls are charged until gRPC has read them
+     * @param reject a callback that ends the call if there is no memory to buffer its data while it waits
      */
     void bind(boolean oneMessage, Runnable reject) {
         this.oneMessage = oneMessage;
@@ -98,7 +98,7 @@ final class InboundStream {
                 && data.getInt(data.readerIndex() + 1) == bytes - PREFIX_BYTES;
     }
 
-    /** The message that waited has its bytes now. */
+    /** Called when the request budget has admitted the waiting message. */
     void admitted() {
         awaitsTurn = false;
         begin(backlog == null ? Unpooled.EMPTY_BUFFER : backlog);
@@ -142,7 +142,10 @@ final class InboundStream {
         return awaitsTurn || awaitsReader;
     }
 
-    /** Waiting for a turn is not the client's fault; a call that reads no more requests usually is. */
+    /**
+     * Buffers the remaining data. Waiting for the request budget is not the client's fault and has no timeout. A call
+     * that stops reading requests usually is the client's fault, so that wait is timed.
+     */
     @SuppressWarnings("ReferenceEquality") // The same buffer, not the same bytes.
     private void block(ByteBuf rest) {
         if (unreadBacklog != null) {
@@ -201,7 +204,7 @@ final class InboundStream {
         }
     }
 
-    /** @param arrived what has arrived after the prefix */
+    /** @param arrived the bytes that have arrived after the prefix */
     private void begin(ByteBuf arrived) {
         if (!isSmall()) {
             admittedBytes += messageBytes;
@@ -212,7 +215,7 @@ final class InboundStream {
         message = new Message(messageBytes, isSmall());
         message.writeBytes(prefix, 0, PREFIX_BYTES);
         if (arrived.readableBytes() < message.writableBytes()) {
-            // Netty sends an update only for at least as much again as the window has.
+            // Netty sends a window update only if it would at least double the remaining window.
             widened = messageBytes + RequestAdmission.WINDOW_BYTES;
             admission.widen(stream, widened);
         }
@@ -254,7 +257,7 @@ final class InboundStream {
         }
     }
 
-    /** Returns all that the stream holds, and discards whatever else arrives. Idempotent. */
+    /** Releases all memory that the stream holds, and discards any further data. Idempotent. */
     void close() {
         closed = true;
         if (awaitsTurn) {
@@ -270,11 +273,11 @@ final class InboundStream {
         }
     }
 
-    /** Notices when gRPC has parsed or discarded it. */
+    /** A message buffer that detects when gRPC has parsed or discarded it. */
     private final class Message extends UnpooledHeapByteBuf {
         private final boolean small;
 
-        /** Whether gRPC still had it when {@link #deliver} returned. */
+        /** Whether gRPC still held the message when {@link #deliver} returned. */
         private boolean readLater;
 
         Message(int bytes, boolean small) {

@@ -35,7 +35,7 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
     private final List<SpooledStream> sentInProcess = new ArrayList<>(0);
     private boolean closed;
 
-    /** @param connection null for a call from this process */
+    /** @param connection the call's connection; null for a call from this process */
     MeteredCall(ServerCall<InputStream, InputStream> call, Spools spools, @Nullable GrpcConnection connection) {
         super(call);
         this.spools = spools;
@@ -50,7 +50,10 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
         }
     }
 
-    /** gRPC signals readiness only for the bytes that it holds itself. */
+    /**
+     * Registers the listener to notify when the call is ready again. gRPC itself signals readiness only for the bytes
+     * that it holds.
+     */
     void notifyWhenReady(Listener<InputStream> listener) {
         if (!getMethodDescriptor().getType().serverSendsOneMessage()) {
             handler = listener;
@@ -124,7 +127,10 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
         super.sendMessage(stream);
     }
 
-    /** The in-process transport drops a message that meets a cancellation without closing it. */
+    /**
+     * Closes the spooled messages, because the in-process transport drops the messages of a cancelled call without
+     * closing them.
+     */
     synchronized void cancelled() {
         sentInProcess.forEach(SpooledStream::close);
     }

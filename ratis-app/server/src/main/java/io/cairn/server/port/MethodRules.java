@@ -160,7 +160,10 @@ final class MethodRules {
                 entry(AuthGrpc.getRoleRevokePermissionMethod(), ADMIN));
     }
 
-    /** Most reveal the keys, names and addresses of all users. Any user can see how fast revisions rise anyway. */
+    /**
+     * Most traffic methods require the root role, because they reveal the keys, names and addresses of all users. The
+     * others show only how fast revisions rise, which any user can see anyway.
+     */
     private static Map<MethodDescriptor<?, ?>, Rule> traffic() {
         return Map.ofEntries(
                 entry(TrafficGrpc.getTopMethod(), ADMIN),
@@ -171,7 +174,7 @@ final class MethodRules {
                 entry(TrafficGrpc.getTimesOfMethod(), USER));
     }
 
-    /** A backup contains all keys and the password hashes, and so does the log. */
+    /** A backup contains all keys and the password hashes, and so does the Raft log. */
     private static Map<MethodDescriptor<?, ?>, Rule> own() {
         return Map.ofEntries(
                 entry(AdminGrpc.getStatusMethod(), USER),

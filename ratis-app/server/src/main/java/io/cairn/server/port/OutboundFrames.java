@@ -40,13 +40,16 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     /** Up to this size, a message costs less to copy at once than to spool. */
     private static final int DIRECT_BYTES_MAX = 64 << 10;
 
-    /** The commands, promises and queue entries of a frame that waits. */
+    /** The heap size of the commands, promises and queue entries of a queued frame. */
     private static final int FRAME_OVERHEAD_BYTES = 256;
 
-    /** A zero, with which no protobuf message begins, and a number. */
+    /** A placeholder is a zero byte, with which no protobuf message begins, followed by a sequence number. */
     private static final int PLACEHOLDER_BYTES = 1 + Long.BYTES;
 
-    /** While memory is short, a stream sends only if its connection has fewer unwritten messages: more than a list or two. */
+    /**
+     * While memory is short, a stream sends only if its connection has fewer unwritten messages than this. The limit
+     * leaves room for more than one or two list responses.
+     */
     private static final int SCARCE_MESSAGES = 4;
 
     private static final int SCARCE_SMALL_MESSAGES = 128;
@@ -54,7 +57,7 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     /** How much of its spooled messages a connection sends before the other connections have their turns. */
     private static final int TURN_BYTES = 64 << 10;
 
-    /** Netty's traffic shapers use 1 to 3. */
+    /** The index of this handler's user-defined writability flag. Netty's traffic shapers use 1 to 3. */
     private static final int WRITABILITY_INDEX = 4;
 
     /** How soon a paused stream notices that other connections have freed memory. */
@@ -93,9 +96,9 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     }
 
     /**
-     * Takes over a spooled message, and returns what to pass to gRPC in its place.
+     * Takes ownership of a spooled message, and returns what to pass to gRPC in its place.
      *
-     * @param written runs on the event loop when the message has been written, or its stream has closed
+     * @param written a callback that runs on the event loop when the message has been written, or its stream has closed
      */
     byte[] placeholder(int streamId, Spool.Reader message, Runnable written) {
         long number = numbers.incrementAndGet();
@@ -108,10 +111,10 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     }
 
     /**
-     * Whether a stream should send more. While memory is short, a connection has few messages on their way.
+     * Whether a stream should send more. While memory is short, a connection may have only a few messages in flight.
      *
      * @param small whether the stream has only small messages, which must not wait for the large ones of other streams
-     * @param resume runs on the event loop some time after this method has returned false
+     * @param resume a callback that runs on the event loop some time after this method has returned false
      */
     boolean accepts(boolean small, Runnable resume) {
         int limit = small ? SCARCE_SMALL_MESSAGES : SCARCE_MESSAGES;
@@ -169,7 +172,10 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    /** A message is not stalled while its client reads an earlier one of the same stream. */
+    /**
+     * Starts the stall timeout of a message. A message does not count as stalled while its client reads an earlier one
+     * of the same stream.
+     */
     private IntConsumer time(int streamId, Budget budget, ChannelPromise written) {
         List<ConnectionMemory.Transfer> ofStream = transfers.computeIfAbsent(streamId, id -> new ArrayList<>(1));
         ConnectionMemory.Transfer transfer = memory.begin(budget);
@@ -188,8 +194,8 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     }
 
     /**
-     * Netty writes for as long as a socket takes data, which for a fast reader is megabytes. A scheduled task runs only
-     * after the event loop has read its sockets again.
+     * Lets other connections write once this one has used up its turn. Netty writes for as long as a socket takes data,
+     * which for a fast reader is megabytes. A scheduled task runs only after the event loop has read its sockets again.
      */
     private void endTurnAfter(int bytes) {
         boolean hadTurn = bytesThisTurn < TURN_BYTES;

@@ -13,18 +13,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the requests of one connection wait, in order, for their turn at the request budget. While any wait, HTTP/2 flow
- * control keeps their bytes at the client: the window of new streams is cut, and opened for each request that is
- * admitted. Event loop only.
+ * Lets the requests of one connection wait, in order, for their turn at the request budget. While requests are waiting,
+ * HTTP/2 flow control keeps their bytes at the client: the window of new streams is reduced, and widened for each
+ * request that is admitted. Event loop only.
  */
 final class RequestAdmission {
-    /** What a client may send of a request before it is admitted. A larger one takes an extra round trip. */
+    /**
+     * How many bytes of a request a client may send before the request is admitted. A larger request takes an extra
+     * round trip.
+     */
     static final int WINDOW_BYTES = 256 << 10;
 
     /** The window while requests wait. Messages that fit in it never wait: the charge of their call covers them. */
     static final int SMALL_BYTES = 1 << 10;
 
-    /** What a connection may have in flight, and so may still send after its windows were cut. */
+    /** How many bytes a connection may have in flight, and so may still send after its stream windows were reduced. */
     private static final int CONNECTION_WINDOW_BYTES = 1 << 20;
 
     /** The window is restored after the budget has been free for a moment, not between any two requests. */
@@ -57,7 +60,10 @@ final class RequestAdmission {
         }
     }
 
-    /** Acquires the bytes of the stream's next message. If it returns false, {@link InboundStream#admitted} follows. */
+    /**
+     * Acquires the bytes of the stream's next message. If it returns false, {@link InboundStream#admitted} is called
+     * later.
+     */
     boolean tryAdmit(InboundStream stream) {
         if (waiting.isEmpty() && tryAcquire(stream.messageBytes())) {
             return true;
@@ -97,7 +103,10 @@ final class RequestAdmission {
         });
     }
 
-    /** Later, since the caller may be deep inside gRPC or Netty's flow controller. */
+    /**
+     * Schedules the admission of waiting requests. It is deferred because the caller may be deep inside gRPC or Netty's
+     * flow controller.
+     */
     private void resumeSoon() {
         if (!resumeScheduled && !waiting.isEmpty()) {
             resumeScheduled = true;
@@ -141,7 +150,10 @@ final class RequestAdmission {
         }
     }
 
-    /** A cut can leave an idle stream without any window, and Netty only sends updates when data is read. */
+    /**
+     * Triggers window updates on all streams. Reducing the initial window can leave an idle stream without any window,
+     * and Netty only sends updates when data is read.
+     */
     void windowChanged() throws Http2Exception {
         http2.connection().forEachActiveStream(stream -> {
             widen(stream, 0);

@@ -25,7 +25,10 @@ import java.io.InputStream;
  */
 record RequestLimiter(int messageBytes, Failures failures) {
 
-    /** Also puts each method within the budgets, and lets it respond with a {@link Spool}. */
+    /**
+     * Wraps a service in a limiter. Also charges each method's calls to the budgets, and lets the method respond with a
+     * {@link Spool}.
+     */
     static ServerServiceDefinition around(
             ServerServiceDefinition service, RequestLimits limits, PortBudgets budgets, Failures failures) {
         RequestLimiter limiter = new RequestLimiter(limits.messageBytes(), failures);
@@ -121,7 +124,7 @@ record RequestLimiter(int messageBytes, Failures failures) {
         }
     }
 
-    /** Takes a spool with the encoded message in place of the message. */
+    /** A marshaller that accepts a spool with the encoded message in place of the message. */
     private record Spoolable<R>(MethodDescriptor.Marshaller<R> messages) implements MethodDescriptor.Marshaller<R> {
         @Override
         public InputStream stream(R message) {

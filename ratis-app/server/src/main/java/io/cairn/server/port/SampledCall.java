@@ -32,7 +32,10 @@ final class SampledCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private volatile int receivedBytes;
     private volatile int sentBytes;
 
-    /** Its duration is not reported, like that of a stream: it says nothing about the peer. */
+    /**
+     * Whether the call is a log read that may wait. As for a stream, its duration says nothing about the peer and is
+     * not reported.
+     */
     private volatile boolean longPoll;
 
     SampledCall(ServerCall<Q, R> call, Sender sender, TrafficMonitor traffic) {
@@ -98,7 +101,7 @@ final class SampledCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     private String method() {
-        // "Read" or "List" alone would not say of what.
+        // "Read" or "List" alone would not show that the method operates on logs.
         String subject = LogGrpc.SERVICE_NAME.equals(getMethodDescriptor().getServiceName()) ? "Log" : "";
         return subject + getMethodDescriptor().getBareMethodName();
     }

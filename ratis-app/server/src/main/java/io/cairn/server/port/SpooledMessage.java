@@ -24,8 +24,8 @@ final class SpooledMessage implements FlowControlled {
     private @Nullable ChannelFuture lastWrite;
 
     /**
-     * @param progress receives the size of each frame
-     * @param promise completed when all is written, or the stream has closed
+     * @param progress a callback that receives the size of each frame
+     * @param promise the promise to complete when the whole message is written, or the stream has closed
      */
     SpooledMessage(
             Http2FrameWriter frames,

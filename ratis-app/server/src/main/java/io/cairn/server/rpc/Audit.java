@@ -7,15 +7,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs one line for each operator change and each rejected login: user, origin and action. Created when the handler
- * runs, written once the outcome is known.
+ * Logs one line for each operator change and each rejected login: user, origin and action. An instance is created when
+ * the handler runs, and the line is logged once the outcome is known.
  *
  * @param user null if anonymous
  */
 public record Audit(@Nullable Principal user, String from) {
     private static final Logger LOG = LoggerFactory.getLogger(Audit.class);
 
-    /** Clients choose the names, and must not be able to inject log lines with them. */
+    /** Clients choose user and role names, and must not be able to inject log lines with them. */
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
     private static final int NAME_MAX = 200;
@@ -24,7 +24,7 @@ public record Audit(@Nullable Principal user, String from) {
         return new Audit(Caller.ofCall().principal(), Origin.ofCall());
     }
 
-    /** @param change shown by its {@code toString}, which must hold no secret */
+    /** @param change the change to log; its {@code toString} must hold no secret */
     public void changed(Object change) {
         LOG.info(
                 "{} by {} from {}",

@@ -24,7 +24,7 @@ public final class BackupStreams {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupStreams.class);
 
-    /** @param dataLossSuffix follows the reason why a backup could not be read */
+    /** @param dataLossSuffix the text that is appended to the reason why a backup could not be read */
     public record Errors(Status stopping, Status tooMany, Status stalled, String dataLossSuffix) {}
 
     /** Writes a backup to its call and completes the call. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param principal null if anonymous or if authentication is off
  * @param unknownToken whether the call carries an invalid or expired token
- * @param requester whose turn the call uses where clients have to wait, and whether the call was cancelled
+ * @param requester the client that the call is queued under for fair scheduling, and whether the call was cancelled
  */
 public record Caller(@Nullable Principal principal, boolean unknownToken, Requester requester) {
     public static final Caller ANONYMOUS = new Caller(null, false, Requester.LOCAL);
@@ -55,7 +55,10 @@ public record Caller(@Nullable Principal principal, boolean unknownToken, Reques
         return Context.current().withValue(OF_CALL, this);
     }
 
-    /** Permissions are checked when the command is applied. It is dropped if the call ends before it is sent. */
+    /**
+     * Proposes a command as this caller. Permissions are checked when the command is applied. The command is dropped if
+     * the call ends before the command is sent.
+     */
     public CompletableFuture<Outcome> propose(Proposals proposals, Command command) {
         if (unknownToken) {
             return CompletableFuture.failedFuture(EtcdError.INVALID_TOKEN.exception());

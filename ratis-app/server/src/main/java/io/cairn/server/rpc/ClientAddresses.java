@@ -33,7 +33,7 @@ public record ClientAddresses(List<HostPort> listen, List<Path> sockets, List<St
                 .distinct()
                 .toList();
     }
-    /** Where the client API is served, as it is written in a flag. */
+    /** The URLs on which the client API is served, in the form used in flags. */
     public List<String> listenUrls() {
         return Stream.concat(
                         listen.stream().map(HostPort::url), sockets.stream().map(file -> "unix://" + file))

@@ -8,7 +8,10 @@ import io.cairn.store.View;
 import io.grpc.stub.StreamObserver;
 import java.util.Objects;
 
-/** A read of unknown size on its way through the lanes. Owns its view, so that every attempt reads the same state. */
+/**
+ * A read of unknown size, which is retried in the next lane whenever it outgrows its current lane. Owns its view, so
+ * that every attempt reads the same state.
+ */
 final class EncodedRead {
     private final Replies replies;
     private final View view;

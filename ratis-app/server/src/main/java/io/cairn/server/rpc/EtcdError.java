@@ -58,7 +58,7 @@ public enum EtcdError {
     MEMBER_NOT_FOUND(Code.NOT_FOUND, "member not found"),
     NOT_A_LEARNER(Code.FAILED_PRECONDITION, "can only promote a learner member"),
     LEARNER_NOT_IN_SYNC(Code.FAILED_PRECONDITION, "can only promote a learner member which is in sync with leader"),
-    /** etcd means FAILED_PRECONDITION and sends UNKNOWN; Cairn sends what etcd sends. */
+    /** etcd intends FAILED_PRECONDITION but sends UNKNOWN; Cairn sends what etcd sends. */
     NOT_ENOUGH_STARTED(Code.UNKNOWN, "re-configuration failed due to not enough started members"),
     UNHEALTHY(Code.UNAVAILABLE, "unhealthy cluster"),
     NOT_LEADER(Code.FAILED_PRECONDITION, "not leader"),
@@ -80,7 +80,9 @@ public enum EtcdError {
      */
     STOPPED("there is no connection available", Code.UNAVAILABLE),
     TIMED_OUT(Code.UNAVAILABLE, "request timed out"),
-    /** etcd's Go client retries even writes on this error, so never return it for a write that may be in a log. */
+    /**
+     * etcd's Go client retries even writes on this error, so never return it for a write that may be in the Raft log.
+     */
     NOT_SENT("context deadline exceeded", Code.DEADLINE_EXCEEDED),
     OUTCOME_LOST(Code.UNAVAILABLE, "request timed out, possibly due to previous leader failure"),
     NOT_READY(Code.UNAVAILABLE, "request timed out, waiting for the applied index took too long"),
@@ -97,8 +99,8 @@ public enum EtcdError {
     INTERNAL(Code.UNKNOWN, "internal error, the request changed nothing; see the log of the server");
 
     /**
-     * Tells Cairn's own client what the text of {@link #NOT_SENT} cannot: etcd uses the same text for writes that may
-     * be applied.
+     * Tells Cairn's own client that a write was never sent. The text of {@link #NOT_SENT} cannot do so, because etcd
+     * uses the same text for writes that may be applied.
      */
     private static final Metadata.Key<String> NOT_SENT_TRAILER =
             Metadata.Key.of("cairn-not-sent", Metadata.ASCII_STRING_MARSHALLER);
@@ -134,14 +136,20 @@ public enum EtcdError {
         return status.asRuntimeException(trailers);
     }
 
-    /** A request named a position that does not match the end of its log. Clients parse the text; see {@code log.proto}. */
+    /**
+     * The error for a request that named a position that does not match the end of its log. Clients parse the text; see
+     * {@code log.proto}.
+     */
     public static StatusRuntimeException wrongPosition(String log, long next) {
         return Status.FAILED_PRECONDITION
                 .withDescription("cairn: wrong position; the next position of the log " + log + " is " + next)
                 .asRuntimeException();
     }
 
-    /** A read began before the first position of its log. Clients parse the text; see {@code log.proto}. */
+    /**
+     * The error for a read that began before the first position of its log. Clients parse the text; see
+     * {@code log.proto}.
+     */
     public static StatusRuntimeException trimmed(String log, long first) {
         return Status.OUT_OF_RANGE
                 .withDescription("cairn: trimmed; the first position of the log " + log + " is " + first)

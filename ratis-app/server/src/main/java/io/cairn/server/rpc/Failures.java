@@ -24,8 +24,8 @@ public final class Failures {
     private final WarningThrottle unexpected = new WarningThrottle();
 
     /**
-     * @param failStop receives failures that leave the peer's state in doubt: a {@link FaultException}. Any other
-     *     failure, even of the JVM, ends its call only: serving a call changes no state
+     * @param failStop the handler for a {@link FaultException}, which leaves the peer's state in doubt. Any other
+     *     failure, even a JVM error, ends only its call, because serving a call changes no state
      */
     public Failures(Consumer<Throwable> failStop) {
         this.failStop = failStop;
@@ -68,7 +68,7 @@ public final class Failures {
                         .asRuntimeException();
             }
         } else {
-            // This is a bug, so the stack trace is needed; but a client may trigger it with every request.
+            // This is a bug, so the stack trace is logged, but throttled: a client may trigger it with every request.
             unexpected.log(line -> LOG.error(line, cause), "a client call failed unexpectedly; the peer keeps running");
         }
         return Status.UNKNOWN
@@ -77,7 +77,7 @@ public final class Failures {
                 .asRuntimeException();
     }
 
-    /** The status for what a state machine threw; see {@code machine.proto}. */
+    /** Returns the status for an exception that a state machine threw; see {@code machine.proto}. */
     static StatusRuntimeException ofMachine(Throwable thrown) {
         if (thrown instanceof Rejection rejection) {
             return Status.FAILED_PRECONDITION

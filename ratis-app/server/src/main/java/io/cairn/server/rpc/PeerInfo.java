@@ -3,7 +3,10 @@ package io.cairn.server.rpc;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.Role;
 
-/** Cheap facts about this peer for response headers and status. Safe for any thread; never blocks. */
+/**
+ * Information about this peer that is cheap to read, for response headers and status. Safe for any thread; never
+ * blocks.
+ */
 public interface PeerInfo {
     long memberId();
 

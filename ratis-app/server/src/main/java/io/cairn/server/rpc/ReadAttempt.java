@@ -22,7 +22,7 @@ public final class ReadAttempt {
     /** Long enough for stalled readers to be disconnected. */
     private static final long DISK_TIMEOUT_NANOS = 2 * ConnectionMemory.STALL_TIMEOUT.toNanos();
 
-    /** The read belongs in the next lane. */
+    /** Signals that the read must be repeated in the next lane. */
     static final class LaneExceededException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -56,14 +56,17 @@ public final class ReadAttempt {
         checkCancelled();
     }
 
-    /** Throws if the caller has left or the peer is stopping. */
+    /** Throws if the call was cancelled or the peer is stopping. */
     public void checkCancelled() {
         if (cancelled.getAsBoolean() || Thread.currentThread().isInterrupted()) {
             throw Status.CANCELLED.asRuntimeException();
         }
     }
 
-    /** Only the last lane waits. It has one thread, so no two unfinished responses wait for each other. */
+    /**
+     * Waits for disk space, but only in the last lane. That lane has one thread, so no two unfinished responses wait
+     * for each other.
+     */
     private boolean awaitDiskSpace() {
         if (lane.next() != null) {
             throw new LaneExceededException();
@@ -73,7 +76,7 @@ public final class ReadAttempt {
         long deadline = System.nanoTime() + DISK_TIMEOUT_NANOS;
         while (used > 0 && disk.used() >= used && System.nanoTime() - deadline < 0) {
             checkCancelled();
-            // Reports the shortage, which starts the clock for stalled readers.
+            // This records a shortage, so that the connections of stalled readers are closed after their timeout.
             disk.hasAvailable(Integer.MAX_VALUE);
             LockSupport.parkNanos(DISK_POLL_NANOS);
         }

@@ -14,10 +14,10 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer's store, and the consensus that keeps it equal to those of the other peers. Services write by proposing a command, and
- * read from a view that they take after a barrier. Thread-safe; never blocks.
+ * A peer's store, and the consensus module that keeps it identical to the stores of the other peers. Services write by
+ * proposing a command, and read from a view that they take after a read barrier. Thread-safe; never blocks.
  *
- * @param store only consensus applies entries to it
+ * @param store the local store, to which only the consensus module applies entries
  */
 public record ReplicatedStore(Consensus consensus, Store store) implements Proposals, Reads {
     @Override
@@ -35,7 +35,10 @@ public record ReplicatedStore(Consensus consensus, Store store) implements Propo
         return viewAfter(consensus.fresh(atMost));
     }
 
-    /** Not with {@code thenApply}: a view must be closed if the reader has given up meanwhile. */
+    /**
+     * Opens a view after the barrier. Avoids {@code thenApply}, because the view must be closed if the reader has given
+     * up meanwhile.
+     */
     private CompletableFuture<View> viewAfter(CompletableFuture<Long> barrier) {
         CompletableFuture<View> read = new CompletableFuture<>();
         barrier.thenRun(() -> {

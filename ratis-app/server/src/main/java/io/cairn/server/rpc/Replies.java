@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * for a lookup of one key, {@link #reader} or another {@link #lane} for anything longer. Thread-safe; never blocks.
  */
 public final class Replies {
-    /** What an outcome may hold while it waits for the replier, where only its call is charged. */
+    /**
+     * The maximum size of an outcome that is queued for the replier. While it is queued, only its call is charged to a
+     * budget.
+     */
     private static final int QUEUED_OUTCOME_BYTES_MAX = 4 << 10;
 
     private final Workers workers;
@@ -47,7 +50,7 @@ public final class Replies {
         return workers.replier();
     }
 
-    /** The threads for small reads, in the turns of the current call's client. */
+    /** The executor for small reads, which queues tasks under the current call's client. */
     public Executor reader() {
         return lane(Lane.SMALL, Caller.ofCall().client());
     }
@@ -65,8 +68,9 @@ public final class Replies {
     }
 
     /**
-     * Responds with a command's outcome once it is known; a rejection becomes the matching error. An outcome with many
-     * bytes is encoded by the apply thread, which therefore cannot produce them faster than they are charged.
+     * Responds with a command's outcome once it is known; a rejection becomes the matching error. A large outcome is
+     * encoded on the apply thread, which therefore cannot produce large outcomes faster than they are charged to the
+     * budget.
      */
     public <R> void write(CompletableFuture<Outcome> outcome, StreamObserver<R> call, Function<Outcome, R> response) {
         Executor replier = replier();
@@ -173,7 +177,7 @@ public final class Replies {
 
     /** Writes a response of unknown size. */
     public interface Encoder {
-        /** May be run again after it has been interrupted by an exception of the attempt. */
+        /** Encodes the response. May be called again after the attempt has ended it with an exception. */
         void encode(View view, ReadAttempt attempt, ResponseWriter out);
     }
 

@@ -23,7 +23,7 @@ public final class ResponseWriter implements AutoCloseable {
     private final Spool spool;
     private final CodedOutputStream out;
 
-    /** Takes over the spool. */
+    /** Takes ownership of the spool. */
     public ResponseWriter(Spool spool) {
         this.spool = spool;
         this.out = CodedOutputStream.newInstance(spool, BUFFER_BYTES);
@@ -43,7 +43,8 @@ public final class ResponseWriter implements AutoCloseable {
     }
 
     /**
-     * Adds a message that was encoded by another writer, inside as many messages as there are further fields.
+     * Adds a message that was encoded by another writer, nested in one enclosing message for each field number after
+     * the first.
      *
      * @param fields the path to the value, outermost first
      */

@@ -30,7 +30,8 @@ public record ServiceContext(PeerInfo peer, Proposals proposals, Reads reads, Re
     }
 
     /**
-     * For requests that go through the log. Returns whether it failed the call.
+     * Fails the call if its request, which is meant for the Raft log, is invalid or too large. Returns whether it
+     * failed the call.
      *
      * @param invalid the result of the request's own validation, which comes before the size limit
      */
@@ -52,11 +53,11 @@ public record ServiceContext(PeerInfo peer, Proposals proposals, Reads reads, Re
     }
 
     /**
-     * Like {@link #view(boolean)}, for a read that names a revision. If the view lacks that revision, it was not
-     * committed when the call began: a client may have learned it from a peer that is ahead of this one. Fails with
-     * UNAVAILABLE if this peer cannot make sure.
+     * Like {@link #view(boolean)}, for a read that names a revision. A client may have learned the revision from a peer
+     * that is ahead of this peer, so the view lacks the revision only if it was not committed when the call began.
+     * Fails with UNAVAILABLE if this peer cannot ensure that.
      *
-     * @param revision the highest that the read names; 0 or less for none
+     * @param revision the highest revision that the read names; 0 or less for none
      */
     public CompletableFuture<View> view(boolean serializable, long revision) {
         CompletableFuture<View> view = view(serializable);
@@ -68,7 +69,7 @@ public record ServiceContext(PeerInfo peer, Proposals proposals, Reads reads, Re
             return CompletableFuture.completedFuture(local);
         }
         local.close();
-        // As strong as a linearizable read, but gives up sooner, so that the client can try another peer.
+        // This is as strong as a linearizable read, but gives up sooner, so that the client can try another peer.
         return reads.fresh(Duration.ZERO)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         Failures.unwrapped(failure) instanceof TooStaleException ? unconfirmed(revision) : failure));

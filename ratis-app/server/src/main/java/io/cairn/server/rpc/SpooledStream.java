@@ -24,7 +24,7 @@ public final class SpooledStream extends FilterInputStream implements KnownLengt
         this.reader = reader;
     }
 
-    /** Opens the spool. Throws the client-facing error if gRPC cannot carry that much. */
+    /** Opens the spool. Throws the client-facing error if the message is too large for gRPC. */
     public static SpooledStream of(Spool message) {
         if (message.size() > MESSAGE_BYTES_MAX) {
             throw tooLarge();
@@ -61,7 +61,7 @@ public final class SpooledStream extends FilterInputStream implements KnownLengt
         return Math.toIntExact(reader.remaining());
     }
 
-    /** Only small messages get here. */
+    /** Copies the whole message through the heap; only small messages take this path. */
     @Override
     public int drainTo(OutputStream target) throws IOException {
         byte[] content = new byte[available()];

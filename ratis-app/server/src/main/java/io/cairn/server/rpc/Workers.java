@@ -25,13 +25,16 @@ import org.jspecify.annotations.Nullable;
  * {@link Lane} of reads have their own threads, so that they cannot delay each other.
  */
 public final class Workers implements AutoCloseable {
-    /** Reads by how much they read. Within a lane, clients take turns. */
+    /** A class of reads, by the amount of data that they read. Within a lane, clients take turns. */
     public enum Lane {
-        /** A few milliseconds each. They sleep in disk reads some of the time, hence more threads than cores. */
+        /**
+         * Reads of a few milliseconds each. They spend some of that time waiting for the disk, so there are more
+         * threads than cores.
+         */
         SMALL("cairn-read", 512 << 10, Math.min(2 * CORES, READERS_MAX)),
-        /** At most half the cores, which leaves the others to small reads and to writes. */
+        /** Larger reads. They use at most half the cores, which leaves the other cores to small reads and to writes. */
         LARGE("cairn-large-read", 32 << 20, Math.min(Math.max(1, CORES / 2), READERS_MAX / 4)),
-        /** Up to the whole store, one at a time. */
+        /** Reads of up to the whole store, which run one at a time. */
         SCAN("cairn-scan", Long.MAX_VALUE, 1);
 
         private final String threadName;
@@ -48,7 +51,7 @@ public final class Workers implements AutoCloseable {
             return bytesMax;
         }
 
-        /** Null for the last lane. */
+        /** Returns the lane for larger reads, or null for the last lane. */
         @Nullable
         Lane next() {
             return this == SCAN ? null : values()[ordinal() + 1];
@@ -57,10 +60,13 @@ public final class Workers implements AutoCloseable {
 
     private static final int CORES = Runtime.getRuntime().availableProcessors();
 
-    /** Each thread holds a row or two outside of any budget. */
+    /** The maximum number of threads in a lane. Each thread holds a row or two outside of any budget. */
     private static final int READERS_MAX = 16;
 
-    /** Reads that may wait in a lane: about as many calls as the connection budget of a default peer allows. */
+    /**
+     * The number of reads that may wait in a lane: about as many calls as the connection budget of a default peer
+     * allows.
+     */
     private static final int WAITING_READS = 16_384;
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
@@ -79,13 +85,16 @@ public final class Workers implements AutoCloseable {
         }
     }
 
-    /** Runs tasks in the client's turns. Throws {@link RejectedExecutionException} if the lane's queue is full. */
+    /**
+     * Returns an executor that queues tasks under the client. It throws {@link RejectedExecutionException} if the
+     * lane's queue is full.
+     */
     Executor lane(Lane lane, ClientId client) {
         FairPool pool = Objects.requireNonNull(lanes.get(lane));
         return task -> pool.execute(client, task);
     }
 
-    /** For replies to applied commands; cheap for the caller. The task must not throw. */
+    /** Queues the reply to an applied command. This is cheap for the caller. The task must not throw. */
     void reply(Runnable task) {
         replies.add(task);
     }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compacts according to a rule while this peer is leader. A compaction proposed by one leader and appended by a later
- * one is harmless: the revision has only become older, and an already compacted one is rejected.
+ * one is harmless: the revision has only become older, and a revision that is already compacted is rejected.
  */
 final class AutoCompactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompactor.class);

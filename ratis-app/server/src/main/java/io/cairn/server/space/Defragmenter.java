@@ -90,8 +90,8 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
     }
 
     /**
-     * The newest view pins rows deleted since it was published, and an idle cluster would never publish another.
-     * Without a quorum this fails, but defragmenting is still worthwhile.
+     * Proposes a no-op to publish a new view. The newest view pins rows deleted since it was published, and an idle
+     * cluster would never publish another. Without a quorum this fails, but defragmenting is still worthwhile.
      */
     private void publishNewView() {
         try {

@@ -84,7 +84,10 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
         }
     }
 
-    /** A deletion can take minutes. Only open calls wait for it, and those are bounded. */
+    /**
+     * Drops the waiters whose calls were cancelled. A deletion can take minutes, and the number of open calls then
+     * bounds the number of waiters.
+     */
     private void dropAbandoned() {
         waiting.stream().filter(waiter -> waiter.requester().isCancelled()).forEach(Waiter::fail);
         waiting.removeIf(waiter -> waiter.done().isDone());

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the store small: the quota, automatic compaction, garbage collection and defragmentation. */
 public final class Housekeeping implements AutoCloseable {
-    /** Longer than a restart takes, even with a supervisor's restart delay. */
+    /**
+     * A member that is silent for this long counts as down. This is longer than a restart takes, even with a
+     * supervisor's restart delay.
+     */
     private static final Duration DOWN_AFTER = Duration.ofMinutes(1);
 
     private final ReplicatedStore replicated;
@@ -72,7 +75,7 @@ public final class Housekeeping implements AutoCloseable {
         }
     }
 
-    /** Only the leader knows; always false on followers. */
+    /** Whether a member is down. Only the leader knows this, so the result is always false on followers. */
     private boolean isDown(long member) {
         Replica replica = replicated.consensus().replica();
         return replica.raft().leadsReady() && replica.silentMillis(member) >= DOWN_AFTER.toMillis();
@@ -90,7 +93,7 @@ public final class Housekeeping implements AutoCloseable {
         return defragmenter;
     }
 
-    /** The way into the log that rejects commands which would exceed the quota. */
+    /** Returns the entry point for proposals to the Raft log, which rejects commands that would exceed the quota. */
     public Proposals proposals() {
         return quota;
     }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the store within its quota and the available disk space. Commands that would grow it are rejected before they
- * reach the log; the replicated alarm makes all other peers reject them too. While this peer's alarm is active, it
+ * reach the Raft log; the replicated alarm makes all other peers reject them too. While this peer's alarm is active, it
  * defragments periodically to reclaim what clients delete and compact, and then clears the alarm.
  */
 final class Quota implements Proposals, AutoCloseable {
@@ -42,7 +42,10 @@ final class Quota implements Proposals, AutoCloseable {
     /** Limits defragmentation to a twentieth of the time, unless a compaction calls for it. */
     static final int RECLAIM_PAUSE = 20;
 
-    /** Space for the new files, and as much again for concurrent writes. */
+    /**
+     * The free disk space that a rewrite needs, as a multiple of the file size: once for the new files, and once for
+     * concurrent writes.
+     */
     static final int FILES_TWICE = 2;
 
     private final long ownId;
@@ -128,8 +131,8 @@ final class Quota implements Proposals, AutoCloseable {
     }
 
     /**
-     * What was admitted may have been rejected, or may have replaced other data, as in a log with a retention. So the
-     * store is measured again before a command is refused.
+     * Admitted commands may have been rejected later, or may have replaced other data, as in a log with a retention
+     * limit. So the store is measured again before a command is refused.
      */
     private boolean fits(long growth) {
         if (rule.isFull(used, admitted.get() + growth)) {
@@ -208,12 +211,15 @@ final class Quota implements Proposals, AutoCloseable {
         } else if (mayReclaim() && isPauseOver()) {
             reclaimedRevision = inputs.compacted().getAsLong();
             reclaimStart = clock.nanoTime();
-            // Not awaited: it can take minutes, and a trim frees space without it.
+            // Do not wait for the defragmentation: it can take minutes, and trimming a log frees space without it.
             reclaimEnd = inputs.defragmentation().defragment().handle((done, failure) -> clock.nanoTime());
         }
     }
 
-    /** A compaction ends the long pause: there is something to gain now, and clients are waiting for it. */
+    /**
+     * Whether the pause between defragmentations is over. A new compaction cuts the long pause short, because there is
+     * space to reclaim and clients are waiting for it.
+     */
     private boolean isPauseOver() {
         if (!reclaimEnd.isDone()) {
             return false;
@@ -230,7 +236,7 @@ final class Quota implements Proposals, AutoCloseable {
 
     /**
      * Defragmentation writes all new files before deleting the old ones, which snapshots retain for a while. The disk
-     * must have space for that, and there must be something to gain.
+     * must have space for that, and there must be space to reclaim.
      */
     private boolean mayReclaim() {
         return inputs.disk().hasFree(FILES_TWICE * inputs.size().bytesOnDisk())

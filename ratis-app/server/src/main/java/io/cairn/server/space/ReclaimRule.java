@@ -1,26 +1,28 @@
 package io.cairn.server.space;
 
 /**
- * Decides when the tables of the logs and the state machine are rewritten. RocksDB drops dead rows only as later writes
- * push it to. A rewrite costs as much as is live, so it waits until it frees more than that. Not thread-safe.
+ * Decides when the tables of the logs and the state machine are rewritten. RocksDB drops dead rows only when later
+ * writes trigger its compactions. A rewrite copies all live data, so it is due only when it frees more bytes than it
+ * copies. Not thread-safe.
  */
 final class ReclaimRule {
-    /** Less is not worth a rewrite. */
+    /** Fewer dead bytes than this are not worth a rewrite. */
     private static final long DEAD_BYTES_MIN = 16L << 20;
 
-    /** On a disk that is low on space, this part of the usual gain is enough. */
+    /** On a disk that is low on space, the usual minimum gain is divided by this number. */
     private static final int LOW_DISK_PART = 8;
 
-    /** The most live bytes since the last rewrite. */
+    /** The peak number of live bytes since the last rewrite. */
     private long peak;
 
     /**
-     * @param liveBytes uncompressed
-     * @param tableBytes compressed, live and dead
+     * @param liveBytes the uncompressed size of the live data
+     * @param tableBytes the compressed size of the tables, including dead rows
      */
     boolean isDue(long liveBytes, long tableBytes, boolean diskIsLow) {
         peak = Math.max(peak, liveBytes);
-        // If the data compresses well, only its shrinking shows how much of the tables is dead.
+        // If the data compresses well, only the drop in live bytes from their peak shows how much of the tables is
+        // dead.
         long kept = Math.min(liveBytes, (long) (tableBytes * ((double) liveBytes / Math.max(1, peak))));
         long gainMin = kept + DEAD_BYTES_MIN;
         return tableBytes - kept > (diskIsLow && liveBytes < peak ? gainMin / LOW_DISK_PART : gainMin);

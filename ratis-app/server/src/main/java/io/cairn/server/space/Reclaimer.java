@@ -13,12 +13,12 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives the disk back the space of trimmed records and of what the state machine has overwritten or deleted. */
+/** Reclaims the disk space of trimmed records and of data that the state machine has overwritten or deleted. */
 final class Reclaimer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Reclaimer.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Only ends a wait for something that hangs. */
+    /** A generous timeout that only guards against a step that hangs. */
     private static final Duration STEP_TIMEOUT = Duration.ofHours(1);
 
     private final ReplicatedStore replicated;
@@ -53,8 +53,8 @@ final class Reclaimer implements AutoCloseable {
     private void reclaim(DiskHeadroom disk) {
         try {
             await(defragmenter.defragmentUserData());
-            // Snapshots share the old tables. The schedule replaces them only as the log grows, and writes may be
-            // refused.
+            // Snapshots keep the old tables on disk, so replace them now. The snapshot schedule does so only as the
+            // Raft log grows, and writes may be refused while the disk is low on space.
             for (int left = replicated.consensus().snapshots().list().size(); left > 0 && disk.isLow(); left--) {
                 await(replicated.propose(Defragmenter.NO_CHANGE, Requester.CLUSTER));
                 await(replicated.consensus().snapshots().create());

@@ -8,6 +8,6 @@ public interface StoreSize {
     /** The estimated size excluding deleted data. */
     long bytesInUse();
 
-    /** Bytes of the live store's files, without snapshots and without the log. */
+    /** Bytes of the live store's files, without snapshots and without the Raft log. */
     long bytesOnDisk();
 }

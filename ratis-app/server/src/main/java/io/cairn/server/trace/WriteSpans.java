@@ -11,7 +11,9 @@ import io.opentelemetry.context.Context;
 import java.time.Instant;
 import java.util.function.LongSupplier;
 
-/** The steps of a write as spans, one after the other: propose, log, apply. */
+/**
+ * Records the steps of a write as consecutive spans: "propose", "log" (replication through the Raft log) and "apply".
+ */
 final class WriteSpans implements WriteTrace {
     private static final AttributeKey<Long> TERM = AttributeKey.longKey("cairn.term");
 

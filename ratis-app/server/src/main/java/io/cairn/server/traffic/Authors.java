@@ -22,7 +22,10 @@ public final class Authors {
 
     Authors() {}
 
-    /** Accepts any response. One that changed no key has another write's revision in its header, and is ignored. */
+    /**
+     * Records the author of a write, given any response. A response that changed no key has another write's revision in
+     * its header, and is ignored.
+     */
     public void record(Sender sender, Object response) {
         if (response instanceof PutResponse put) {
             add(put.getHeader().getRevision(), sender);

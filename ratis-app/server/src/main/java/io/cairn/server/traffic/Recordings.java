@@ -29,10 +29,10 @@ final class Recordings<R> {
     }
 
     /**
-     * What was recorded since the last poll with this id.
+     * Returns what was recorded since the last poll with this id.
      *
-     * @param last ends the recording
-     * @throws RejectedExecutionException if too many others are running
+     * @param last whether to end the recording
+     * @throws RejectedExecutionException if too many other recordings are running
      */
     R poll(long id, boolean last, Supplier<Recording<R>> empty) {
         long now = clock.nanoTime();

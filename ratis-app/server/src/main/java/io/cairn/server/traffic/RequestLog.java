@@ -8,7 +8,10 @@ import io.cairn.server.traffic.Sample.Sender;
 import java.util.List;
 import java.util.Optional;
 
-/** The requests that match a filter. In memory, because a request must not wait for the disk under a log file. */
+/**
+ * Records the requests that match a filter. They are kept in memory, because a request must not wait for a write to
+ * disk.
+ */
 final class RequestLog implements Recording<RequestLogResponse> {
     private final RequestLogRequest filter;
     private final RequestLogResponse.Builder log = RequestLogResponse.newBuilder();

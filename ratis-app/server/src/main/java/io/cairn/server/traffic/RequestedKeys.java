@@ -20,7 +20,7 @@ import java.util.List;
 /**
  * A key or a range that a request names.
  *
- * @param end as etcd's range_end: empty for one key, a zero byte for no end
+ * @param end the end of the range, as in etcd's range_end: empty for one key, a zero byte for no end
  */
 public record RequestedKeys(ByteString key, ByteString end) {
     static final RequestedKeys NONE = new RequestedKeys(ByteString.EMPTY, ByteString.EMPTY);
@@ -63,7 +63,7 @@ public record RequestedKeys(ByteString key, ByteString end) {
         }
     }
 
-    /** A log counts as the key of its name, as it does for permissions. */
+    /** A log is treated as a key with the log's name, as it does for permissions. */
     private static RequestedKeys log(ByteString name) {
         return new RequestedKeys(name, ByteString.EMPTY);
     }

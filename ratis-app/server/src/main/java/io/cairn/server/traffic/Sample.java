@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A call that has ended, or one message of a stream. It never holds a value or a password.
  *
  * @param code name of the gRPC status code
- * @param nanos from the start of a call to its end; 0 for a message
+ * @param nanos the time from the start of a call to its end; 0 for a message
  */
 public record Sample(
         Kind kind,
@@ -41,8 +41,8 @@ public record Sample(
     /**
      * The sender of a request.
      *
-     * @param user empty if anonymous or if authentication is off
-     * @param address null for an in-process caller
+     * @param user the user's name; empty if anonymous or if authentication is off
+     * @param address the client's address; null for an in-process caller
      */
     public record Sender(String user, @Nullable InetSocketAddress address) {
         public Sender {

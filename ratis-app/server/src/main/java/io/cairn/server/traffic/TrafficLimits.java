@@ -14,7 +14,10 @@ public final class TrafficLimits {
     /** Maximum concurrent recordings of one kind: each one processes every request. */
     static final int RECORDINGS_MAX = 8;
 
-    /** Long enough for a reader that waits for another peer meanwhile. */
+    /**
+     * A recording that is not polled for this long is dropped. This is long enough for a reader that waits for another
+     * peer between polls.
+     */
     static final Duration ABANDONED_AFTER = Duration.ofSeconds(30);
 
     /** Maximum table rows or logged requests per poll, which keeps a response below gRPC's default 4 MiB. */

@@ -143,7 +143,7 @@ final class ConfigMistakesTest {
     }
 
     @Test
-    void shouldCheckVersionsAndCipherSuitesOfTls() {
+    void shouldCheckVersionsOfTls() {
         assertMistake(
                 "--tls-min-version=TLS1.3 (from the command line): is newer than --tls-max-version=TLS1.2",
                 "--tls-min-version=TLS1.3",
@@ -151,6 +151,10 @@ final class ConfigMistakesTest {
         assertMistake(
                 "--tls-min-version=TLS1.1 (from the command line): must be TLS1.2 or TLS1.3",
                 "--tls-min-version=TLS1.1");
+    }
+
+    @Test
+    void shouldCheckCipherSuitesOfTls() {
         assertMistake(
                 "--cipher-suites=TLS_AES_128_GCM_SHA256 (from the command line):"
                         + " cipher suites cannot be configured when only TLS1.3 is enabled",

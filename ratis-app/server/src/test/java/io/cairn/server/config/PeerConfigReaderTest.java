@@ -139,15 +139,23 @@ final class PeerConfigReaderTest {
     }
 
     @Test
-    void shouldPrintHelpAndVersionInsteadOfStarting() {
+    void shouldPrintHelpInsteadOfStarting() {
         String help = PeerConfigReader.helpOrVersion(new String[] {"--name", "--help"})
                 .orElseThrow();
         for (Setting setting : Setting.values()) {
             assertTrue(help.contains("  " + setting.flag() + " "), setting.flag());
         }
+    }
+
+    @Test
+    void shouldPrintTheVersionInsteadOfStarting() {
         String version =
                 PeerConfigReader.helpOrVersion(new String[] {"--version"}).orElseThrow();
         assertTrue(version.matches("cairn \\d+\\.\\d+\\.\\d+.*"), version);
+    }
+
+    @Test
+    void shouldPrintNeitherHelpNorVersionUnlessAsked() {
         assertTrue(PeerConfigReader.helpOrVersion(new String[] {"--name=a"}).isEmpty());
     }
 

@@ -67,14 +67,19 @@ class PeerMetricsTest {
     }
 
     @Test
-    void shouldReportTheLastCompleteCheckAndADispute() {
+    void shouldReportTheLastCompleteCheck() {
         PeerGauges.registerChecks(registry, peer, peer, Duration.ofDays(1));
         assertTrue(text().contains("\ncairn_check_age_seconds +Inf\n"));
-        assertTrue(text().contains("cairn_corrupt_alarm 0\n"));
         peer.checks = new CheckStatus(9, 0, List.of(), 1, System.currentTimeMillis() + 3_600_000);
-        peer.alarms = List.of(CheckStatus.DISPUTE);
         assertTrue(text().contains("\ncairn_check_age_seconds 0\n"));
         assertTrue(text().contains("\ncairn_check_interval_seconds 86400\n"));
+    }
+
+    @Test
+    void shouldReportADispute() {
+        PeerGauges.registerChecks(registry, peer, peer, Duration.ofDays(1));
+        assertTrue(text().contains("cairn_corrupt_alarm 0\n"));
+        peer.alarms = List.of(CheckStatus.DISPUTE);
         assertTrue(text().contains("cairn_corrupt_alarm 1\n"));
     }
 
@@ -88,7 +93,7 @@ class PeerMetricsTest {
     }
 
     @Test
-    void shouldCountProposalsThatWaitAndThatFail() {
+    void shouldCountProposalsThatWait() {
         MeteredProposals proposals = new MeteredProposals(peer, registry);
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         peer.onPropose = command -> outcome;
@@ -98,6 +103,12 @@ class PeerMetricsTest {
         outcome.complete(new Outcome.Compacted(1));
         assertEquals(0, registry.counter("etcd_server_proposals_pending").getCount());
         assertEquals(0, registry.counter("etcd_server_proposals_failed_total").getCount());
+    }
+
+    @Test
+    void shouldCountProposalsThatFail() {
+        MeteredProposals proposals = new MeteredProposals(peer, registry);
+        Command command = new Compact(1);
         peer.failWith(new UnavailableException(UnavailableException.Reason.TIMED_OUT));
         proposals.propose(command);
         assertEquals(0, registry.counter("etcd_server_proposals_pending").getCount());
@@ -137,14 +148,22 @@ class PeerMetricsTest {
         meters.applied(500_000);
         meters.gap(10_000_000, true);
         meters.gap(10_000_001, false);
-        PeerGauges.registerVersions(registry, "3.7.4", "3.7.0", "0.1.0");
         String text = text();
         for (String line : List.of(
                 "etcd_server_leader_changes_seen_total 1",
                 "etcd_disk_backend_commit_duration_seconds_bucket{le=\"0.001\"} 1",
                 "cairn_apply_gap_seconds_bucket{snapshot=\"true\",le=\"0.01\"} 1",
                 "cairn_apply_gap_seconds_bucket{snapshot=\"false\",le=\"0.01\"} 0",
-                "cairn_apply_gap_seconds_bucket{snapshot=\"false\",le=\"0.025\"} 1",
+                "cairn_apply_gap_seconds_bucket{snapshot=\"false\",le=\"0.025\"} 1")) {
+            assertTrue(text.contains("\n" + line + "\n"), line);
+        }
+    }
+
+    @Test
+    void shouldReportTheVersions() {
+        PeerGauges.registerVersions(registry, "3.7.4", "3.7.0", "0.1.0");
+        String text = text();
+        for (String line : List.of(
                 "etcd_server_version{server_version=\"3.7.4\"} 1",
                 "etcd_cluster_version{cluster_version=\"3.7.0\"} 1",
                 "cairn_version{version=\"0.1.0\"} 1")) {

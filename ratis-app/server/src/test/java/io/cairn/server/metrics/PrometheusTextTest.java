@@ -58,15 +58,28 @@ class PrometheusTextTest {
     }
 
     @Test
-    void shouldSanitizeNamesAndEscapeLabels() {
-        gauge(MetricName.of("a.b-c", "l.1", "quote \" slash \\ line \n {brace}"), 1);
+    void shouldSanitizeNames() {
+        gauge(MetricName.of("a.b-c", "l.1", "v"), 1);
         gauge("9lives", 9);
         assertEquals("""
                 # TYPE _9lives gauge
                 _9lives 9
                 # TYPE a_b_c gauge
-                a_b_c{l_1="quote \\" slash \\\\ line \\n {brace}"} 1
+                a_b_c{l_1="v"} 1
                 """, text());
+    }
+
+    @Test
+    void shouldEscapeLabels() {
+        gauge(MetricName.of("a", "l", "quote \" slash \\ line \n {brace}"), 1);
+        assertEquals("""
+                # TYPE a gauge
+                a{l="quote \\" slash \\\\ line \\n {brace}"} 1
+                """, text());
+    }
+
+    @Test
+    void shouldRejectALabelWithoutAValue() {
         assertThrows(IllegalArgumentException.class, () -> MetricName.of("a", "label"));
     }
 
@@ -91,8 +104,19 @@ class PrometheusTextTest {
     }
 
     @Test
-    void shouldWriteTimersInSecondsAndHistogramsAsTheyAre() {
+    void shouldWriteTimersInSeconds() {
         registry.timer("took").update(2, TimeUnit.SECONDS);
+        assertEquals("""
+                # TYPE took_seconds summary
+                took_seconds{quantile="0.5"} 2
+                took_seconds{quantile="0.95"} 2
+                took_seconds{quantile="0.99"} 2
+                took_seconds_count 1
+                """, text());
+    }
+
+    @Test
+    void shouldWriteHistogramsAsTheyAre() {
         registry.histogram("batch_size").update(7);
         assertEquals("""
                 # TYPE batch_size summary
@@ -100,11 +124,6 @@ class PrometheusTextTest {
                 batch_size{quantile="0.95"} 7
                 batch_size{quantile="0.99"} 7
                 batch_size_count 1
-                # TYPE took_seconds summary
-                took_seconds{quantile="0.5"} 2
-                took_seconds{quantile="0.95"} 2
-                took_seconds{quantile="0.99"} 2
-                took_seconds_count 1
                 """, text());
     }
 

@@ -2,20 +2,20 @@ package io.cairn.explorer;
 
 import io.cairn.explorer.Step.Verb;
 
-/** The ways in which a peer goes away while other things happen. */
+/** The ways in which a peer can be absent while a scenario continues. */
 enum Absence {
     STOP,
     CRASH,
-    /** Its messages are lost. */
+    /** The peer is cut off, and its messages are lost. */
     CUT,
-    /** Its messages arrive when it returns. */
+    /** The peer is cut off, and its messages arrive when it returns. */
     CUT_LATE,
     WIPE,
     DAMAGE,
     OLD_DISK,
-    /** It leads, and is cut off with entries that nobody else has. */
+    /** The peer becomes the leader, and is cut off with entries that nobody else has. */
     ISOLATE,
-    /** The same, and then it crashes, so that it never proposes those writes again. */
+    /** Like {@link #ISOLATE}, but the peer then crashes, so that it never proposes those writes again. */
     ISOLATE_CRASH;
 
     void begin(Draft draft, String peer) {
@@ -29,7 +29,7 @@ enum Absence {
                 draft.requireMajority();
             }
             case DAMAGE -> {
-                // Only a log that was purged makes the repair fetch from another peer.
+                // The repair fetches from another peer only if the Raft log was purged, which takes a new term.
                 draft.step(Verb.ELECT).leave(peer, Verb.DAMAGE, Verb.START);
             }
             case OLD_DISK -> {
@@ -44,7 +44,10 @@ enum Absence {
         }
     }
 
-    /** A leader has several entries in flight only if its followers were distant from the beginning of its term. */
+    /**
+     * Makes the peer the leader and isolates it. A leader has several entries in flight only if its links were slow
+     * from the beginning of its term.
+     */
     private static void isolate(Draft draft, String peer) {
         draft.requireMajority();
         draft.require(draft.isVoter(peer));

@@ -8,8 +8,8 @@ import io.cairn.store.model.Configuration;
 import java.util.List;
 
 /**
- * Checks a peer's configuration with every write that it applies. Polling would miss a wrong one that the next election
- * replaces, and would see the old one of a Ratis that is closed for an install.
+ * Checks a peer's configuration with every write that it applies. Polling would miss a wrong configuration that the
+ * next election replaces, and would see an outdated configuration while Ratis is closed for a snapshot install.
  */
 record ApplyObserver(String peer, ReplicatedStore replicated, ObservedRaftLog observed, Observations observations)
         implements Consensus.Listener {

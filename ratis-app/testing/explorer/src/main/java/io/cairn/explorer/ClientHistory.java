@@ -8,7 +8,7 @@ import java.util.Map;
  * give the only possible order, and no search is needed. Thread-safe.
  */
 final class ClientHistory {
-    /** Of a store without keys. */
+    /** The revision of a store without keys. */
     private static final long FIRST_REVISION = 1;
 
     private final Observations observations;

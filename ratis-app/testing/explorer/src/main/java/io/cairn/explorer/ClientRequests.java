@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends reads and writes to peers without waiting for them, and has every response checked. For the scenario's thread. */
+/**
+ * Sends reads and writes to peers without waiting for the responses, and checks every response. Use only on the
+ * scenario's thread.
+ */
 final class ClientRequests {
     private final ClientHistory history;
     private int writes;

@@ -12,11 +12,12 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * A scenario that is being written, and the cluster as it will be if no step is refused. The model only spares scenarios that
- * would do nothing: {@link Interpreter} decides from the real cluster what a step may do and must achieve.
+ * A scenario that is being written, and a model of the cluster as it will be if no step is refused. The model only
+ * filters out scenarios that would do nothing: {@link Interpreter} decides from the real cluster what a step may do and
+ * must achieve.
  */
 final class Draft {
-    /** Fewer tolerate no fault at all. */
+    /** Fewer voters tolerate no fault at all. */
     private static final int VOTERS_MIN = 2;
 
     private final int founders;
@@ -24,14 +25,14 @@ final class Draft {
     private final List<Step> steps = new ArrayList<>();
     private final List<String> voters = new ArrayList<>();
     private final List<String> learners = new ArrayList<>();
-    /** The step that brings each one back, in the order in which they left. */
+    /** The step that brings each absent peer back, in the order in which the peers left. */
     private final Map<String, Verb> absent = new LinkedHashMap<>();
 
     private final Set<String> affected = new LinkedHashSet<>();
     private int peers;
     private boolean possible = true;
 
-    /** @param choice picks a position below the given number of candidates */
+    /** @param choice a function that picks an index below the given number of candidates */
     Draft(int founders, IntUnaryOperator choice) {
         this.founders = founders;
         this.choice = choice;
@@ -84,7 +85,10 @@ final class Draft {
         return pick(members().filter(absent::containsKey).toList());
     }
 
-    /** Adds one if there is none. It may be absent: a leader promotes a learner that has only just left. */
+    /**
+     * Picks a learner, adding one if there is none. The learner may be absent: a leader promotes a learner that has
+     * only just left.
+     */
     String learner() {
         if (learners.isEmpty()) {
             addLearner();
@@ -119,7 +123,10 @@ final class Draft {
         step(Verb.HEAL, peer);
     }
 
-    /** The peer that has been away longest returns, and leads before the next one does, so that it has to catch that one up. */
+    /**
+     * Brings back the peer that has been absent longest. If it can, that peer leads before the next peer returns, so
+     * that it has to bring the next peer up to date.
+     */
     void bringBack() {
         require(!absent.isEmpty());
         absent.keySet().stream().findFirst().ifPresent(peer -> {
@@ -132,7 +139,7 @@ final class Draft {
 
     void addVoter() {
         add(Verb.ADD, voters);
-        // Cairn refuses a voter unless the others alone are a majority afterwards.
+        // Cairn refuses a voter to add a voter unless the other voters alone are a majority afterwards.
         require(2 * (presentVoters().size() - 1) > voters.size());
     }
 
@@ -169,9 +176,10 @@ final class Draft {
     }
 
     /**
-     * Ends the scenario: everyone returns, each affected peer leads, and the last leader crashes.
+     * Ends the scenario: all absent peers return, each affected peer leads, and the last leader crashes.
      *
-     * @param leaderCrashesFirst whether the absent peers return to an election, in which they vote with what they knew
+     * @param leaderCrashesFirst whether the absent peers return to an election, in which they vote based on their
+     *     outdated state
      */
     Scenario end(String name, boolean leaderCrashesFirst) {
         if (leaderCrashesFirst) {

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The peers of one scenario and their network. For the scenario's thread. */
+/** The peers of one scenario and their network. Use only on the scenario's thread. */
 final class ExploredCluster implements AutoCloseable {
     private final Path directory;
     private final PortBlock ports;
@@ -30,7 +30,7 @@ final class ExploredCluster implements AutoCloseable {
     private final ProxyNetwork network;
     private final Map<String, ExploredPeer> peers = new LinkedHashMap<>();
     private final List<ExploredPeer> founders = new ArrayList<>();
-    /** Those whose removal was requested, whatever came of it. */
+    /** The peers whose removal was requested, whatever the outcome. */
     private final Set<ExploredPeer> leaving = new HashSet<>();
 
     ExploredCluster(Path directory, PortBlock ports, Observations observations) {
@@ -53,7 +53,8 @@ final class ExploredCluster implements AutoCloseable {
         for (int i = 1; i <= voters; i++) {
             founders.add(create("n" + i));
         }
-        // The first one decides the list of founders, and would wait before it asked the others again.
+        // The first peer starts last: it decides the list of founders, and would wait before retrying peers that were
+        // not up yet.
         for (int i = voters - 1; i >= 0; i--) {
             start(founders.get(i));
         }
@@ -64,7 +65,7 @@ final class ExploredCluster implements AutoCloseable {
                 name, absent -> new ExploredPeer(name, directory, ports, network, observed, observations));
     }
 
-    /** Founders keep their first flags, unless those name a peer that is gone. */
+    /** Starts a peer. Founders keep their original flags, unless those flags name a peer that is gone. */
     void start(ExploredPeer peer) throws IOException {
         boolean founds = founders.contains(peer) && founders.stream().noneMatch(leaving::contains);
         String members = (founds ? founders : peers())
@@ -100,14 +101,14 @@ final class ExploredCluster implements AutoCloseable {
         return leaving.contains(peer);
     }
 
-    /** Whether its removal is committed. A wiped peer is still there under its old id, at its address. */
+    /** Whether the peer's removal is committed. A wiped peer is still a member under its old id, at its address. */
     boolean isRemoved(ExploredPeer peer) {
         String address = ports.advertised(peer.name()).hostPort();
         return isLeaving(peer)
                 && groups().flatMap(List::stream).noneMatch(p -> p.address().equals(address));
     }
 
-    /** Its place in the last committed configuration. */
+    /** The peer's entry in the last committed configuration. */
     Optional<Participant> member(ExploredPeer peer) {
         return members().stream().filter(member -> member.id() == peer.id()).findFirst();
     }
@@ -129,7 +130,7 @@ final class ExploredCluster implements AutoCloseable {
                 .filter(group -> !group.isEmpty());
     }
 
-    /** Whether Raft promises progress. */
+    /** Whether a majority of the voters is live, so that Raft guarantees progress. */
     boolean hasLiveMajority() {
         return hasLiveMajorityWithout(0);
     }
@@ -142,7 +143,10 @@ final class ExploredCluster implements AutoCloseable {
         return group.stream().filter(Participant::voter).map(Participant::id).toList();
     }
 
-    /** A peer that was set back may yet stop, so it does not count until it has caught up. */
+    /**
+     * Whether a majority of these voters is live. A peer that restarted from an old disk may still stop, so it does not
+     * count until it has caught up.
+     */
     boolean isLiveMajority(Collection<Long> voters, long without) {
         long live = peers().stream()
                 .filter(peer -> isPresent(peer) && peer.harm() != Harm.SET_BACK)
@@ -159,7 +163,7 @@ final class ExploredCluster implements AutoCloseable {
                         peer -> peer.consensus().replica().raft().term()));
     }
 
-    /** One line, for a failure. */
+    /** Describes the state of all peers in one line, for a failure message. */
     String describe() {
         return peers().stream().map(this::describe).collect(Collectors.joining("; "));
     }
@@ -180,7 +184,7 @@ final class ExploredCluster implements AutoCloseable {
         }
     }
 
-    /** At the same time, because Ratis takes up to a second to close. */
+    /** Crashes all running peers in parallel, because Ratis takes up to a second to close. */
     void crashAll() {
         running().stream()
                 .map(peer -> CompletableFuture.runAsync(peer::crash, task -> DaemonThreads.start("crash", task)))

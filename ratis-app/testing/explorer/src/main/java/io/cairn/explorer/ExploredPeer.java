@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One peer through all its runs, and what the scenario has done to it. For the scenario's thread. */
+/** One peer across all its restarts, and what the scenario has done to it. Use only on the scenario's thread. */
 final class ExploredPeer {
     /** Short, yet long enough for peers that share two cores with other scenarios. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(300);
@@ -66,7 +66,7 @@ final class ExploredPeer {
         return name;
     }
 
-    /** The member id of its last run. */
+    /** The member id that the peer had when it last started. */
     long id() {
         return id;
     }
@@ -86,7 +86,7 @@ final class ExploredPeer {
         }
     }
 
-    /** The index that it had applied when it last stopped; 0 if its disk was harmed since. */
+    /** The index that the peer had applied when it last stopped; 0 if its disk was harmed since. */
     long appliedAtStop() {
         return appliedAtStop;
     }
@@ -107,7 +107,7 @@ final class ExploredPeer {
         return replicated().consensus();
     }
 
-    /** Returns each stop once. */
+    /** Returns why the peer stopped itself or refused to start, if it did. Each stop is returned only once. */
     Optional<Stop> takeStop() {
         Stop found = stop.getNow(null);
         if (found != null) {
@@ -116,7 +116,7 @@ final class ExploredPeer {
         return Optional.ofNullable(found);
     }
 
-    /** @param clusterFlags say whether it founds a cluster, and with whom */
+    /** @param clusterFlags the flags that say whether the peer founds a cluster, and with which peers */
     void start(List<String> clusterFlags) throws IOException {
         CompletableFuture<Stop> stopOfRun = new CompletableFuture<>();
         stop = stopOfRun;
@@ -184,7 +184,7 @@ final class ExploredPeer {
             network.disconnect(name);
         }
         Await.until(name + " has let go of its files", stopping.store()::isReleased);
-        // Now, because the next start may discard a log that contradicts the snapshot.
+        // The files are checked now, because the next start may discard a Raft log that contradicts the snapshot.
         observed.checkFiles(name, disk.raftLog(clusterId, applied), applied);
     }
 }

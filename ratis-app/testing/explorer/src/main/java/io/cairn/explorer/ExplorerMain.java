@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class ExplorerMain {
     private static final int PROGRESS_EVERY = 50;
 
-    /** A scenario takes seconds, and none of its waits more than a minute. */
+    /** A scenario takes seconds, and none of its waits lasts more than a minute. */
     private static final Duration SCENARIO_TIMEOUT = Duration.ofMinutes(4);
 
     private final Scheduler watchdog = new ThreadScheduler("watchdog");
@@ -86,7 +86,10 @@ public final class ExplorerMain {
         return null;
     }
 
-    /** A peer that is deadlocked cannot be stopped, so no further scenario would run either. */
+    /**
+     * Prints the blocked threads and exits. A peer that is deadlocked cannot be stopped, so no further scenario would
+     * run either.
+     */
     private static void abort(String scenario) {
         System.out.println("FAILED: " + scenario + " hangs. The threads that are blocked:");
         Stream.of(ManagementFactory.getThreadMXBean().dumpAllThreads(true, false))

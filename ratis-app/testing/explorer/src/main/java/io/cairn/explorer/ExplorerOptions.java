@@ -16,13 +16,13 @@ import java.util.stream.LongStream;
 
 /** The command line, which scripts/dev/explore.sh describes. */
 final class ExplorerOptions {
-    /** Scenarios mostly wait for timeouts. More than this many on a core cause elections that nobody asked for. */
+    /** Scenarios mostly wait for timeouts. More than this many on a core cause unplanned elections. */
     private static final int PARALLEL_PER_CORE = 2;
 
-    /** Each takes ports, some hundred threads and, at times, 200 MB. */
+    /** Each running scenario takes ports, a few hundred threads and, at times, 200 MB. */
     private static final int PARALLEL_MAX = 12;
 
-    /** Every so many scenarios, one is drawn instead of enumerated. */
+    /** One in this many scenarios is generated at random instead of enumerated. */
     private static final int DRAWN_EVERY = 5;
 
     private static final int SCENARIOS_DEFAULT = 20;

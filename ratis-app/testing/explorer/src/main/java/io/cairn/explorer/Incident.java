@@ -3,9 +3,12 @@ package io.cairn.explorer;
 import io.cairn.explorer.Step.Verb;
 import java.util.List;
 
-/** What happens among the peers that are present. */
+/** An event in a scenario that involves the peers that are present. */
 enum Incident {
-    /** Ratis purges only segments that are closed, which they are by a new term. */
+    /**
+     * An election, then a snapshot and a purge. Ratis purges only closed segments, and a new term closes the open
+     * segment.
+     */
     PURGE,
     ADD,
     ADD_LEARNER,
@@ -20,11 +23,13 @@ enum Incident {
     JOINT_AT_OLD,
     /** The leader is cut off when only the new member has the final configuration. */
     FINAL_AT_NEW,
-    /** The new member is elected in the joint configuration, and is then cut off with the leader before it. */
+    /** The new member is elected in the joint configuration, and is then cut off together with the previous leader. */
     JOINT_SPLIT,
-    /** The leader crashes when one voter that stays has the joint configuration, which may then lead in it. */
+    /**
+     * The leader crashes when one remaining voter has the joint configuration. That voter may then be elected in it.
+     */
     JOINT_AT_OTHER,
-    /** All crash, and one serves alone before the others start. */
+    /** All peers crash, and one peer serves alone before the others start. */
     OUTAGE;
 
     void happen(Draft draft) {

@@ -16,14 +16,14 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Carries out steps. Any step is allowed at any time: one that would go beyond the faults that Raft tolerates is
- * {@link Refused}, and progress is demanded exactly while a majority is live. For the scenario's thread.
+ * Carries out steps. Any step is allowed at any time: a step that would go beyond the faults that Raft tolerates is
+ * {@link Refused}, and progress is demanded exactly while a majority is live. Use only on the scenario's thread.
  */
 final class Interpreter {
-    /** Ten times what a few steps add to the log. */
+    /** The number of writes in a {@code write} step: ten times what a few other steps add to the Raft log. */
     private static final int WRITES = 60;
 
-    /** Several election timeouts. */
+    /** The length of a {@code wait} step: several election timeouts. */
     private static final Duration WAIT = Duration.ofSeconds(3);
 
     private final ExploredCluster cluster;
@@ -47,7 +47,10 @@ final class Interpreter {
         cluster.peers().forEach(peer -> peer.harm(Harm.NONE));
     }
 
-    /** Each step races with a write, on another peer each time. After it, a live majority must commit. */
+    /**
+     * Runs a step concurrently with a write, which goes to a different peer each time. After the step, a live majority
+     * must commit.
+     */
     void run(Step step) throws IOException {
         List<ExploredPeer> running = cluster.running();
         if (!running.isEmpty()) {
@@ -110,7 +113,7 @@ final class Interpreter {
         return clients.write(peer.name(), peer.replicated());
     }
 
-    /** Returns false if no majority is live. */
+    /** Waits until a write commits. Returns false if no majority is live. */
     private boolean commit() {
         return monitor.awaitSuccess(
                 "a live majority elects a leader and commits",
@@ -172,7 +175,10 @@ final class Interpreter {
         monitor.checkState(peer);
     }
 
-    /** Raft forgives the loss of a disk only if a majority of the others has everything that it acknowledged. */
+    /**
+     * Crashes a peer that is about to lose its disk. Raft tolerates that loss only if a majority without the peer has
+     * every entry that the peer acknowledged.
+     */
     private void crashForGood(ExploredPeer peer) {
         Refused.unless(cluster.isStable() && cluster.hasLiveMajorityWithout(peer.id()), "no majority without it");
         peer.crash();
@@ -202,7 +208,7 @@ final class Interpreter {
 
     private void damage(ExploredPeer peer) throws IOException {
         Refused.unless(peer.harm() == Harm.NONE, "it has not recovered");
-        // Someone must keep a good copy of what it purges.
+        // Another peer must keep a good copy of the entries that this peer purges.
         Refused.unless(cluster.hasLiveMajorityWithout(peer.id()), "no majority without it");
         snapshot(peer);
         peer.stop();
@@ -232,13 +238,15 @@ final class Interpreter {
                 replica.status().raftLog().lastIndex() - replica.raft().commit());
     }
 
-    /** For peers that are not promised a leader, and must not have two. */
+    /** Gives elections time to happen among peers that are not guaranteed a leader, but must not elect two. */
     private void letElectionsHappen() {
         long end = System.nanoTime() + WAIT.toNanos();
         monitor.await("time passes", () -> System.nanoTime() - end > 0);
     }
 
-    /** Heals and starts everything. Then every member must catch up, and every removed peer must stop. */
+    /**
+     * Heals all links and starts the stopped peers. Then every member must catch up, and every removed peer must stop.
+     */
     private void settle() throws IOException {
         cluster.links().cancelInterruption();
         cluster.peers().forEach(peer -> cluster.links().heal(peer.name(), true));
@@ -268,7 +276,10 @@ final class Interpreter {
         return hasCaughtUp(peer);
     }
 
-    /** Settles, and crashes all peers, which compares their log files. A graceful stop would purge those first. */
+    /**
+     * Settles, and crashes all peers, which compares their Raft log files. A graceful stop would purge those files
+     * first.
+     */
     void end() throws IOException {
         settle();
         List<ExploredPeer> running = cluster.running();

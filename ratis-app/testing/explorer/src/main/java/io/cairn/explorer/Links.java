@@ -14,12 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides when a message between two peers arrives. A cut holds messages, as TCP does, until it is healed. Thread-safe. */
 final class Links {
-    /** Each way. At this distance a leader keeps as many entries in flight as it ever does. */
+    /** The one-way delay of a slow link. At this latency a leader keeps the maximum number of entries in flight. */
     private static final Duration DELAY = Duration.ofMillis(16);
 
     private record Held(String from, String to, CompletableFuture<Void> arrival) {}
 
-    /** The first configuration of this kind reaches only the receiver. Then its leader is cut off. */
+    /**
+     * A planned fault: the next joint (or final) configuration reaches only the receiver. Then the leader that sent it
+     * is cut off.
+     */
     private record Interruption(boolean joint, String receiver) {}
 
     private final Set<String> cut = new HashSet<>();
@@ -28,7 +31,10 @@ final class Links {
     private final List<Held> held = new ArrayList<>();
     private @Nullable Interruption interruption;
     private boolean sawJoint;
-    /** As soon as the first of them leads, the two are cut off from the others, but not from each other. */
+    /**
+     * Two peers, or none. As soon as the first peer leads, the two are cut off from the others, but not from each
+     * other.
+     */
     private List<String> plannedSplit = List.of();
 
     private List<String> split = List.of();
@@ -49,7 +55,7 @@ final class Links {
         plannedSplit = List.of(leader, follower);
     }
 
-    /** Call before each request of a leader is carried. */
+    /** Begins a split that is planned for this leader. Call before delivering each request of a leader. */
     synchronized void leads(String peer) {
         if (plannedSplit.indexOf(peer) == 0) {
             split = plannedSplit;
@@ -62,7 +68,7 @@ final class Links {
         delayed.add(peer);
     }
 
-    /** Holds this leader's entries. Its heartbeats pass, so that it goes on leading. */
+    /** Holds back this leader's entries. Its heartbeats pass, so that it goes on leading. */
     synchronized void holdEntries(String leader) {
         withoutEntries.add(leader);
     }
@@ -130,7 +136,10 @@ final class Links {
         return planned == null && withoutEntries.contains(from) ? hold(from, to) : carry(from, to, timer);
     }
 
-    /** Each new leader also writes a stable configuration, so only one that follows a joint one is final. */
+    /**
+     * Whether the entries include a joint (or final) configuration. Each new leader also writes a stable configuration,
+     * so only a stable configuration that follows a joint configuration counts as final.
+     */
     private boolean hasConfiguration(List<ObservedRaftLog.Sent> entries, boolean joint) {
         for (ObservedRaftLog.Sent entry : entries) {
             Configuration configuration = entry.configuration();

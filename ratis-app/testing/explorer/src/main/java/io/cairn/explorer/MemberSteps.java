@@ -15,7 +15,10 @@ import java.util.function.BooleanSupplier;
 
 /** Changes the members as a careful operator would: never so that the peers that are present lose their majority. */
 record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations observations) {
-    /** A new learner is refused until it has reported its progress, which takes a heartbeat or two. */
+    /**
+     * The promotion of a new learner is refused until the learner has reported its progress, which takes a heartbeat or
+     * two.
+     */
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(3);
 
     void add(String name, boolean learner) throws IOException {
@@ -27,7 +30,7 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
         monitor.await(name + " joins", () -> hasJoined(peer) || !cluster.hasLiveMajority());
     }
 
-    /** Whether it serves, under an id that has taken the place of any earlier one. */
+    /** Whether the peer serves, under an id that has replaced any earlier id of that peer. */
     boolean hasJoined(ExploredPeer peer) {
         return peer.serves() && cluster.isStable() && cluster.member(peer).isPresent();
     }
@@ -49,7 +52,7 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
         change(new MemberChange.Replace(peer.id(), learner.id()));
     }
 
-    /** Either id may be 0, for nobody. */
+    /** Refuses the step unless a majority is live after the change. Either id may be 0, for no peer. */
     private void requireMajorityAfter(long leaving, long promoted) {
         monitor.await("the last membership change ends", () -> cluster.isStable() || !cluster.hasLiveMajority());
         Set<Long> voters = new HashSet<>(ExploredCluster.voters(cluster.members()));

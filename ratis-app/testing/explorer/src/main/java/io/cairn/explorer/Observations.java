@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 /** What one scenario has shown: the guarantees that were broken, and how often things happened. Thread-safe. */
 final class Observations {
-    /** One fault breaks a guarantee again with every message. The first few say it all. */
+    /** One fault breaks a guarantee again with every message. The first few violations are enough to diagnose it. */
     private static final int VIOLATIONS_MAX = 5;
 
     private final Set<String> violations = new LinkedHashSet<>();

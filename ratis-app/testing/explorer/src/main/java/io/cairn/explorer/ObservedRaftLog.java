@@ -16,22 +16,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one log that all peers must agree on, put together from their messages. It checks Raft's election safety, log matching,
- * leader completeness and state machine safety. Indices are Cairn's, which begin at 1. Thread-safe.
+ * The single Raft log that all peers must agree on, put together from their messages. It checks Raft's election safety,
+ * log matching, leader completeness and state machine safety. Indices are Cairn's, which begin at 1. Thread-safe.
  */
 final class ObservedRaftLog {
     /**
-     * @param content a hash
-     * @param configuration null unless it is a configuration entry
+     * @param content a hash of the entry
+     * @param configuration the entry's configuration; null unless the entry is a configuration entry
      */
     record Sent(EntryId entryId, int content, @Nullable Configuration configuration) {}
 
-    /** An AppendEntries request, which follows {@link EntryId#START} if it begins the log. */
+    /** An AppendEntries request. Its previous entry is {@link EntryId#START} if it begins the Raft log. */
     record Append(String leader, long term, EntryId previous, List<Sent> entries, long commit) {}
 
     private record Linked(EntryId previous, int content) {}
 
-    /** @param knownInTerm a term by which it was committed; leaders of earlier terms need not have it */
+    /** @param knownInTerm a term by which the entry was committed; leaders of earlier terms need not have it */
     private record Committed(long term, long knownInTerm) {}
 
     private final Observations observations;
@@ -73,7 +73,10 @@ final class ObservedRaftLog {
         }
     }
 
-    /** A commit index counts only once a follower has accepted it, because that of an early commit is just an offer. */
+    /**
+     * Records the entries that an accepted request commits. A commit index counts only once a follower has accepted it,
+     * because the index of an early commit is only an offer.
+     */
     synchronized void accepted(Append append) {
         List<Sent> sent = append.entries();
         EntryId at =
@@ -91,13 +94,13 @@ final class ObservedRaftLog {
         }
     }
 
-    /** Checks the log files of a stopped peer, including the entries that its snapshots cover. */
+    /** Checks the Raft log files of a stopped peer, including the entries that its snapshots cover. */
     synchronized void checkFiles(String peer, RaftLogContents files, long applied) {
         if (files.damage() != null) {
             observations.violation("logs differ: that of " + peer + " is unreadable: " + files.damage());
         }
         if (!isCommitted(new EntryId(files.term(applied), applied))) {
-            // It stopped during an install, or has purged all that it applied.
+            // The peer stopped during a snapshot install, or has purged all entries that it applied.
             return;
         }
         for (long index = files.first(); index <= applied; index++) {
@@ -116,7 +119,7 @@ final class ObservedRaftLog {
         }
     }
 
-    /** Checks that the configuration that Raft works with is not one that the peer's store has left behind. */
+    /** Checks that Raft does not use an older configuration than the peer's store has applied. */
     synchronized void checkConfiguration(String peer, Configuration raft, Configuration stored, long applied) {
         if (isSame(raft, stored)) {
             return;
@@ -155,7 +158,10 @@ final class ObservedRaftLog {
         return Set.copyOf(one).equals(Set.copyOf(other));
     }
 
-    /** A leader works with its next configuration before it has sent it to anyone. */
+    /**
+     * Whether {@code next} directly succeeds {@code before}. A leader uses its next configuration before it has sent it
+     * to anyone.
+     */
     private static boolean follows(Configuration next, Configuration before) {
         return next.isStable() != before.isStable()
                 && isSame(next.isStable() ? next.current() : next.previous(), before.current());

@@ -17,14 +17,20 @@ import java.util.stream.Stream;
 
 /** The data directory of a peer, and what may happen to it while the peer is down. */
 record PeerDisk(Path directory) {
-    /** As long as the magic number at the end of a table, which RocksDB checks when it opens one. */
+    /**
+     * The bytes that damage a table. They have the length of the magic number at the end of a table, which RocksDB
+     * checks when it opens the table.
+     */
     private static final byte[] GARBAGE = "damaged!".getBytes(StandardCharsets.US_ASCII);
 
     void wipe() {
         Directories.delete(directory);
     }
 
-    /** Damages the tables that the store shares with snapshots, so that those are no remedy. Returns whether there are any. */
+    /**
+     * Damages the tables that the store shares with snapshots, so that the peer cannot recover from its snapshots.
+     * Returns whether there are any such tables.
+     */
     boolean damage() throws IOException {
         boolean damaged = false;
         for (Path file : Directories.files(directory.resolve("store"))) {
@@ -38,7 +44,10 @@ record PeerDisk(Path directory) {
         return damaged;
     }
 
-    /** Whether the peer has repaired itself. Removes the evidence as an operator would, since it prevents the next repair. */
+    /**
+     * Whether the peer has repaired itself. Removes the evidence as an operator would, since the evidence prevents the
+     * next repair.
+     */
     boolean takeRepairEvidence() {
         RepairEvidence evidence = RepairEvidence.in(directory);
         boolean repaired = evidence.time().isPresent();

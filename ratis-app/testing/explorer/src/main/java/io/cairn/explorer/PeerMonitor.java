@@ -22,14 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after the peers whenever the scenario waits: keeps a read going on each, checks its state, and restarts it where
- * Cairn or an operator would. For the scenario's thread.
+ * Looks after the peers whenever the scenario waits: keeps a read in flight on each peer, checks the peer's state, and
+ * restarts the peer when Cairn or an operator would. Use only on the scenario's thread.
  */
 final class PeerMonitor {
-    /** Elections take less than a second. This allows for requests that time out after seven, on a busy machine. */
+    /**
+     * Elections take less than a second. This allows for requests that time out after seven seconds, on a busy machine.
+     */
     private static final Duration DEADLINE = Duration.ofSeconds(40);
 
-    /** Reads are what an idle cluster spends its CPU on. */
+    /** The minimum time between reads on a peer. Reads account for most of an idle cluster's CPU time. */
     private static final Duration READ_INTERVAL = Duration.ofMillis(200);
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
@@ -53,7 +55,10 @@ final class PeerMonitor {
         this.observations = observations;
     }
 
-    /** @param promise what must become true, which is a violation if it does not */
+    /**
+     * @param promise a description of the condition, which is reported as a violation if the condition is not met in
+     *     time
+     */
     void await(String promise, Callable<Boolean> condition) {
         try {
             Await.until(promise, DEADLINE, () -> {

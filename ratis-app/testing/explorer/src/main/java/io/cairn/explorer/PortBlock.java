@@ -5,7 +5,10 @@ import io.cairn.testkit.Ports;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The ports of one cluster. Scenarios that run one after the other share them, since the test kit never takes a port back. */
+/**
+ * The ports of one cluster. Scenarios that run one after the other share them, since the test kit never releases a
+ * port.
+ */
 final class PortBlock {
     /** Five founders and three joiners. */
     static final int PEERS_MAX = 8;
@@ -13,7 +16,7 @@ final class PortBlock {
     private final List<Integer> ports =
             Stream.generate(Ports::free).limit(2 * PEERS_MAX).toList();
 
-    /** Where the other peers reach this one: its proxy. */
+    /** The address of the peer's proxy, where the other peers reach it. */
     HostPort advertised(String peer) {
         return address(2 * position(peer));
     }

@@ -13,15 +13,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Stands between the peers: a proxy on each one's advertised address passes messages through {@link Links}. Thread-safe. */
+/**
+ * The network between the peers: a proxy on each peer's advertised address passes messages through {@link Links}.
+ * Thread-safe.
+ */
 final class ProxyNetwork implements AutoCloseable {
     /** Longer than any caller waits, so that only the caller's own timeout counts. */
     private static final Duration FORWARD_TIMEOUT = Duration.ofMinutes(3);
 
-    /** Shorter than Cairn's own, like the election timeout. */
+    /**
+     * Shorter than Cairn's own connect timeout, just as the explorer's election timeout is shorter than the default.
+     */
     private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(500);
 
-    /** The sender of the few calls by which a new directory finds its id. They are cut only at the receiver. */
+    /**
+     * The sender name for the few calls by which a peer with a new data directory finds its id. These calls are blocked
+     * only if the receiver is cut off.
+     */
     private static final String STRANGER = "stranger";
 
     private final PortBlock ports;
@@ -29,7 +37,7 @@ final class ProxyNetwork implements AutoCloseable {
     private final ObservedRaftLog observed;
     private final Map<Long, String> names = new ConcurrentHashMap<>();
     private final Map<String, PeerPort> proxies = new ConcurrentHashMap<>();
-    /** By sender, so that a receiver sees the connections of a crashed peer close. */
+    /** One transport per sender, so that a receiver sees the connections of a crashed peer close. */
     private final Map<String, PeerTransport> transports = new ConcurrentHashMap<>();
 
     ProxyNetwork(PortBlock ports, Links links, ObservedRaftLog observed) {
@@ -46,7 +54,7 @@ final class ProxyNetwork implements AutoCloseable {
                 new PeerPort(new InetSocketAddress(address.host(), address.port()), null, () -> new Inbound(peer)));
     }
 
-    /** From now on its address refuses connections, like that of a process that has ended. */
+    /** Makes the peer's address refuse connections, like that of a process that has ended. */
     void disconnect(String peer) {
         PeerPort proxy = proxies.remove(peer);
         if (proxy != null) {
@@ -58,7 +66,10 @@ final class ProxyNetwork implements AutoCloseable {
         }
     }
 
-    /** One connection to a proxy. Across a cut, a real one could not have been opened, but the proxy knows the sender too late. */
+    /**
+     * One connection to a proxy. A real connection could not be opened across a cut, but the proxy learns the sender
+     * only from a request, so it lets such requests time out.
+     */
     private final class Inbound implements PeerPort.Responder {
         private final String to;
         private boolean established;
@@ -85,7 +96,7 @@ final class ProxyNetwork implements AutoCloseable {
                 arrived -> transport.send(ports.listening(to).hostPort(), method, request, FORWARD_TIMEOUT);
         CompletableFuture<byte[]> response;
         if (method == RpcMethod.APPEND_ENTRIES || method == RpcMethod.HEARTBEAT) {
-            // The id tells a wiped peer from its predecessor.
+            // The id distinguishes a wiped peer from the earlier member with the same name.
             ObservedRaftLog.Append append = PeerMessages.append(from + "/" + Long.toHexString(sender), request);
             observed.sent(append);
             links.leads(from);

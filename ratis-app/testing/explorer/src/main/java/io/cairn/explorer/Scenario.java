@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Steps on a new cluster. As text, it is a line such as {@code voters 3} and then one step a line; {@code #} begins a comment.
+ * A sequence of steps to run on a new cluster. As text, it is a line such as {@code voters 3} and then one step per
+ * line; {@code #} begins a comment.
  *
- * @param voters the founders are n1, n2 and so on
+ * @param voters the number of founders, which are named n1, n2 and so on
  */
 record Scenario(String name, int voters, List<Step> steps) {
     private static final String VOTERS = "voters ";
@@ -35,7 +36,7 @@ record Scenario(String name, int voters, List<Step> steps) {
                 name, voters, lines.stream().skip(1).map(Step::parse).toList());
     }
 
-    /** @param comments by the position of a step */
+    /** @param comments the comments to append to steps, by step index */
     String text(Map<Integer, String> comments) {
         StringBuilder text = new StringBuilder("# " + name + "\n" + VOTERS + voters + "\n");
         for (int i = 0; i < steps.size(); i++) {

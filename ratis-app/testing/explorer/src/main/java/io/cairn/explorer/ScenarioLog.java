@@ -10,13 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the peers of one scenario log. A thread belongs to the scenario and peer that created it, so the few threads that all
- * peers of a JVM share write to the log of whoever needed them first. Thread-safe.
+ * The logging output of the peers of one scenario. A thread belongs to the scenario and peer that created it, so the
+ * few threads that all peers of a JVM share write to the output of the scenario and peer that needed them first.
+ * Thread-safe.
  */
 final class ScenarioLog {
     static final String EXPLORER = "--";
 
-    /** Far more than a scenario logs. It bounds the log that shared threads go on writing to. */
+    /** Far more than a scenario logs. It bounds the output that shared threads go on writing to. */
     private static final int CHARACTERS_MAX = 4 << 20;
 
     private record Speaker(ScenarioLog log, String name) {}
@@ -47,7 +48,7 @@ final class ScenarioLog {
 
     private ScenarioLog() {}
 
-    /** Begins a log for this thread and those that it creates. */
+    /** Starts collecting the logging output of this thread and of the threads that it creates. */
     static ScenarioLog begin() {
         ScenarioLog log = new ScenarioLog();
         SPEAKER.set(new Speaker(log, EXPLORER));

@@ -14,15 +14,17 @@ import org.slf4j.LoggerFactory;
  * A scenario that has run.
  *
  * @param text the scenario, with refusals and violations as comments
- * @param log the log of all its peers
+ * @param log the logging output of all the scenario's peers
  */
 record ScenarioRun(Scenario scenario, Observations observations, String text, String log) {
     private static final Logger LOG = LoggerFactory.getLogger(ScenarioRun.class);
 
-    /** An fsync costs nothing there, and the explorer simulates no power loss. */
+    /** A file system in memory. An fsync costs nothing there, and the explorer simulates no power loss. */
     private static final Path MEMORY = Path.of("/dev/shm");
 
-    /** Memory for the preallocated logs of a few clusters, which a container's default of 64 MiB is not. */
+    /**
+     * Enough memory for the preallocated Raft logs of a few clusters. A container's default of 64 MiB is too little.
+     */
     private static final long MEMORY_BYTES_MIN = 2L << 30;
 
     /** Runs the scenario on a new cluster. Blocks. */

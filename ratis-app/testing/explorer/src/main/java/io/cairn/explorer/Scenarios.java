@@ -24,7 +24,7 @@ final class Scenarios {
             .toList();
     private static final List<Part> EITHER =
             Stream.concat(ABSENCES.stream(), INCIDENTS.stream()).toList();
-    /** Of two absent peers, one just falls behind. The other has to catch it up later. */
+    /** The first of two absent peers only falls behind. The other peer has to bring it up to date later. */
     private static final List<Part> LAGGARD = List.of(ABSENCES.get(Absence.CUT_LATE.ordinal()));
 
     private static final List<Part> PURGE = List.of(INCIDENTS.get(Incident.PURGE.ordinal()));
@@ -38,14 +38,18 @@ final class Scenarios {
                 .toList();
     }
 
-    /** A learner that has only just left can be promoted if it has nine tenths of the log, so the log must be long enough. */
+    /**
+     * A learner that has only just left can be promoted if it has nine tenths of the Raft log, so this writes enough
+     * entries before it picks a learner.
+     */
     private static String learnerInSync(Draft draft) {
         return draft.step(Verb.WRITE).learner();
     }
 
     /**
-     * All pairs, and the triples around an absent peer, as far as the cluster keeps the majority that they need. Each triple
-     * also comes with a purge at its end, so that the peer returns to a snapshot instead of the log.
+     * Returns the scenarios for all pairs of parts, and for the triples that begin with an absence, provided that the
+     * cluster keeps the majority that they need. Triples with incidents also come with a purge at the end, so that the
+     * absent peer catches up from a snapshot instead of the Raft log.
      */
     static List<Scenario> enumerated() {
         return Stream.of(
@@ -78,7 +82,7 @@ final class Scenarios {
         return Stream.concat(begun.stream(), Stream.of(next)).toList();
     }
 
-    /** A longer scenario, in which any peer may be the one that something happens to. */
+    /** Generates a longer, random scenario, in which any peer may be affected. */
     static Scenario drawn(long seed) {
         Random random = new Random(new SplittableRandom(seed).nextLong());
         List<List<Part>> kinds = List.of(absences("", Draft::presentMember), INCIDENTS, INCIDENTS, PURGE, RETURN);

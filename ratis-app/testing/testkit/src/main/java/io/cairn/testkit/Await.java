@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  * keep holding. Every wait has a deadline that is generous enough for a loaded machine. Thread-safe.
  */
 public final class Await {
-    /** For anything that takes a second or two on an idle machine; a shorter timeout would prove nothing. */
+    /**
+     * The timeout for anything that takes a second or two on an idle machine; a shorter timeout would prove nothing.
+     */
     public static final Duration LONG = Duration.ofMinutes(3);
 
     /** Polls begin a millisecond apart, for unit tests, and slow down to this, for tests that query servers. */

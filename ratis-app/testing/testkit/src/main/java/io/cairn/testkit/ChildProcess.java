@@ -21,7 +21,7 @@ public final class ChildProcess implements AutoCloseable {
     private volatile @Nullable Process process;
     private volatile boolean paused;
 
-    /** @param name used in failure messages */
+    /** @param name the process's name in failure messages */
     public ChildProcess(String name) {
         this.name = name;
     }
@@ -78,7 +78,7 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** SIGTERM; returns at once. */
+    /** Sends SIGTERM and returns at once. */
     public void terminate() {
         Process now = process;
         if (now != null) {
@@ -86,13 +86,13 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** SIGSTOP. */
+    /** Sends SIGSTOP. */
     public void pause() {
         Shell.run("kill -STOP " + pid());
         paused = true;
     }
 
-    /** SIGCONT. */
+    /** Sends SIGCONT if the process is paused. */
     public void resume() {
         if (paused && alive()) {
             Shell.run("kill -CONT " + pid());
@@ -118,7 +118,7 @@ public final class ChildProcess implements AutoCloseable {
     /**
      * Waits for the process to end by itself.
      *
-     * @throws AssertionError when it is still running after that time
+     * @throws AssertionError if the process is still running after the timeout
      */
     public int exitCode(Duration timeout) {
         if (!exited(timeout)) {

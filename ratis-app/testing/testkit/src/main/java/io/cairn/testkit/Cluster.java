@@ -17,16 +17,16 @@ public final class Cluster implements AutoCloseable {
     private final List<PeerProcess> peers = new ArrayList<>();
 
     /**
-     * Peers on loopback; not started yet.
+     * Creates peers on loopback without starting them.
      *
-     * @param directory for their data and logs
-     * @param flags for every peer
+     * @param directory the directory for the peers' data and log files
+     * @param flags the flags for every peer
      */
     public Cluster(Path directory, int size, String... flags) {
         this(directory, Stream.generate(ServerAddress::onLoopback).limit(size).toList(), flags);
     }
 
-    /** Peers at the given addresses; not started yet. */
+    /** Creates peers at the given addresses without starting them. */
     public Cluster(Path directory, List<ServerAddress> addresses, String... flags) {
         for (ServerAddress address : addresses) {
             peers.add(new PeerProcess("n" + (peers.size() + 1), directory, address));
@@ -63,7 +63,7 @@ public final class Cluster implements AutoCloseable {
         return List.copyOf(peers);
     }
 
-    /** @param number from 1, as in its name */
+    /** @param number the peer's number, starting at 1 as in its name */
     public PeerProcess peer(int number) {
         return peers.get(number - 1);
     }
@@ -100,7 +100,7 @@ public final class Cluster implements AutoCloseable {
                     leader = peer;
                 }
             } catch (StatusRuntimeException unreachable) {
-                // Not a leader that clients could use.
+                // An unreachable peer is not a leader that clients could use.
             }
         }
         return leader;
@@ -128,7 +128,7 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    /** The tail of every peer's log. */
+    /** The tail of every peer's log file. */
     public String tails() {
         return peers.stream().map(PeerProcess::tail).collect(Collectors.joining("\n"));
     }

@@ -9,14 +9,14 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Creates a test's clusters, kills their processes afterwards, and prints the peers' logs on failure. In a static
+ * Creates a test's clusters, kills their processes afterwards, and prints the peers' log files on failure. In a static
  * field, clusters created before the first test are shared by all tests and closed after the last.
  */
 public final class Clusters implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     private final List<Cluster> created = new ArrayList<>();
     private int sharedCount;
 
-    /** Peers on loopback; not started yet. */
+    /** Creates a cluster on loopback without starting its peers. */
     public Cluster of(int size, Path directory, String... flags) {
         return register(new Cluster(directory, size, flags));
     }

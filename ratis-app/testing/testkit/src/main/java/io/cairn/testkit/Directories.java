@@ -55,7 +55,7 @@ public final class Directories {
         });
     }
 
-    /** The directory and everything in it, as far as group or others have any permission on them. */
+    /** Lists the paths in the directory, including itself, on which group or others have any permission. */
     public static List<Path> openToOthers(Path directory) throws IOException {
         List<Path> open = new ArrayList<>();
         try (Stream<Path> all = Files.walk(directory)) {

@@ -48,13 +48,19 @@ public final class EtcdClient implements AutoCloseable {
                 .build();
     }
 
-    /** For stubs of rarely used services. Resets the backoff, so it reconnects to a restarted peer immediately. */
+    /**
+     * The channel, for stubs of rarely used services. Resets the backoff, so that the channel reconnects to a restarted
+     * peer immediately.
+     */
     public Channel channel() {
         channel.resetConnectBackoff();
         return channel;
     }
 
-    /** Needed because calls fail fast after a failed connection attempt, such as one before the port was open. */
+    /**
+     * Waits for a connection. This is needed because calls fail fast after a failed connection attempt, such as one
+     * before the port was open.
+     */
     public void awaitConnected() {
         Await.until("the client is connected", () -> {
             channel.resetConnectBackoff();
@@ -90,7 +96,7 @@ public final class EtcdClient implements AutoCloseable {
         return kv().range(range("any", false)).getHeader().getRevision();
     }
 
-    /** Linearizable. Null when there is no such key. */
+    /** Reads a key linearizably; returns null if there is no such key. */
     public @Nullable KeyValue get(String key) {
         return only(kv().range(range(key, false)));
     }
@@ -146,7 +152,7 @@ public final class EtcdClient implements AutoCloseable {
         return maintenance().alarm(AlarmRequest.getDefaultInstance()).getAlarmsList();
     }
 
-    /** Linearizable. */
+    /** Lists the members with a linearizable read. */
     public List<Member> members() {
         return cluster()
                 .memberList(MemberListRequest.newBuilder().setLinearizable(true).build())

@@ -28,7 +28,7 @@ public final class Etcdctl {
     private final Path directory;
 
     /**
-     * @param endpoints comma-separated
+     * @param endpoints the endpoints, separated by commas
      * @param directory a dedicated directory for input and output files
      */
     public Etcdctl(String endpoints, Path directory) {

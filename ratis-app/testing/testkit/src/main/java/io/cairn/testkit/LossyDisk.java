@@ -67,7 +67,7 @@ public final class LossyDisk implements AutoCloseable {
         Shell.run("sync -f '" + directory + "'");
     }
 
-    /** Cuts its power, as {@link #cut(Collection)}. */
+    /** Cuts power to this disk; see {@link #cut(Collection)}. */
     public void cut() {
         cut(List.of(this));
     }
@@ -124,7 +124,7 @@ public final class LossyDisk implements AutoCloseable {
 
     /**
      * Checks and remounts the disk as on a reboot; the peer must be stopped. Mounts a copy of the image, because other
-     * peers' processes may still hold the old one, which would remain in its state after the cut.
+     * peers' processes may still hold the old image, which would remain in its state after the cut.
      */
     public synchronized void powerOn() {
         if (closed) {
@@ -134,7 +134,7 @@ public final class LossyDisk implements AutoCloseable {
         mounted = false;
         String copy = "'" + image + ".copy'";
         Shell.run("cp --sparse=always '" + image + "' " + copy + " && mv " + copy + " '" + image + "'");
-        // Exit code 1: errors were found and fixed.
+        // Exit code 1 means that errors were found and fixed.
         Shell.run("e2fsck -p '" + image + "' || test $? = 1");
         mount();
         if (!full) {

@@ -9,7 +9,7 @@ public sealed interface Network extends AutoCloseable permits Loopback, NetworkN
     enum Capability {
         /** Disconnecting one peer completely. */
         UNPLUG,
-        /** Silence, resets and loss between two peers, in one direction or both. */
+        /** Dropped packets, TCP resets and random packet loss between two peers, in one direction or both. */
         FILTER,
         /** Limited bandwidth. */
         SLOW,
@@ -24,7 +24,7 @@ public sealed interface Network extends AutoCloseable permits Loopback, NetworkN
     /** Allocates an address for one more peer. */
     ServerAddress allocateAddress();
 
-    /** Heals everything. */
+    /** Heals the injected faults. */
     void heal();
 
     @Override

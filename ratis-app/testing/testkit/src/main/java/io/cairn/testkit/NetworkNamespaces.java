@@ -19,7 +19,7 @@ public final class NetworkNamespaces implements Network {
     private static final int RANGES = 250;
     private static final int OUTSIDE = 254;
 
-    /** Added to a peer's number, gives the last part of its {@link #standIn}. */
+    /** The offset added to a peer's number to get the last octet of its {@link #standIn} address. */
     private static final int STAND_INS = 100;
 
     /** The default ports of a peer. */
@@ -156,8 +156,9 @@ public final class NetworkNamespaces implements Network {
     }
 
     /**
-     * Redirects connections from one peer to another to this port of the other's {@link #standIn}, and resets direct
-     * ones, so the opposite direction must be redirected too. Lasts until {@link #removeRedirections}, not {@link #heal}.
+     * Redirects connections from peer {@code from} to peer {@code to} to the given port on the {@link #standIn} address
+     * of {@code to}. Direct connections between the two peers are reset, so the opposite direction must be redirected
+     * too. Lasts until {@link #removeRedirections}, not {@link #heal}.
      */
     public void redirect(int from, int to, int port) {
         Shell.run(redirection(from, to, port));

@@ -17,13 +17,16 @@ import java.util.stream.Stream;
 
 /**
  * The JVM that peers run in. Tests start hundreds of peers, so two things are prepared once: a class archive, which
- * halves startup CPU time, and RocksDB's native library. The archive is recorded in a short run of a two-peer cluster,
- * because every startup involves peer-to-peer traffic.
+ * halves startup CPU time, and RocksDB's native library. The class archive is recorded in a short run of a two-peer
+ * cluster, because every startup involves peer-to-peer traffic.
  */
 public final class PeerJvm {
     private static final Path TARGET = Path.of("target").toAbsolutePath();
 
-    /** Peers live for seconds: a small heap, no optimizing compiler, and no collection for class metadata. */
+    /**
+     * Peers live for seconds: a small heap, no optimizing compiler, and no garbage collection triggered by class
+     * metadata.
+     */
     private static final List<String> JVM_FLAGS =
             List.of("-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=96m");
 
@@ -38,7 +41,7 @@ public final class PeerJvm {
             .filter(entry -> !entry.endsWith("test-classes") && !entry.endsWith("-tests.jar"))
             .collect(Collectors.joining(File.pathSeparator));
 
-    /** From Java 25 on, the archive also holds method profiles and uses different flags. */
+    /** From Java 25 on, the class archive also holds method profiles and uses different flags. */
     private static final boolean AOT_CACHE = Runtime.version().feature() >= 25;
 
     private static final String SAVE = AOT_CACHE ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=";
@@ -61,7 +64,7 @@ public final class PeerJvm {
                 .toList();
     }
 
-    /** Flags that enable the archive; empty if there is no archive. */
+    /** Flags that enable the class archive; empty if there is none. */
     static List<String> archived() {
         return ARCHIVE;
     }
@@ -76,7 +79,10 @@ public final class PeerJvm {
         return List.copyOf(command);
     }
 
-    /** Unpacks RocksDB's native library into a directory, as in the distribution, so that each start need not. */
+    /**
+     * Unpacks RocksDB's native library into a directory, as in the distribution, so that peers need not unpack it at
+     * each start.
+     */
     private static Path unpacked() {
         String arch = System.getProperty("os.arch").equals("amd64") ? "64" : "-" + System.getProperty("os.arch");
         String name = "librocksdbjni-linux" + arch + ".so";
@@ -93,7 +99,7 @@ public final class PeerJvm {
                 }
             }
         }
-        // Deleted in the opposite order.
+        // The JVM deletes these in reverse order, so the file goes before its directory.
         directory.toFile().deleteOnExit();
         file.toFile().deleteOnExit();
         return directory;
@@ -107,7 +113,7 @@ public final class PeerJvm {
         Path file = TARGET.resolve("peer-classes.archive");
         Path stamp = TARGET.resolve("peer-classes.inputs");
         try (FileChannel lock = FileChannel.open(TARGET.resolve("peer-classes.lock"), CREATE, WRITE)) {
-            // The first build fork creates the archive for all. Timeouts bound how long it holds the lock.
+            // The first build fork creates the class archive for all forks. Timeouts bound how long it holds the lock.
             lock.lock();
             if (!Files.exists(stamp) || !Files.readString(stamp).equals(archiveInputs())) {
                 Files.deleteIfExists(stamp);
@@ -121,13 +127,13 @@ public final class PeerJvm {
             System.out.println("PeerJvm: not archived: " + e);
             return List.of();
         }
-        // Java 25 would warn on stderr of a mismatch between its archive and the native access flag for RocksDB.
+        // Java 25 would warn on stderr of a mismatch between its class archive and the native access flag for RocksDB.
         return Files.exists(file)
                 ? List.of("-Xlog:disable", "-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0", USE + file)
                 : List.of();
     }
 
-    /** An archive fits only the JVM and the jars that it was made with. */
+    /** Describes the JVM and the jars, because a class archive works only with those it was created with. */
     private static String archiveInputs() {
         return Stream.of(PATH.split(File.pathSeparator))
                 .map(jar -> jar + " " + new File(jar).lastModified())

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * and restarted on the same addresses. One thread controls it; any thread may query it.
  */
 public final class PeerProcess implements AutoCloseable {
-    /** A paused peer accepts the connection but never responds. */
+    /** The timeout for a status request, needed because a paused peer accepts the connection but never responds. */
     private static final int STATUS_MILLIS = 3000;
 
     private static final int TAIL_LINES = 60;
@@ -45,7 +45,7 @@ public final class PeerProcess implements AutoCloseable {
     private List<String> jvm = List.of();
     private boolean unprivileged;
 
-    /** @param directory holds the data directory and the logs of this peer */
+    /** @param directory the parent of this peer's data directory and log files */
     public PeerProcess(String name, Path directory, ServerAddress address) {
         this.name = name;
         this.directory = directory;
@@ -58,7 +58,7 @@ public final class PeerProcess implements AutoCloseable {
         return name;
     }
 
-    /** Its data directory. */
+    /** The peer's data directory. */
     public Path data() {
         return directory.resolve(name);
     }
@@ -77,7 +77,7 @@ public final class PeerProcess implements AutoCloseable {
         return peerUrl();
     }
 
-    /** Used from the next start on. */
+    /** Sets the peer's flags, effective from the next start. */
     public void flags(List<String> next) {
         flags = List.copyOf(next);
     }
@@ -86,7 +86,7 @@ public final class PeerProcess implements AutoCloseable {
         return flags;
     }
 
-    /** Further flags of its JVM, used from the next start on. */
+    /** Sets additional JVM flags, effective from the next start. */
     public void jvm(String... next) {
         jvm = List.of(next);
     }
@@ -104,7 +104,7 @@ public final class PeerProcess implements AutoCloseable {
     /**
      * Starts the process and returns at once.
      *
-     * @param changed flags that are different this time
+     * @param changed flags that add to or override the peer's flags for this start only
      */
     public void start(String... changed) {
         start(PeerJvm.archived(), changed);
@@ -148,7 +148,7 @@ public final class PeerProcess implements AutoCloseable {
         return text(stderr());
     }
 
-    /** The log of all runs so far. */
+    /** The contents of the peer's log file, from all runs so far. */
     public String logged() {
         return text(log());
     }
@@ -170,7 +170,10 @@ public final class PeerProcess implements AutoCloseable {
         return client;
     }
 
-    /** Works even while the client port is closed, but fails like a gRPC call on that port. */
+    /**
+     * Fetches the peer's status over HTTP, which works even while the client port is closed. If the peer is
+     * unreachable, fails with UNAVAILABLE like a gRPC call.
+     */
     public PeerStatusResponse status() {
         PeerStatusResponse.Builder status = PeerStatusResponse.newBuilder();
         try {
@@ -186,22 +189,22 @@ public final class PeerProcess implements AutoCloseable {
         return status.build();
     }
 
-    /** SIGKILL; returns when the process is gone. */
+    /** Sends SIGKILL and waits for the process to exit. */
     public void kill() {
         process.kill();
     }
 
-    /** SIGTERM. */
+    /** Sends SIGTERM. */
     public void terminate() {
         process.terminate();
     }
 
-    /** SIGSTOP. */
+    /** Sends SIGSTOP. */
     public void pause() {
         process.pause();
     }
 
-    /** SIGCONT. */
+    /** Sends SIGCONT if the peer is paused. */
     public void resume() {
         process.resume();
     }
@@ -212,7 +215,7 @@ public final class PeerProcess implements AutoCloseable {
         return Shell.tryRun("'" + jcmd + "' " + process.pid() + " Thread.print").output();
     }
 
-    /** Waits for the process to end by itself; fails when it is still running after that time. */
+    /** Waits for the process to end by itself; fails if it is still running after the timeout. */
     public int exitCode(Duration timeout) {
         return process.exitCode(timeout);
     }
@@ -254,7 +257,7 @@ public final class PeerProcess implements AutoCloseable {
         Directories.delete(data());
     }
 
-    /** The tail of the log, for diagnosing failures. */
+    /** The tail of the peer's log file, for diagnosing failures. */
     public String tail() {
         List<String> lines = logged().lines().toList();
         String log = String.join("\n", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));

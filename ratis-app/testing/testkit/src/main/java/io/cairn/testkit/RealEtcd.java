@@ -17,7 +17,10 @@ public final class RealEtcd implements AutoCloseable {
     /** The system property that names the directory of etcd and etcdctl; tests that need them are skipped without it. */
     public static final String BIN = "cairn.etcd.bin";
 
-    /** The system property that names the directory of scripts/dev/test/older-etcd.sh. Only the long tier sets it. */
+    /**
+     * The system property that names the directory of the older etcd releases from scripts/dev/test/older-etcd.sh. Only
+     * the long tier sets it.
+     */
     private static final String OLDER = "cairn.etcd.older";
 
     private static final int TAIL_CHARS = 6000;
@@ -82,7 +85,7 @@ public final class RealEtcd implements AutoCloseable {
         return address;
     }
 
-    /** The tail of its output, for diagnosing failures. */
+    /** The tail of etcd's output, for diagnosing failures. */
     public String tail() {
         try {
             String all = Files.readString(output);
@@ -92,7 +95,7 @@ public final class RealEtcd implements AutoCloseable {
         }
     }
 
-    /** Stops it cleanly, whereas {@link #close} kills it. */
+    /** Stops etcd cleanly, whereas {@link #close} kills it. */
     public void stop() {
         process.terminate();
         process.exitCode(Await.LONG);

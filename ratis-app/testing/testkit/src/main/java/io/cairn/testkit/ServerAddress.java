@@ -7,9 +7,9 @@ import java.util.List;
  *
  * @param prefix command prefix that runs the peer in its own network; empty for this process's network
  * @param host the listen address
- * @param clientPort for the etcd API
- * @param peerPort for the other peers
- * @param httpPort for health, status and metrics, always without TLS
+ * @param clientPort the port for the etcd API
+ * @param peerPort the port for the other peers
+ * @param httpPort the port for health, status and metrics, always without TLS
  * @param secure whether clients and peers use TLS
  */
 public record ServerAddress(
@@ -18,7 +18,7 @@ public record ServerAddress(
         prefix = List.copyOf(prefix);
     }
 
-    /** Without TLS. */
+    /** Creates an address without TLS. */
     ServerAddress(List<String> prefix, String host, int clientPort, int peerPort, int httpPort) {
         this(prefix, host, clientPort, peerPort, httpPort, false);
     }
@@ -32,7 +32,7 @@ public record ServerAddress(
         return new ServerAddress(prefix, host, clientPort, other, httpPort, secure);
     }
 
-    /** The same with TLS. */
+    /** Returns a copy of this address that uses TLS. */
     public ServerAddress secured() {
         return new ServerAddress(prefix, host, clientPort, peerPort, httpPort, true);
     }
@@ -53,7 +53,7 @@ public record ServerAddress(
         return (tls ? "https://" : "http://") + host + ":" + port;
     }
 
-    /** The flags that have a peer listen here. */
+    /** The flags that make a peer listen on this address. */
     public List<String> flags() {
         return List.of(
                 "--listen-client-urls=" + clientUrl(),

@@ -21,7 +21,7 @@ public final class Shell {
         }
     }
 
-    /** @throws IllegalStateException when it takes longer than 90 s */
+    /** @throws IllegalStateException if the command takes longer than 90 s */
     public static Result tryRun(String command) {
         try {
             // Use a file, because a pipe would have to be drained while waiting.
@@ -49,7 +49,7 @@ public final class Shell {
         }
     }
 
-    /** @throws IllegalStateException when it fails */
+    /** @throws IllegalStateException if the command fails */
     public static void run(String command) {
         Result result = tryRun(command);
         if (!result.succeeded()) {

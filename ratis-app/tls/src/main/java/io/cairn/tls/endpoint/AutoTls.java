@@ -71,7 +71,10 @@ public final class AutoTls {
         }
     }
 
-    /** Replaces the file atomically. One that a power loss undoes is checked at the next start. */
+    /**
+     * Replaces the file atomically. If a power loss undoes the replacement, the files are checked again at the next
+     * start.
+     */
     private static void write(Path file, String text, String permissions) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(next);

@@ -26,7 +26,7 @@ public final class CommonName {
     static String of(X509Certificate certificate) {
         String last = "";
         try {
-            // Iterates in certificate order, which differs from the order in the string.
+            // The loop runs in certificate order, which differs from the order in the string.
             for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
                 Attribute name = part.toAttributes().get("CN");
                 last = name == null ? last : String.valueOf(name.get(name.size() - 1));

@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A port's identity and trust material, as loaded from its files at one moment.
  *
- * @param chain begins with the port's own certificate
- * @param revocations null if none are known
+ * @param chain the certificate chain, which begins with the port's own certificate
+ * @param revocations the revocation lists; null if none are known
  */
 record Credentials(
         List<X509Certificate> chain,
         X509ExtendedKeyManager keys,
         X509ExtendedTrustManager trust,
         @Nullable Revocations revocations) {
-    /** For a key store that is never persisted. */
+    /** The password of a key store that is never persisted. */
     private static final char[] PASSWORD = "memory".toCharArray();
 
     /**

@@ -12,11 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks connections with a handshake in progress. At the limit the oldest is closed, so that stalled handshakes cannot
- * lock out other clients. Thread-safe.
+ * Tracks connections with a handshake in progress. At the limit the oldest connection is closed, so that stalled
+ * handshakes cannot lock out other clients. Thread-safe.
  */
 public final class Handshakes {
-    /** Each holds some tens of kilobytes. A handshake takes milliseconds, so that all clients of a cluster fit at once. */
+    /**
+     * The maximum number of handshakes in progress, each of which holds tens of kilobytes. A handshake takes
+     * milliseconds, so this is enough for all clients of a cluster to connect at once.
+     */
     static final int MAX = 1000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Handshakes.class);
@@ -55,7 +58,7 @@ public final class Handshakes {
     /** Logs the rejected client and the reason, with a rate limit. */
     public void rejected(Channel connection, Throwable cause) {
         if (cause instanceof ClosedChannelException) {
-            // Typical of probes, which only check that the port is open.
+            // This is typical of probes, which only check that the port is open.
             return;
         }
         throttle.log(
@@ -65,7 +68,7 @@ public final class Handshakes {
     }
 
     private static String reason(Throwable cause) {
-        // That exception's message dumps all received bytes.
+        // The message of a NotSslRecordException dumps all received bytes.
         return cause instanceof NotSslRecordException ? "the client does not speak TLS" : String.valueOf(cause);
     }
 }

@@ -22,10 +22,13 @@ public final class LiveCredentials implements AutoCloseable {
     /** Polling reads only a few kilobytes, and certificates are renewed hours before expiry, not seconds. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
-    /** Tools renew certificates earlier than this, so an operator should investigate. */
+    /** Tools renew certificates earlier than this before expiry, so after that point an operator should investigate. */
     private static final Duration DUE_BEFORE_EXPIRY = Duration.ofDays(14);
 
-    /** Tools renew a short-lived certificate when a half or a third of its lifetime is left, so a quarter means that they failed. */
+    /**
+     * Tools renew a short-lived certificate when a half or a third of its lifetime is left, so renewal has failed if
+     * only a quarter is left.
+     */
     private static final int DUE_FRACTION = 4;
 
     private static final Duration WARN_INTERVAL = Duration.ofDays(1);
@@ -66,12 +69,15 @@ public final class LiveCredentials implements AutoCloseable {
         return current;
     }
 
-    /** Sets the action to run after every reload, replacing any earlier one. It gets the old credentials, and must not block. */
+    /**
+     * Sets the action to run after every reload, replacing any earlier one. The action receives the old credentials,
+     * and must not block.
+     */
     void onChange(Consumer<Credentials> action) {
         changed = action;
     }
 
-    /** Whether the common name of a client's certificate is its user. */
+    /** Whether the common name of a client's certificate is the client's user name. */
     public boolean clientCertAuth() {
         return files.clientCertAuth();
     }

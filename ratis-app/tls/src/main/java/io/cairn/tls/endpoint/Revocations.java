@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Rejects certificates revoked by the CRLs in a file (RFC 5280, section 5).
  *
  * <p>A list can only deny, so it applies even if no trusted CA has signed it. Its issuer may be an intermediate CA, or
- * one that was just removed from the trusted CAs, which must not fail because of its list.
+ * a CA that was just removed from the trusted CAs; that removal must not fail because of the CA's list.
  *
  * @param verified whether a trusted CA has signed at least one list in the file
  */
@@ -33,7 +33,8 @@ record Revocations(List<X509CRL> lists, boolean verified) implements StricterTru
      * Parses CRLs in PEM or DER.
      *
      * @param authorities the trusted CAs
-     * @param before the lists in force so far, if any; an unverified file does not lift those of trusted CAs
+     * @param before the lists in force so far, if any; an unverified file does not cancel earlier lists that trusted
+     *     CAs have signed
      * @throws IOException with a human-readable reason
      */
     static Revocations read(byte[] bytes, Collection<X509Certificate> authorities, @Nullable Revocations before)
@@ -80,7 +81,7 @@ record Revocations(List<X509CRL> lists, boolean verified) implements StricterTru
     public void check(X509Certificate[] chain) throws CertificateException {
         for (X509Certificate certificate : chain) {
             for (X509CRL list : lists) {
-                // Also matches the issuer, since other CAs use the same serial numbers.
+                // The lookup also matches the issuer, since other CAs use the same serial numbers.
                 if (list.getRevokedCertificate(certificate) != null) {
                     throw new CertificateException(
                             "certificate " + certificate.getSerialNumber().toString(16) + " of "

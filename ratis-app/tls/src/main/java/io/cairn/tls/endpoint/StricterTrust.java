@@ -52,7 +52,7 @@ final class StricterTrust extends X509ExtendedTrustManager {
             throws CertificateException {
         String host = engine.getPeerHost();
         if (host != null && host.contains("_")) {
-            // The JDK finds no certificate valid for such a name, whereas etcd does.
+            // The JDK finds no certificate valid for a name with an underscore, whereas etcd does.
             authorities.checkServerTrusted(chain, authType);
             requireHost(chain, host);
         } else {

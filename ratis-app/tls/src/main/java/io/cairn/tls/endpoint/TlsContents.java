@@ -45,7 +45,7 @@ record TlsContents(
         T read(byte[] bytes) throws IOException;
     }
 
-    /** One file. */
+    /** The path and the bytes of one file. */
     record Content(Path path, Bytes bytes) {
         static Content of(Path path) throws IOException {
             try {
@@ -71,7 +71,7 @@ record TlsContents(
             }
         }
 
-        /** Without the bytes, which may be a key. */
+        /** Omits the bytes, which may be a key. */
         @Override
         public String toString() {
             return path.toString();

@@ -38,12 +38,12 @@ import org.slf4j.LoggerFactory;
 
 /** TLS for the connections of one port, and for those that a peer opens to other peers. Thread-safe. */
 public final class TlsEndpoint {
-    /** Same as etcd. */
+    /** The same handshake timeout as in etcd. */
     private static final long HANDSHAKE_SECONDS = 10;
 
     /**
-     * Order matters: a client that offers both, like curl, wants JSON, which is served over HTTP/1 only. gRPC clients
-     * offer only HTTP/2.
+     * The ALPN protocols. Their order matters: a client that offers both, like curl, wants JSON, which is served over
+     * HTTP/1 only. gRPC clients offer only HTTP/2.
      */
     private static final ApplicationProtocolConfig APPLICATIONS = new ApplicationProtocolConfig(
             Protocol.ALPN,
@@ -57,7 +57,7 @@ public final class TlsEndpoint {
 
     private static final int P_384_BITS = 384;
 
-    /** The TLS 1.2 suites that BoringSSL is sure to support. Given others, it would silently offer none. */
+    /** The TLS 1.2 suites that BoringSSL is sure to support. Given other suites, it would silently offer none. */
     private static final Pattern BORINGSSL_SUITE = Pattern.compile("TLS_ECDHE_.*_(GCM|POLY1305)_.*");
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsEndpoint.class);
@@ -76,7 +76,10 @@ public final class TlsEndpoint {
     /** The other side of an open connection. */
     private record Remote(X509Certificate[] chain, boolean isServer) {}
 
-    /** A resumed session presents no certificate and would readmit a peer whose own has expired; 1 s is the minimum. */
+    /**
+     * Creates an endpoint for peer connections, whose sessions can be resumed for only 1 s, the minimum. A resumed
+     * session presents no certificate, so it would readmit a peer whose certificate has expired.
+     */
     public static TlsEndpoint forPeers(LiveCredentials credentials, TlsProtocols protocols) {
         return new TlsEndpoint(credentials, protocols, 1);
     }
@@ -93,7 +96,7 @@ public final class TlsEndpoint {
         credentials.onChange(this::closeUntrusted);
     }
 
-    /** Whether the common name of a client's certificate is its user. */
+    /** Whether the common name of a client's certificate is the client's user name. */
     public boolean clientCertAuth() {
         return credentials.clientCertAuth();
     }
@@ -123,7 +126,9 @@ public final class TlsEndpoint {
         connection.pipeline().addFirst(handler);
     }
 
-    /** Records the other side's certificate chain, so that its connection is closed once that is no longer trusted. */
+    /**
+     * Records the other side's certificate chain, so that its connection is closed once the chain is no longer trusted.
+     */
     public void connected(Channel connection, SSLEngine engine) {
         Remote remote;
         try {
@@ -137,7 +142,10 @@ public final class TlsEndpoint {
         closeIfUntrusted(connection, remote, true);
     }
 
-    /** Validates chains anew only if a CA was removed: a routine renewal must not end connections that have outlived their certificate. */
+    /**
+     * Closes connections that are no longer trusted. Revalidates chains only if a CA was removed: a routine renewal
+     * must not end connections that have outlived their certificate.
+     */
     private void closeUntrusted(Credentials before) {
         boolean removed = !List.of(credentials.current().trust().getAcceptedIssuers())
                 .containsAll(List.of(before.trust().getAcceptedIssuers()));
@@ -162,7 +170,10 @@ public final class TlsEndpoint {
         }
     }
 
-    /** Bypasses the handlers: HTTP/2 would wait for open streams to end, and TLS for the other side to read. */
+    /**
+     * Closes the connection, bypassing its handlers: HTTP/2 would wait for open streams to end, and TLS for the other
+     * side to read.
+     */
     private static void abort(Channel connection) {
         ChannelHandlerContext first = connection.pipeline().firstContext();
         if (first != null) {
@@ -170,7 +181,7 @@ public final class TlsEndpoint {
         }
     }
 
-    /** One side's context, rebuilt when the credentials change. */
+    /** The server's or the client's TLS context, rebuilt when the credentials change. */
     private final class Context {
         private final Function<Credentials, SslContextBuilder> side;
         private volatile @Nullable Cached cached;
@@ -210,7 +221,10 @@ public final class TlsEndpoint {
         return SslContextBuilder.forClient().keyManager(current.keys()).endpointIdentificationAlgorithm("HTTPS");
     }
 
-    /** BoringSSL is faster, especially after startup, but supports less than Go's TLS and the JDK's. */
+    /**
+     * BoringSSL is faster, especially after startup, but supports fewer cipher suites and key types than Go's TLS and
+     * the JDK's.
+     */
     private SslProvider provider(Credentials current) {
         Stream<X509Certificate> certificates = credentials.requiresCertificate()
                 ? Stream.concat(

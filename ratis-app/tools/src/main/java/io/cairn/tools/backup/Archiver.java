@@ -19,29 +19,37 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies committed entries to the {@link Archive}. It continues where the archive ends, so it keeps no state of its
- * own. If entries were purged before it read them, it goes on after the gap and asks for a backup. One thread runs it;
- * any other may call the methods of {@link BackupLoop.Archiving}.
+ * Copies committed Raft entries to the {@link Archive}. The archiver resumes where the archive ends, so it persists no
+ * state of its own. If entries were purged before they were read, it continues after the gap and requests a backup. One
+ * thread runs the archiver; any other thread may call the methods of {@link BackupLoop.Archiving}.
  */
 final class Archiver implements BackupLoop.Archiving {
-    /** Leaves 3 s of the promised 5 s for a peer that hangs and for the upload. */
+    /**
+     * How often a file is written. Writes are promised to be archived within 5 s, so this leaves 3 s for a hung peer
+     * and for the upload.
+     */
     static final Duration FILE_INTERVAL = Duration.ofSeconds(2);
 
-    /** Reading more often than that keeps it close to the end of the log, and far from the purge. */
+    /**
+     * Polling more often than files are written keeps the archiver near the end of the Raft log, well ahead of purging.
+     */
     static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** A file is written early at this size, which bounds the memory here and in a restore. */
+    /** A file is written early at this size, which bounds the memory use of the archiver and of a restore. */
     static final int FILE_BYTES = 8 << 20;
 
-    /** How often a failure that lasts is logged again. */
+    /** How often a persistent failure is logged again. */
     private static final Duration REMINDER_INTERVAL = Duration.ofMinutes(1);
 
-    /** The cluster's log; see {@link io.cairn.client.admin.Backups#readEntries}. May throw {@link CairnException}. */
+    /**
+     * Reads the cluster's Raft log; see {@link io.cairn.client.admin.Backups#readEntries}. May throw
+     * {@link CairnException}.
+     */
     interface Source {
         CommittedEntries read(long clusterId, long firstIndex, Optional<Duration> archivedAge) throws IOException;
     }
 
-    /** An index in the log of a cluster. */
+    /** An index in the Raft log of a cluster. */
     private record Place(long clusterId, long index) {}
 
     private final Source source;
@@ -52,16 +60,16 @@ final class Archiver implements BackupLoop.Archiving {
     /** The Raft log is archived without a gap after this entry. */
     private volatile Place runStart = new Place(0, 0);
 
-    /** Of the newest good backup. */
+    /** The Raft index of the newest good backup. */
     private volatile Place backedUp = new Place(0, 0);
 
-    /** The last entry that was stored. */
+    /** The last entry that was stored in the archive. */
     private volatile Place archived = new Place(0, 0);
 
-    /** Files up to this entry were stored, and some of them have since been lost. */
+    /** The entry at which the archive ended when an audit found that it could no longer be restored in full. */
     private volatile Place lost = new Place(0, 0);
 
-    /** The next file. */
+    /** The content of the next archive file. */
     private CommittedEntries.Builder pending = CommittedEntries.newBuilder();
 
     private long pendingBytes;
@@ -70,7 +78,7 @@ final class Archiver implements BackupLoop.Archiving {
     /** The highest revision that the cluster is known to have reached. */
     private long revision;
 
-    /** Whether another cluster with the same ID has taken its place. */
+    /** Whether another cluster with the same ID has replaced the cluster that is being archived. */
     private volatile boolean replaced;
 
     /** Every write that was acknowledged before this time has been read. */
@@ -81,7 +89,7 @@ final class Archiver implements BackupLoop.Archiving {
 
     private OptionalLong failureLoggedNanos = OptionalLong.empty();
 
-    /** @param store the store for this archiver alone */
+    /** @param store a store that only this archiver uses */
     Archiver(Source source, BackupStore store, Clock clock, Consumer<String> steps) {
         this.source = source;
         this.store = store;
@@ -151,14 +159,14 @@ final class Archiver implements BackupLoop.Archiving {
         }
     }
 
-    /** Reads once, and writes a file if one is due. Returns whether there is more to read at once. */
+    /** Reads entries once, and writes a file if one is due. Returns whether more entries can be read immediately. */
     boolean step() {
         try {
             boolean more;
             try {
                 more = pendingBytes >= FILE_BYTES || read();
             } finally {
-                // What was read must be stored above all when the cluster is gone.
+                // Store the entries even if this read failed: they matter most when the cluster is gone.
                 if (pendingBytes >= FILE_BYTES || since(writtenNanos).compareTo(FILE_INTERVAL) >= 0) {
                     write();
                 }
@@ -224,7 +232,10 @@ final class Archiver implements BackupLoop.Archiving {
         steps.accept("archiving the Raft log of cluster " + Long.toHexString(clusterId) + " from entry " + nextIndex());
     }
 
-    /** Peers that lost all their data start a cluster with the same ID, whose entries must never follow the old ones. */
+    /**
+     * Fails if the entries come from a different cluster with the same ID. Peers that lost all their data start such a
+     * cluster, and its entries must never be appended to the old archive.
+     */
     private void refuseStranger(CommittedEntries page) throws IOException {
         replaced |= page.getRevision() < revision || page.getStateIndex() < nextIndex() - 1;
         requireSameCluster();
@@ -254,7 +265,9 @@ final class Archiver implements BackupLoop.Archiving {
         }
     }
 
-    /** Files count only if they continue a backup. */
+    /**
+     * Records that everything read so far can be restored, provided that the archive continues a backup without a gap.
+     */
     private void caughtUp() {
         Place backup = backedUp;
         if (readNanos.isPresent()

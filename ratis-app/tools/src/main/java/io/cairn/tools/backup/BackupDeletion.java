@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Deletes backups, and the files that no other backup needs. Each method returns false if it left a backup alone because that
- * would have deleted something else too.
+ * Deletes backups, and the files that no other backup needs. Each method returns false if it skipped a backup because
+ * deleting that backup would have deleted something else too.
  *
  * @param location a directory or {@code s3://BUCKET/PREFIX}
  */
@@ -25,7 +25,7 @@ public record BackupDeletion(String location, ToolListener listener) {
         }
     }
 
-    /** @throws IOException before anything is deleted, if a name is not there */
+    /** @throws IOException if no backup has one of the names; nothing is deleted in that case */
     public boolean byName(List<String> names) throws IOException {
         try (BackupStore store = BackupStore.open(location)) {
             List<StoredBackup> all = store.list();

@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Takes a backup whenever one is due, then reads older ones again and applies the retention rule. Deletes nothing
- * until a newer good backup exists. Not thread-safe.
+ * Takes a backup whenever one is due, then rechecks older backups and applies the retention rule. Deletes nothing until
+ * a newer good backup exists. Not thread-safe.
  */
 final class BackupLoop {
     /** The initial backoff, which doubles with each failure. */
@@ -33,8 +33,8 @@ final class BackupLoop {
     static final Duration RETRY_MAX = Duration.ofMinutes(10);
 
     /**
-     * The first backoff of a single run. With {@link #ONCE_ATTEMPTS} it waits a minute in all, and so outlasts a
-     * restart.
+     * The initial backoff of a single run. Over {@link #ONCE_ATTEMPTS} attempts the backoffs add up to a minute, which
+     * outlasts a restart.
      */
     private static final Duration ONCE_RETRY_MIN = Duration.ofSeconds(2);
 
@@ -43,19 +43,25 @@ final class BackupLoop {
     /** How often to recheck while waiting: clocks jump, clusters get restored, and the archive gets gaps. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-    /** Six hours of an archive take a dozen requests to list, so this is rarer than a poll. */
+    /**
+     * How often the archive is audited. This is rarer than a poll, because listing six hours of the archive takes a
+     * dozen requests.
+     */
     static final Duration AUDIT_INTERVAL = Duration.ofMinutes(5);
 
-    /** Time to notice a mistake that was made before a gap in the archive. */
+    /**
+     * How long a restorable range before a gap in the archive is kept, so that there is time to notice a mistake made
+     * in that range.
+     */
     private static final Duration RANGE_KEPT_FOR = Duration.ofDays(1);
 
-    /** An archiver that cannot keep up leaves one gap after the other. */
+    /** Limits the number of ranges kept before gaps, because an archiver that cannot keep up leaves gap after gap. */
     static final int KEPT_RANGES_MAX = 24;
 
     /** A backup is due soon if at most 1/SOON of the interval is left. */
     private static final int SOON = 10;
 
-    /** The cluster that is backed up. May also fail with {@link CairnException} and {@link ToolException}. */
+    /** The cluster that is backed up. Its methods may also throw {@link CairnException} and {@link ToolException}. */
     interface Cluster {
         /** The cluster ID, which a restore changes. */
         long id();
@@ -67,7 +73,7 @@ final class BackupLoop {
         void recordSchedule(Optional<Instant> good, Duration every);
     }
 
-    /** What archives the Raft log beside the backups. Thread-safe. */
+    /** The component that archives the Raft log beside the backups. Thread-safe. */
     interface Archiving {
         Archiving NONE = new Archiving() {
             @Override
@@ -79,16 +85,19 @@ final class BackupLoop {
             }
         };
 
-        /** @param index the index of the newest good backup; 0 if there is none */
+        /** @param index the Raft index of the newest good backup; 0 if there is none */
         void backedUp(long clusterId, long index);
 
-        /** Whether the archive has a gap after that backup. */
+        /** Whether the archive has a gap after the newest good backup. */
         boolean needsBackup();
 
-        /** Lists what was archived after the newest backup. If a file is missing or known to be damaged, that is a gap. */
+        /**
+         * Lists the archive files after the newest backup. A file that is missing or known to be damaged counts as a
+         * gap.
+         */
         default void audit(BackupStore backups) throws IOException {}
 
-        /** Fails if the log shows that an empty cluster with the same ID has replaced the one that was backed up. */
+        /** Fails if the Raft log shows that an empty cluster with the same ID has replaced the backed-up cluster. */
         default void requireSameCluster() throws IOException {}
     }
 
@@ -102,7 +111,7 @@ final class BackupLoop {
     private Set<String> notices = Set.of();
     private Optional<Instant> recorded = Optional.empty();
 
-    /** @param steps receives one log line per step */
+    /** @param steps receives one message per step */
     BackupLoop(
             BackupSchedule schedule,
             BackupStore target,
@@ -182,7 +191,10 @@ final class BackupLoop {
         return backups;
     }
 
-    /** Before anything that may fail, or there would be no alert when the first backup does. */
+    /**
+     * Records the schedule in the cluster. Must precede anything that may fail; otherwise a failed first backup would
+     * raise no alert.
+     */
     private void announce(long clusterId) {
         if (!announced.equals(Optional.of(clusterId))) {
             cluster.recordSchedule(Optional.empty(), schedule.every());
@@ -190,7 +202,7 @@ final class BackupLoop {
         }
     }
 
-    /** Also logs notices that are new. */
+    /** Lists the backups, and logs the notices about them that are new. */
     private BackupInventory inventory(long clusterId) throws IOException {
         BackupInventory backups = BackupInventory.of(target, clusterId);
         Set<String> current = backups.notices();
@@ -200,7 +212,9 @@ final class BackupLoop {
         return backups;
     }
 
-    /** Reads about as much of the backups that stay as the new one has, so the work of a round is bounded. */
+    /**
+     * Rechecks the retained backups. Reads about as many bytes as the new backup has, which bounds the work of a round.
+     */
     private void scrub(BackupInventory backups, StoredBackup added) throws IOException {
         List<StoredBackup> kept = new ArrayList<>(backups.own());
         kept.removeAll(outdated(backups));
@@ -228,7 +242,10 @@ final class BackupLoop {
         }
     }
 
-    /** The backup that closes a gap must not displace the only one from which the moments before the gap can be restored. */
+    /**
+     * Returns the outdated backups that may be deleted. The backup that closes a gap in the archive must not displace
+     * the only backup from which the moments before the gap can be restored.
+     */
     private List<StoredBackup> deletable(BackupInventory backups) throws IOException {
         List<StoredBackup> outdated = new ArrayList<>(outdated(backups));
         List<RestorableRange> ranges =
@@ -241,7 +258,10 @@ final class BackupLoop {
         return outdated;
     }
 
-    /** Once for each new backup, and once for each start: the cluster may have been restored. */
+    /**
+     * Records the time of the latest backup in the cluster: once for each new backup, and once after each start,
+     * because the cluster may have been restored.
+     */
     private void recordLatest(List<BackupName> good) {
         Optional<Instant> last = schedule.last(good, now()).map(BackupName::time);
         if (last.isPresent() && !last.equals(recorded)) {
@@ -250,7 +270,10 @@ final class BackupLoop {
         }
     }
 
-    /** Returns early if the cluster was restored, since it has no backup then, or if the archive has a gap. */
+    /**
+     * Waits until the next backup is due. Returns early if the archive has a gap, or if the cluster was restored and
+     * therefore has no backup.
+     */
     private void awaitNext(BackupInventory backups) throws IOException, InterruptedException {
         List<BackupName> good = backups.good();
         Duration left = schedule.untilNext(good, now());
@@ -269,7 +292,7 @@ final class BackupLoop {
         try {
             return cluster.id() != clusterId;
         } catch (CairnException outage) {
-            // It is reported when a backup is due.
+            // The outage is reported when the next backup is due.
             return false;
         }
     }

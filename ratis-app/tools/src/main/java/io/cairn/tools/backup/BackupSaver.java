@@ -20,15 +20,15 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Saves the state of a peer as a verified backup, which shares unchanged files with the earlier ones in its location.
+ * Saves the state of a peer as a verified backup, which shares unchanged files with earlier backups in its location.
  *
  * @param timeout the timeout for the peer to send a backup
  */
 public record BackupSaver(CairnClient client, Duration timeout, Staging staging, ToolListener listener) {
     /**
      * @param saved what the peer sent
-     * @param verified its path is the one by which an operator names the backup
-     * @param uploadedFiles the uploaded files that a bucket did not have yet; 0 for a directory
+     * @param verified the verified backup, with the path by which an operator names it
+     * @param uploadedFiles the number of files uploaded because the bucket did not have them yet; 0 for a directory
      */
     public record Result(BackupSaved saved, VerifiedBackup verified, int uploadedFiles, long uploadedBytes) {
         /** Whether the backup is in a bucket. */
@@ -42,18 +42,19 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
     }
 
     /**
-     * Blocks. Fails as the client's calls do if the peer does not send the backup.
+     * Saves and verifies a backup, and blocks until done. Fails like any client call if the peer does not send the
+     * backup.
      *
      * @param endpoint the endpoint of the peer
      * @param location a directory, which is created if it is missing, or {@code s3://BUCKET/PREFIX}
-     * @throws IOException if the backup cannot be stored or verified; none is left then
+     * @throws IOException if the backup cannot be stored or verified; no new backup is left behind in that case
      */
     public Result save(String endpoint, String location) throws IOException {
         try (BackupStore target = staging.open(location)) {
             // Fail early if the target is unusable.
             target.list();
             Result result = save(endpoint, target);
-            // It may have repaired files of backups that are recorded as corrupt.
+            // Saving may have repaired files of backups that are recorded as corrupt.
             Scrub.recordIntact(target, result.name());
             return result;
         }
@@ -78,7 +79,7 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
         }
     }
 
-    /** Deletes the backup if verification fails; the next attempt takes a new one. */
+    /** Verifies the backup, and deletes it if verification fails; the next attempt takes a new backup. */
     private VerifiedBackup verify(Path backup) throws IOException {
         try {
             return BackupVerifier.verifyLocal(backup, listener);
@@ -88,7 +89,10 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
         }
     }
 
-    /** Verifying needs the native library, and a JVM that has failed to load it once never will. */
+    /**
+     * Fails unless the RocksDB native library, which verification needs, can be loaded. A JVM that has failed to load
+     * the library once can never load it.
+     */
     static void requireRocksDb() throws IOException {
         try {
             RocksVersion.loaded().requireSupported();

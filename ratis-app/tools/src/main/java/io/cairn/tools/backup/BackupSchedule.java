@@ -36,7 +36,7 @@ public record BackupSchedule(Duration every, RetentionRule keep) {
                 .max(Comparator.comparing(BackupName::time).thenComparing(Comparator.naturalOrder()));
     }
 
-    /** Time until the next one is due; zero if it is. */
+    /** The time until the next backup is due; zero if it is due already. */
     Duration untilNext(Collection<BackupName> good, Instant now) {
         return last(good, now)
                 .map(last -> Duration.between(now, last.time().plus(every)))

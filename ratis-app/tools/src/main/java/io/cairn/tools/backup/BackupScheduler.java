@@ -42,7 +42,7 @@ public record BackupScheduler(
     /**
      * Like {@link #run}, and also archives the Raft log, so that any moment since the oldest backup can be restored.
      *
-     * @param reader a client of its own, where entries do not wait behind a backup
+     * @param reader a separate client for reading Raft entries, so that they do not queue behind a backup transfer
      */
     public void runContinuously(CairnClient reader) throws IOException, InterruptedException {
         ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("backup-schedule"));
@@ -89,7 +89,10 @@ public record BackupScheduler(
             return saver.client().status().peer(healthyEndpoint()).clusterId();
         }
 
-        /** The first that serves a linearizable read: a partitioned peer would save stale data under a new timestamp. */
+        /**
+         * Returns the first endpoint that serves a linearizable read. A partitioned peer would save stale data under a
+         * new timestamp.
+         */
         private String healthyEndpoint() {
             List<String> endpoints = saver.client().endpoints();
             for (int i = 0; ; i++) {

@@ -8,12 +8,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Reads the log from one peer, and turns to the others if it fails or has purged what is needed. Not thread-safe. */
+/**
+ * Reads the Raft log from one peer, and falls back to the other peers if that peer fails or has purged the needed
+ * entries. Not thread-safe.
+ */
 final class PeerEntries implements Archiver.Source {
     /** A peer that hangs or is cut off delays the archive by this much. */
     static final Duration TIMEOUT_MIN = Duration.ofMillis(1500);
 
-    /** The timeout doubles while no peer responds in time, since the link may be slow for the largest entry. */
+    /**
+     * The maximum timeout. The timeout doubles while no peer responds in time, because the link may be too slow for the
+     * largest entry.
+     */
     private static final Duration TIMEOUT_MAX = Duration.ofSeconds(12);
 
     /** See {@link io.cairn.client.admin.Backups#readEntries}. */

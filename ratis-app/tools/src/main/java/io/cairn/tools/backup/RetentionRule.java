@@ -18,7 +18,7 @@ import java.util.function.Function;
  * with backups count, in backup order, so neither an outage nor a clock jump expires all backups at once.
  */
 public record RetentionRule(int hourly, int daily, int weekly) {
-    /** @throws IllegalArgumentException if it would keep nothing */
+    /** @throws IllegalArgumentException if a count is negative or the rule would keep nothing */
     public RetentionRule {
         if (hourly < 0 || daily < 0 || weekly < 0 || hourly + daily + weekly == 0) {
             throw new IllegalArgumentException(
@@ -26,7 +26,7 @@ public record RetentionRule(int hourly, int daily, int weekly) {
         }
     }
 
-    /** Those to keep; the newest is always among them. */
+    /** Returns the backups to keep, which always include the newest. */
     Set<BackupName> kept(Collection<BackupName> backups) {
         List<BackupName> newestFirst =
                 new TreeSet<>(backups).descendingSet().stream().toList();

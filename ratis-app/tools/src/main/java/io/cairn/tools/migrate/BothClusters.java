@@ -12,14 +12,17 @@ import io.cairn.tools.ToolException;
  * Both sides of a migration.
  *
  * @param source the old cluster; it is only read
- * @param target the new one
- * @param retry how to retry calls to either
+ * @param target the new cluster
+ * @param retry the retry policy for calls to either cluster
  */
 public record BothClusters(CairnClient source, CairnClient target, Retry retry) {
     private static final GetOptions COUNT = GetOptions.DEFAULTS.countOnly();
     private static final KeyRange PROBE_KEY = KeyRange.key("\0");
 
-    /** Reports which cluster rejects a call, which the errors of later calls do not. */
+    /**
+     * Checks that both clusters are reachable and distinct. Unlike the errors of later calls, a failure here names the
+     * cluster that rejected the call.
+     */
     void requireTwoReachableClusters() throws InterruptedException {
         long old = clusterId(source, "old", "--from, --from-user, --from-cacert, --from-cert and --from-key");
         if (old == clusterId(target, "new", "--endpoints, --user, --cacert, --cert and --key")) {
@@ -48,7 +51,7 @@ public record BothClusters(CairnClient source, CairnClient target, Retry retry) 
         return revision(target);
     }
 
-    /** Whether the source has logs or data of a state machine. etcd does not know the call. */
+    /** Whether the source has logs or state machine data. Always false for etcd, which does not implement the call. */
     boolean sourceHasUserData() {
         return source.endpoints().stream().map(source.status().async()::peer).toList().stream()
                 .anyMatch(call -> call.handle((status, failure) ->
@@ -56,7 +59,7 @@ public record BothClusters(CairnClient source, CairnClient target, Retry retry) 
                         .join());
     }
 
-    /** Whether the target can be read at the revision before this one. */
+    /** Whether the target can be read at the revision before the given revision. */
     boolean targetHasHistory(long revision) throws InterruptedException {
         try {
             retry.untilResponse(() -> target.kv().range(PROBE_KEY, COUNT.revision(revision - 1)));
@@ -73,7 +76,7 @@ public record BothClusters(CairnClient source, CairnClient target, Retry retry) 
         return retry.untilResponse(() -> revisionNow(cluster));
     }
 
-    /** Makes one attempt. */
+    /** Reads a cluster's current revision, without retrying. */
     static long revisionNow(CairnClient cluster) {
         return cluster.kv().range(PROBE_KEY, COUNT).header().revision();
     }

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 /**
  * What one revision of the old cluster changed.
  *
- * @param events never empty; in the order in which they happened
+ * @param events the events in the order in which they happened; never empty
  */
 record Change(long revision, List<WatchEvent> events) {
     /** Splits a watch batch by revision. A batch never contains a partial revision. */

@@ -22,13 +22,16 @@ import java.util.concurrent.TimeUnit;
 final class CopiedLeases implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Renews after a third of the TTL. The shortest TTLs are a few seconds. */
+    /** A lease is renewed after a third of its TTL. The shortest TTLs are a few seconds. */
     private static final int RENEW_AT_PART = 3;
 
     /** TTL for leases that are gone from the old cluster but whose keys still have to be replayed. */
     private static final long ENDED_TTL_SECONDS = 600;
 
-    /** The lease with which an import keeps the others from expiring: {@code Lease.MIGRATION} of the state machine. */
+    /**
+     * The ID of the lease that an import creates to keep all other leases from expiring: {@code Lease.MIGRATION} of the
+     * state machine.
+     */
     private static final long MIGRATION = 0x6d696772617465L;
 
     private final CairnClient source;
@@ -106,7 +109,7 @@ final class CopiedLeases implements AutoCloseable {
         }
     }
 
-    /** From now on, leases of the new cluster expire unless they are renewed. */
+    /** Resumes lease expiry in the new cluster: from now on, its leases expire unless they are renewed. */
     void resumeExpiry() throws InterruptedException {
         if (due.containsKey(MIGRATION)) {
             end(MIGRATION);

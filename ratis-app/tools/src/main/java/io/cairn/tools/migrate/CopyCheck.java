@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /** Checks that both clusters hold the same data at a revision. */
 record CopyCheck(BothClusters clusters) {
-    /** Small, because values can be several megabytes. */
+    /** The number of keys per page. It is small because a value can be several megabytes. */
     private static final int PAGE = 100;
 
     /** Hashing scans the whole store, at a few hundred thousand keys per second. */
@@ -40,7 +40,10 @@ record CopyCheck(BothClusters clusters) {
         return wanted.count() == present.count() ? Optional.empty() : differenceOfKeys(revision);
     }
 
-    /** Also false if inconclusive: etcd releases hash differently, or cannot hash at a compacted revision. */
+    /**
+     * Whether both clusters have the same hash. Also false if the comparison is inconclusive: etcd releases hash
+     * differently, or cannot hash at a compacted revision.
+     */
     private boolean sameHash(long revision) throws InterruptedException {
         try {
             KvHash wanted = hash(clusters.source(), revision);
@@ -91,7 +94,7 @@ record CopyCheck(BothClusters clusters) {
         return clusters.retry().untilResponse(() -> cluster.kv().range(range, options));
     }
 
-    /** The lists must differ and be sorted by key. */
+    /** Returns the first key at which two lists differ. The lists must differ and be sorted by key. */
     private static Bytes firstDifference(List<KeyValue> wanted, List<KeyValue> present) {
         int i = 0;
         while (i < wanted.size() && i < present.size() && wanted.get(i).equals(present.get(i))) {

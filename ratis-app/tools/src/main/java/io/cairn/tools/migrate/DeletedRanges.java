@@ -17,9 +17,9 @@ import java.util.stream.IntStream;
 /** Reconstructs the old cluster's range deletes, which a watch reports only as individual keys. */
 record DeletedRanges(BothClusters clusters) {
     /**
-     * The operations of a change.
+     * Returns the operations that reproduce a change.
      *
-     * @param single the operation of one event
+     * @param single converts one event to an operation
      */
     List<Op> operations(Change change, Function<WatchEvent, Op> single) throws InterruptedException {
         List<WatchEvent> events = change.events();
@@ -60,7 +60,7 @@ record DeletedRanges(BothClusters clusters) {
         merge(deletes.subList(half, deletes.size()), puts, ops);
     }
 
-    /** Whether the keys ascend, and the change puts none between them. */
+    /** Whether the deleted keys are in ascending order, and the change puts no key between them. */
     private static boolean isRun(List<WatchEvent> deletes, NavigableSet<Bytes> puts) {
         return IntStream.range(1, deletes.size())
                         .allMatch(i -> key(deletes, i - 1).compareTo(key(deletes, i)) < 0)

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
  * Replicates changes from the old cluster to one restored from its snapshot, until writes to the old cluster stop.
  * Persists no state: it resumes from the new cluster's revision.
  *
- * @param clusters no other client may write to the new one
- * @param quiet how long nothing must have been written to the old cluster before this ends
- * @param holdLeases how long leases live on in the new one before their holders have to renew them there
+ * @param clusters the old and the new cluster; no other client may write to the new cluster
+ * @param quiet how long the old cluster must have had no writes before the migration ends
+ * @param holdLeases how long leases are kept alive in the new cluster before their holders must renew them there
  */
 public record Migration(BothClusters clusters, Duration quiet, Duration holdLeases, Listener listener) {
     /** How often leases without keys are synced. Other leases are copied with their keys. */
@@ -27,13 +27,13 @@ public record Migration(BothClusters clusters, Duration quiet, Duration holdLeas
     /** Receives progress updates. */
     public interface Listener {
         /**
-         * Called often: must be quick.
+         * Reports the revision that has been copied. Called often, so it must return quickly.
          *
-         * @param behind revisions that the old cluster is known to be ahead
+         * @param behind the number of revisions by which the old cluster is known to be ahead
          */
         void at(long revision, long behind);
 
-        /** Both clusters hold the same data. Leases are kept alive for a while longer. */
+        /** Called when both clusters hold the same data. Leases are kept alive for a while longer. */
         void done(Outcome outcome);
     }
 
@@ -83,7 +83,7 @@ public record Migration(BothClusters clusters, Duration quiet, Duration holdLeas
         }
     }
 
-    /** An import without the flags for a migration leaves no history. */
+    /** Explains why the new cluster differs. Missing history indicates an import without the flags for a migration. */
     private String whyNotACopy(long revision) throws InterruptedException {
         String name = "the new cluster (" + String.join(",", clusters.target().endpoints()) + ")";
         return clusters.targetHasHistory(revision)
@@ -114,7 +114,7 @@ public record Migration(BothClusters clusters, Duration quiet, Duration holdLeas
         }
     }
 
-    /** The first key that differs at a revision. */
+    /** Finds the first key that differs between the clusters at a revision. */
     private interface Difference {
         Optional<Bytes> at(long revision) throws InterruptedException;
     }

@@ -35,13 +35,13 @@ import org.jspecify.annotations.Nullable;
  * arrive in any order and be retried after a lost response. Not thread-safe.
  */
 final class Replay {
-    /** Roughly what a cluster batches into one log entry; more gains nothing. */
+    /** Roughly the number of transactions that a cluster batches into one Raft entry; a higher limit gains nothing. */
     private static final int IN_FLIGHT_MAX = 64;
 
     /** The servers' default limit on operations per transaction. */
     static final int OPS_MAX = 128;
 
-    /** Revisions cannot be taken back, so a copy that has diverged is of no use. */
+    /** The advice for a copy that has diverged. Such a copy is useless, because revisions cannot be rolled back. */
     static final String START_OVER =
             "start over: stop the new cluster, move its data away, and import a new snapshot of the"
                     + " old one with --bump-revision=0 --no-mark-compacted (start-cluster.sh: --exact)";
@@ -70,7 +70,7 @@ final class Replay {
         return revision;
     }
 
-    /** Returns before the change is written; {@link #settle} waits for it. */
+    /** Starts writing a change, and may return before it is written; {@link #settle} waits for the write. */
     void write(Change change) throws InterruptedException {
         if (change.revision() != sentRevision + 1) {
             throw diverged("the old cluster went from revision " + sentRevision + " to " + change.revision());
@@ -110,7 +110,7 @@ final class Replay {
         }
     }
 
-    /** Null if it has to be sent again. */
+    /** Waits for the response to a transaction. Returns null if the transaction has to be sent again. */
     private static @Nullable TxnResult response(Sent sent) throws InterruptedException {
         try {
             return sent.response().get();
@@ -146,7 +146,8 @@ final class Replay {
             writeWithoutConditions(change);
             return;
         }
-        // Otherwise an earlier attempt was applied, and there may be later revisions by now.
+        // If the conditions failed at or after the change's revision, an earlier attempt was applied, and later
+        // revisions may exist by now.
         if (result.succeeded() || result.header().revision() < change.revision()) {
             reached(change, result.header().revision());
         } else {
@@ -155,9 +156,9 @@ final class Replay {
     }
 
     /**
-     * For a request that fitted the old cluster's limit, but leaves no room for conditions. Nothing else is in flight,
-     * so the revision tells whether an attempt was applied. Should a late one be applied as well, the next change
-     * notices.
+     * Writes a change that fitted the old cluster's request limit but leaves no room for conditions. Nothing else is in
+     * flight, so the revision shows whether an attempt was applied. If a delayed attempt is applied as well, writing
+     * the next change detects it.
      */
     private void writeWithoutConditions(Change change) throws InterruptedException {
         try {
@@ -250,7 +251,10 @@ final class Replay {
                 : Op.put(kv.key(), kv.value(), PutOptions.DEFAULTS.lease(kv.lease()));
     }
 
-    /** Only the end of a lease and deletes of ranges change more keys than a transaction has operations. */
+    /**
+     * Writes a change with more keys than a transaction may have operations. Only the end of a lease and range deletes
+     * produce such changes.
+     */
     private void writeLarge(Change change) throws InterruptedException {
         Optional<Long> lease = endedLease(change);
         if (lease.isPresent()) {
@@ -261,7 +265,7 @@ final class Replay {
         }
     }
 
-    /** The lease to which exactly these keys belong, if there is one. */
+    /** The lease to which exactly the deleted keys of the change are attached, if there is such a lease. */
     private Optional<Long> endedLease(Change change) throws InterruptedException {
         List<Bytes> keys =
                 change.events().stream().map(event -> event.kv().key()).sorted().toList();

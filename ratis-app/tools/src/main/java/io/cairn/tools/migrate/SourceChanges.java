@@ -66,7 +66,10 @@ final class SourceChanges implements AutoCloseable {
         ahead = new ReadAhead(next);
     }
 
-    /** A watch ends if its token becomes invalid, as when the issuing member stops. Any other call logs in again. */
+    /**
+     * Restarts the watch if it has failed. A watch ends if its token becomes invalid, for example when the issuing
+     * member stops. Any other call logs in again, so one is made before the restart.
+     */
     private void restartIfFailed() throws InterruptedException {
         CairnException why = ahead.failure;
         if (why == null) {
@@ -113,7 +116,8 @@ final class SourceChanges implements AutoCloseable {
             }
             List<Change> more = Change.of(batch.events());
             bytes += batch.events().stream().mapToLong(ReadAhead::bytes).sum();
-            // Set first, so that a consumer that drains the queue knows no more changes will arrive.
+            // Set the flag before adding the changes, so that a consumer that drains the queue knows that no more will
+            // arrive.
             full = bytes >= AHEAD_BYTES_MAX;
             changes.addAll(more);
         }

@@ -15,9 +15,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Reads the files of a plan ahead of their replay, so that the archive is never on the local disk. Not thread-safe. */
+/**
+ * Reads the archive files of a plan into memory ahead of their replay, so that the archive is never stored on the local
+ * disk. Not thread-safe.
+ */
 final class ArchiveReader implements ArchiveReplay.Source, AutoCloseable {
-    /** Most files are small, so a store's latency would set the pace. So many full ones fit into a small heap. */
+    /**
+     * The number of files read in parallel. Most files are small, so the store's latency would otherwise limit the
+     * speed. This many full-size files fit into a small heap.
+     */
     private static final int READ_AHEAD = 4;
 
     private final Archive archive;
@@ -31,7 +37,7 @@ final class ArchiveReader implements ArchiveReplay.Source, AutoCloseable {
         this.plan = plan;
     }
 
-    /** Needs no deadline, since the store gives each read one. */
+    /** Waits for the next file. Needs no deadline, because the store sets a deadline for each read. */
     @Override
     public CommittedEntries next() throws IOException {
         while (reads.size() < READ_AHEAD && taken + reads.size() < plan.files().size()) {
@@ -61,12 +67,15 @@ final class ArchiveReader implements ArchiveReplay.Source, AutoCloseable {
                 cause instanceof IOException io ? ToolException.describe(io) : cause.toString(), cause);
     }
 
-    /** So that listings show the gap, and the next restore takes another file with these entries if there is one. */
+    /**
+     * Marks a file as damaged, so that listings show the gap and the next restore uses another file with the same
+     * entries, if there is one.
+     */
     private void mark(ArchiveFile file) {
         try {
             archive.markDamaged(file);
         } catch (IOException readOnly) {
-            // A restore needs no right to write.
+            // A restore must work without permission to write.
         }
     }
 

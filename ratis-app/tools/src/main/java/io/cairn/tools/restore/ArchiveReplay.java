@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Files of the archive, and the moment up to which they are replayed.
  *
- * @param source has the files in order, verified, and continuing the backup
- * @param lastRevision the replay stops right after the timer or command that makes it; {@link #NO_LIMIT} for none
- * @param lastMillis entries with a later time are left out; {@link #NO_LIMIT} for none
- * @param compare whether the result must be what the peer had at the end of each file
+ * @param source supplies the verified files that continue the backup, in order
+ * @param lastRevision the revision to stop at, right after the timer or command that creates it; {@link #NO_LIMIT} for
+ *     no limit
+ * @param lastMillis the time to stop at; later entries are left out; {@link #NO_LIMIT} for no limit
+ * @param compare whether the replayed state must match the peer's state at the end of each file
  */
 record ArchiveReplay(Source source, long files, long lastRevision, long lastMillis, boolean compare) {
     static final long NO_LIMIT = Long.MAX_VALUE;
@@ -40,7 +41,7 @@ record ArchiveReplay(Source source, long files, long lastRevision, long lastMill
         CommittedEntries next() throws IOException;
     }
 
-    /** Reads all files, even if the moment comes earlier. */
+    /** Replays the archive onto the store. Reads all files, even if the moment is reached before the last file. */
     void replay(Store store, @Nullable StateMachine machine, ToolListener listener) throws IOException {
         boolean reached = false;
         for (long done = 0; done < files; done++) {
@@ -55,7 +56,7 @@ record ArchiveReplay(Source source, long files, long lastRevision, long lastMill
         }
     }
 
-    /** Returns false if the moment lies before the end of the file. */
+    /** Applies the entries of a file. Returns false if the moment to restore is reached within the file. */
     private boolean apply(CommittedEntries file, Store store, @Nullable StateMachine machine) {
         long index = file.getFirstIndex();
         for (CommittedEntry archived : file.getEntriesList()) {
@@ -107,7 +108,10 @@ record ArchiveReplay(Source source, long files, long lastRevision, long lastMill
         }
     }
 
-    /** The store may be past that entry, if the file overlaps the backup or another file. */
+    /**
+     * Fails if the replayed state differs from the state that the file records. A store that is already past the entry
+     * of that state is accepted, because the file may overlap the backup or another file.
+     */
     private static void requireSameResult(CommittedEntries file, Store store) {
         try (View view = store.view()) {
             boolean same = view.revision() == file.getRevision()
@@ -121,7 +125,10 @@ record ArchiveReplay(Source source, long files, long lastRevision, long lastMill
         }
     }
 
-    /** Otherwise the store would grow by the whole history, which the cluster never had at once. */
+    /**
+     * Deletes compacted history. Otherwise the store would accumulate the whole history, which the cluster never held
+     * at once.
+     */
     private static void collectGarbage(Store store) {
         int examined;
         do {

@@ -21,11 +21,11 @@ import java.util.Optional;
 /** Verifies backups: reads all files, opens a scratch copy, and compares its hash with that of the source peer. Thread-safe. */
 public record BackupVerifier(Staging staging, ToolListener listener) {
     /**
-     * Also reads the archive up to the next backup, and records the result beside the backup. Blocks.
+     * Verifies a backup and the archive up to the next backup, and records the result beside the backup. Blocks.
      *
-     * @param source one backup, a snapshot file, or a location of backups for the newest
+     * @param source one backup, a snapshot file, or a location of backups, which selects its newest backup
      * @throws ToolException if the backup is corrupt
-     * @throws IOException if it cannot be read, or the archive after it is damaged
+     * @throws IOException if the backup cannot be read, or the archive after it is damaged
      */
     public VerifiedBackup verify(String source) throws IOException {
         VerifiedBackup verified = staging.local(source, found -> verifyLocal(found.path(), listener));

@@ -48,7 +48,7 @@ final class DataLoss {
             this.after = after;
         }
 
-        /** Whether the log still held every entry after the index. */
+        /** Whether the Raft log still held every entry after the index. */
         private boolean complete() {
             return first != 0 && first <= after + 1;
         }

@@ -9,12 +9,12 @@ import java.util.Locale;
  * What the data directory of a stopped peer holds.
  *
  * @param phase how far the peer has come in its cluster, such as {@code joining}, {@code started} or {@code removed}
- * @param term the last one that the peer stored
- * @param unsettled entries that may or may not have been acknowledged
- * @param lacks entries of the most advanced directory that this one does not have
+ * @param term the last term that the peer persisted
+ * @param unsettled the number of entries that may or may not have been acknowledged
+ * @param lacks the number of entries that the most advanced directory has and this directory lacks
  * @param raftLogLost whether the peer may have acknowledged entries that its Raft log no longer has
- * @param usable whether a cluster can be recovered from it
- * @param problems what cannot be read, each in one line
+ * @param usable whether a cluster can be recovered from the directory
+ * @param problems one line for each part that cannot be read
  */
 public record DirectoryReport(
         Path path,
@@ -30,9 +30,10 @@ public record DirectoryReport(
     public record Peer(String name, long memberId, long clusterId) {}
 
     /**
-     * How far its parts reach; an index is 0 if that part is missing.
+     * How far the Raft log, the state and the snapshots of a directory reach. The index of a missing part is 0.
      *
-     * @param lastTerm and {@code lastIndex} of the last entry that can be recovered
+     * @param lastTerm the term of the last entry that can be recovered
+     * @param lastIndex the index of the last entry that can be recovered
      * @param revision the revision of the state at the applied index
      */
     public record Extent(

@@ -16,7 +16,7 @@ import java.time.Instant;
  * An {@code etcdctl snapshot save} file from Cairn or etcd, imported into a temporary store that is deleted on close.
  *
  * @param files the temporary store's files
- * @param hash etcd's HashKV at its revision
+ * @param hash etcd's HashKV at the snapshot's revision
  */
 record ImportedSnapshot(Path file, Path files, HashResult.Hash hash, ScratchDirectory scratch) implements RestoreInput {
     static ImportedSnapshot of(Path file, Path beside, SnapshotReader.Options options, ToolListener listener)

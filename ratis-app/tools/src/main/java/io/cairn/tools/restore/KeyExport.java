@@ -29,17 +29,17 @@ import java.util.Optional;
 
 /** Reads keys out of a backup, for a revert. */
 public record KeyExport(Staging staging, ToolListener listener) {
-    /** Bounds the heap. */
+    /** The size of one page of keys, which bounds heap use. */
     private static final long PAGE_BYTES = 1 << 20;
 
     private static final int PAGE_KEYS = 10_000;
 
     /**
-     * Writes the keys with a prefix to a file, ascending, as etcd's KeyValue messages with their lengths. Needs space for a copy of the
-     * backup beside the file.
+     * Writes the keys with a prefix to a file in ascending order, as length-delimited etcd KeyValue messages. Needs
+     * space for a copy of the backup beside the file.
      *
      * @param source one backup, a snapshot file, or a location of backups
-     * @param moment empty for the newest state
+     * @param moment the moment to read; empty for the newest state
      */
     public void write(String source, Optional<Moment> moment, String prefix, Path file) throws IOException {
         long revision = staging.local(moment.isEmpty() ? source : containing(source, moment.get()), found -> {

@@ -11,10 +11,11 @@ import java.util.OptionalLong;
  * The cluster that a restore or a recovery creates. Start with {@link #of}.
  *
  * @param addresses the HOST:PORT of each member's peer port, by name
- * @param directories the empty or missing data directories to fill here, by name: those of all members, or of one
- * @param token the peers must be started with the same {@code --initial-cluster-token}
- * @param bumpRevision raises the revision by exactly this much, which may reuse revisions; if empty, the cluster begins above
- *     every revision of earlier clusters
+ * @param directories the empty or missing data directories to fill on this machine, by member name; either for all
+ *     members or for one
+ * @param token the cluster token; the peers must be started with the same {@code --initial-cluster-token}
+ * @param bumpRevision the exact amount by which to raise the revision, which may reuse revisions; if empty, the cluster
+ *     begins above every revision of earlier clusters
  * @param markCompacted whether earlier revisions count as compacted, so that watchers resynchronize
  */
 public record NewCluster(
@@ -26,7 +27,7 @@ public record NewCluster(
     /** The default of a peer's {@code --initial-cluster-token}. */
     public static final String DEFAULT_TOKEN = "cairn";
 
-    /** @throws ToolException if a directory belongs to no member, there is none, or the bump is negative */
+    /** @throws ToolException if a directory belongs to no member, no directory is given, or the bump is negative */
     public NewCluster {
         addresses = Collections.unmodifiableMap(new LinkedHashMap<>(addresses));
         directories = Collections.unmodifiableMap(new LinkedHashMap<>(directories));
@@ -44,10 +45,11 @@ public record NewCluster(
     }
 
     /**
-     * All members, each in the directory below the root that has its name.
+     * Describes a cluster in which each member's data directory is the subdirectory of the root with the member's name.
      *
-     * @param initialCluster as a peer's setting: {@code n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380}
-     * @throws ToolException if it is malformed
+     * @param initialCluster the members, in the format of a peer's {@code --initial-cluster}:
+     *     {@code n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380}
+     * @throws ToolException if the member list is malformed
      */
     public static NewCluster of(String initialCluster, Path root) {
         Map<String, String> addresses = parse(initialCluster);
@@ -56,7 +58,7 @@ public record NewCluster(
         return new NewCluster(addresses, directories, DEFAULT_TOKEN, OptionalLong.empty(), true);
     }
 
-    /** Like {@link #of}, but fills the directory of only one member. The others need the same restore. */
+    /** Like {@link #of}, but fills the directory of only one member. The other members need the same restore. */
     public static NewCluster member(String initialCluster, String name, Path directory) {
         return new NewCluster(
                 parse(initialCluster), Map.of(name, directory), DEFAULT_TOKEN, OptionalLong.empty(), true);
@@ -74,7 +76,7 @@ public record NewCluster(
         return new NewCluster(addresses, directories, token, bumpRevision, mark);
     }
 
-    /** Whether it continues the revisions and the history of its source, as the target of a migration must. */
+    /** Whether the cluster continues the revisions and history of its source, as the target of a migration must. */
     boolean continuesHistory() {
         return bumpRevision.equals(OptionalLong.of(0)) && !markCompacted;
     }

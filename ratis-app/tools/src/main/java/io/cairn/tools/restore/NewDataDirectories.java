@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Fills the data directories of a new cluster with a store's files: all of them, or none, since a member would wait
- * forever for the missing ones. The peers found the cluster when they first start.
+ * Fills the data directories of a new cluster with a store's files. Fills all directories or none, because a member
+ * would wait forever for the missing members. The peers form the cluster when they first start.
  */
 final class NewDataDirectories implements AutoCloseable {
     private final NewCluster cluster;
@@ -61,7 +61,7 @@ final class NewDataDirectories implements AutoCloseable {
         }
     }
 
-    /** A path that is not in use yet, inside a data directory, beside which temporary files may go. */
+    /** An unused path inside a data directory, beside which temporary files may be created. */
     Path workspace() {
         return targets.values().iterator().next().store();
     }

@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Works on the data directories of stopped peers, after a majority is lost for good. Each method blocks, reads the directories in
- * full, and keeps peers from starting on them meanwhile. A refusal is a {@link ToolException}. Thread-safe.
+ * Recovers from the data directories of stopped peers after a majority is permanently lost. Each method blocks, reads
+ * the directories in full, and keeps peers from starting on them meanwhile. Refusals are thrown as
+ * {@link ToolException}. Thread-safe.
  */
 public record Recovery(ToolListener listener) {
     /**
@@ -25,16 +26,16 @@ public record Recovery(ToolListener listener) {
      * @param majority whether the directories are a majority of the old voters, so that starting their peers would be enough
      */
     public record Plan(DirectoryReport from, String lost, boolean majority) {
-        /** The entries of the Raft log that are applied to the stored state. */
+        /** The number of Raft entries that the recovery applies to the stored state. */
         public long replayed() {
             return from.extent().lastIndex() - from.extent().appliedIndex();
         }
     }
 
-    /** @param oldRevision the old cluster's revision after its whole Raft log */
+    /** @param oldRevision the old cluster's revision after applying its whole Raft log */
     public record Result(Plan plan, long oldRevision, List<RestoredMember> members) {}
 
-    /** @param token the cluster's {@code --initial-cluster-token}, if the files had it */
+    /** @param token the cluster's {@code --initial-cluster-token}, if the moved files recorded it */
     public record Reset(Path movedTo, Optional<String> token) {}
 
     /** Reports which directory is the most advanced, and what a recovery would lose. Changes nothing. */
@@ -46,7 +47,7 @@ public record Recovery(ToolListener listener) {
         }
     }
 
-    /** Makes the checks of {@link #commit}, and creates nothing. */
+    /** Runs the same checks as {@link #commit}, but creates nothing. */
     public Plan plan(RecoveryRequest request) throws IOException {
         request.machine().load();
         NewDataDirectories.requireEmpty(request.cluster());

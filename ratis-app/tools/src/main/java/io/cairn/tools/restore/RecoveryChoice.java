@@ -54,7 +54,10 @@ record RecoveryChoice(Survivors survivors, RecoveryRequest request) {
         return lost + "; and " + DataLoss.ofVoters(survivors);
     }
 
-    /** A voter that applied entries beyond the most advanced log cannot share that log's history. */
+    /**
+     * Fails if a peer applied entries beyond the end of the most advanced Raft log, since the two cannot share a
+     * history.
+     */
     private void requireConsistent(Survivor chosen) {
         if (request.loseEntries() == 0 && chosen.end().index() < survivors.committedIndex()) {
             throw new ToolException("these directories contradict each other: entry " + survivors.committedIndex()

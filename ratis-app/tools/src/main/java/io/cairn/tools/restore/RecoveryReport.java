@@ -8,9 +8,9 @@ import java.util.Optional;
  * What can be recovered from the data directories of one cluster.
  *
  * @param mostAdvanced the directory to recover from; empty if none can be used
- * @param settledIndex entries up to this one are known to be committed
+ * @param settledIndex the index up to which entries are known to be committed
  * @param lostVoters the names of the voters whose directories were not given, or are damaged
- * @param majority whether the others are a majority, so that starting their peers is enough
+ * @param majority whether the remaining voters are a majority, so that starting their peers is enough
  * @param lost what a recovery from the most advanced directory would lose, in one line
  */
 public record RecoveryReport(

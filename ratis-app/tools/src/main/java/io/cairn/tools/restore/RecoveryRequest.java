@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A new cluster from the data directories of an old one.
+ * A request to create a new cluster from the data directories of an old cluster.
  *
  * @param directories the directories of stopped peers of one cluster; they are not modified
- * @param from the one to recover from; empty for the most advanced
- * @param loseEntries how many entries of the most advanced directory the operator agrees to lose by that choice
+ * @param from the directory to recover from; empty for the most advanced
+ * @param loseEntries how many entries of the most advanced directory the operator agrees to lose by choosing another
+ *     directory
  */
 public record RecoveryRequest(
         List<Path> directories, Optional<Path> from, long loseEntries, NewCluster cluster, ReplayMachine machine) {
@@ -17,12 +18,12 @@ public record RecoveryRequest(
         directories = List.copyOf(directories);
     }
 
-    /** From the most advanced directory, without a state machine. */
+    /** Creates a request to recover from the most advanced directory, without a state machine. */
     public static RecoveryRequest of(List<Path> directories, NewCluster cluster) {
         return new RecoveryRequest(directories, Optional.empty(), 0, cluster, ReplayMachine.NONE);
     }
 
-    /** From this directory, even if another is more advanced. */
+    /** Returns a request to recover from the given directory, even if another directory is more advanced. */
     public RecoveryRequest from(Path directory, long entriesLost) {
         return new RecoveryRequest(directories, Optional.of(directory), entriesLost, cluster, machine);
     }

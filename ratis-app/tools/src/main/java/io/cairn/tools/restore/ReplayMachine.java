@@ -12,11 +12,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine that runs the commands of a replayed Raft log. It must be the one that the peers ran. It runs on the calling
- * thread, which needs as much stack as the peers gave it.
+ * The state machine that runs the commands of a replayed Raft log. It must be the one that the peers ran. It runs on
+ * the calling thread, which needs as much stack as the peers gave it.
  *
- * @param file as the peers' {@code --state-machine}; empty if the cluster has none
- * @param skipped as the peers' {@code --skip-command}, each INDEX.N
+ * @param file the peers' {@code --state-machine} file; empty if the cluster has no state machine
+ * @param skipped the peers' {@code --skip-command} values, each of the form INDEX.N
  */
 public record ReplayMachine(Optional<Path> file, List<String> skipped) {
     public static final ReplayMachine NONE = new ReplayMachine(Optional.empty(), List.of());

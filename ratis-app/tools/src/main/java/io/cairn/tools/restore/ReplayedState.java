@@ -24,14 +24,14 @@ import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A state with a log applied to it. Built from copies, leaving the old cluster's files untouched. */
+/** A store's state with a Raft log replayed onto it. Built from copies, leaving the old cluster's files untouched. */
 record ReplayedState(Snapshot snapshot, Instant time) implements StoreFiles {
 
     /**
-     * Also applies entries not known to be committed: some may have been acknowledged, and no client was told that the
-     * others had failed.
+     * Replays the Raft log of a surviving directory, including entries not known to be committed: some of them may have
+     * been acknowledged, and no client was told that the rest had failed.
      *
-     * @param scratch does not exist yet; the caller deletes it
+     * @param scratch a working directory that does not exist yet; the caller deletes it
      */
     static ReplayedState of(Survivor from, @Nullable Supervisor machine, Path scratch, ToolListener listener)
             throws IOException {
@@ -52,7 +52,7 @@ record ReplayedState(Snapshot snapshot, Instant time) implements StoreFiles {
         }
     }
 
-    /** @param scratch does not exist yet; the caller deletes it */
+    /** @param scratch a working directory that does not exist yet; the caller deletes it */
     static ReplayedState of(
             SavedBackup from, ArchiveReplay archive, @Nullable Supervisor machine, Path scratch, ToolListener listener)
             throws IOException {
@@ -115,7 +115,7 @@ record ReplayedState(Snapshot snapshot, Instant time) implements StoreFiles {
         }
     }
 
-    /** The old cluster's revision after applying its whole log. */
+    /** The old cluster's revision at the end of the replay. */
     long revision() {
         return snapshot.manifest().info().revision();
     }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 /** The input of a verify or restore: a backup, a Cairn or etcd snapshot file, or an etcd data directory. */
 sealed interface RestoreInput extends StoreFiles, AutoCloseable permits SavedBackup, ImportedSnapshot {
     /**
-     * @param beside temporary files go next to this path, since the backup may be on read-only storage
+     * @param beside the path next to which temporary files are created, since the backup may be on read-only storage
      * @param options the options for a snapshot file
      */
     static RestoreInput open(Path path, Path beside, Options options, ToolListener listener) throws IOException {

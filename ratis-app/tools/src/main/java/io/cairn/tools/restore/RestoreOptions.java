@@ -6,8 +6,10 @@ import java.util.Optional;
 /**
  * How to restore. Start with {@link #DEFAULTS}.
  *
- * @param at the moment to restore; empty for the latest state of a location, or for a single backup as it is
- * @param checkHash false to accept a snapshot file without its SHA-256, or a replay whose result differs from the peer's
+ * @param at the moment to restore; if empty, a location is restored to its latest state, and a single backup without
+ *     the archive
+ * @param checkHash false to accept a snapshot file without its SHA-256, or a replay whose result differs from the
+ *     peer's
  */
 public record RestoreOptions(Optional<Moment> at, ReplayMachine machine, boolean checkHash) {
     public static final RestoreOptions DEFAULTS = new RestoreOptions(Optional.empty(), ReplayMachine.NONE, true);

@@ -8,25 +8,25 @@ import java.util.List;
 /**
  * A backup, and the archive to replay onto it.
  *
- * @param backup its manifest is intact
- * @param files the files in order and without a gap; none to restore the backup as it is
+ * @param backup the backup, whose manifest is intact
+ * @param files the archive files, in order and without a gap; empty to restore only the backup
  */
 record RestorePlan(StoredBackup backup, List<ArchiveFile> files) {
     long clusterId() {
         return backup.clusterId().orElseThrow();
     }
 
-    /** How far all of its files lead, at least. */
+    /** The point in the cluster's history that replaying all files is certain to reach. */
     Point end() {
         return files.stream().map(Point::after).reduce(Point.of(backup), Point::max);
     }
 
-    /** With only so many files. */
+    /** Returns this plan with only its first {@code count} files. */
     RestorePlan limit(int count) {
         return new RestorePlan(backup, files.subList(0, count));
     }
 
-    /** Tells an operator how to restore this much. */
+    /** Tells an operator how to restore up to the end of this plan. */
     String advice() {
         Point end = end();
         return "--at=" + end.time() + " restores up to revision " + end.revision();

@@ -32,7 +32,10 @@ final class RestorePlanner {
     private final BackupAddress address;
     private final List<StoredBackup> backups;
 
-    /** Of each cluster that archived entries after its newest backup, whether they can be restored or not. */
+    /**
+     * The end of the archive, by cluster ID, for each cluster that archived entries after its newest backup. The
+     * entries need not be restorable.
+     */
     private final Map<Long, Point> raftLogEnds = new HashMap<>();
 
     private RestorePlanner(BackupStore store, BackupAddress address, List<StoredBackup> backups) {
@@ -50,7 +53,7 @@ final class RestorePlanner {
             if (address.backup().isEmpty()) {
                 throw e;
             }
-            // A single backup may lie in a directory that is none of this user's business.
+            // A single backup may be in a directory that this user is not allowed to list.
             return new RestorePlanner(store, address, List.of());
         }
     }
@@ -79,12 +82,15 @@ final class RestorePlanner {
         return some.get(some.size() - 1);
     }
 
-    /** Of any cluster, also behind a gap, since it was given out; 0 if no log follows a newest backup. */
+    /**
+     * The highest archived revision of any cluster; 0 if no archive follows a newest backup. Revisions after a gap
+     * count too, because clients may have seen them.
+     */
     long highestArchivedRevision() {
         return raftLogEnds.values().stream().mapToLong(Point::revision).max().orElse(0);
     }
 
-    /** The newest backup and all of the log after it. */
+    /** Plans a restore of the newest backup and the whole archive after it. */
     RestorePlan latest() throws IOException {
         RestorePlan plan =
                 withRaftLog(new BackupChoice(address.location(), backups).newest(raftLogEnds), file -> false);
@@ -96,7 +102,10 @@ final class RestorePlanner {
         return plan;
     }
 
-    /** Says how far the log continues the backup that the address names; empty if it does not. */
+    /**
+     * Returns a warning that says how far the archive continues the backup that the address names; empty if the archive
+     * does not continue it.
+     */
     Optional<String> raftLogLeftOut() throws IOException {
         Optional<StoredBackup> named = address.backup()
                 .flatMap(name -> BackupStore.named(backups, name))
@@ -109,7 +118,10 @@ final class RestorePlanner {
                 .map(plan -> "restoring this backup without the archive after it; " + plan.advice());
     }
 
-    /** Begins with the backup that the address names, or else with the last one before the moment. */
+    /**
+     * Plans a restore to a moment, starting from the backup that the address names, or else from the last backup before
+     * the moment.
+     */
     RestorePlan at(Moment moment) throws IOException {
         Predicate<StoredBackup> named =
                 backup -> address.backup().map(backup.name()::equals).orElse(true);
@@ -139,14 +151,20 @@ final class RestorePlanner {
                 .map(backup -> new RestorePlan(backup, List.of()));
     }
 
-    /** Not a backup of the revision itself: it may have later commands that made none, such as appends. */
+    /**
+     * The last backup from which a replay can reach the moment. A backup at exactly the requested revision does not
+     * qualify: it may include later commands that created no revision, such as appends.
+     */
     private static Optional<StoredBackup> base(List<StoredBackup> oldestFirst, Moment moment) {
         return oldestFirst.stream()
                 .filter(backup -> compare(Point.of(backup), moment) < (moment instanceof Moment.Time ? 1 : 0))
                 .reduce((earlier, later) -> later);
     }
 
-    /** Several files may end in the same millisecond. The one after them is not needed, and may be damaged. */
+    /**
+     * Plans the replay of a backup's archive up to the moment. Several files may end in the same millisecond as the
+     * moment. The file after them is left out, because it is not needed and may be damaged.
+     */
     private RestorePlan upTo(StoredBackup base, Moment moment) throws IOException {
         if (moment instanceof Moment.Revision) {
             return withRaftLog(base, file -> compare(Point.after(file), moment) >= 0);
@@ -161,7 +179,9 @@ final class RestorePlanner {
         return new RestorePlan(base, archive.after(base.index(), isLast));
     }
 
-    /** Another cluster may be meant even if the moment lies in one of its gaps. */
+    /**
+     * Fails if the moment may refer to another cluster, even if the moment falls into a gap in that cluster's archive.
+     */
     private void requireOneLineage(RestorePlan plan, Map<Long, List<StoredBackup>> clusters, Moment moment)
             throws IOException {
         List<StoredBackup> candidates = new ArrayList<>();
@@ -214,7 +234,10 @@ final class RestorePlanner {
         return "it lies in a gap between these ranges:";
     }
 
-    /** Negative if the point is before the moment. The log's time has milliseconds. */
+    /**
+     * Returns a negative number if the point is before the moment. Times are compared in milliseconds, the precision of
+     * the Raft log.
+     */
     private static int compare(Point point, Moment moment) {
         return moment instanceof Moment.Time time
                 ? point.time().compareTo(time.instant().truncatedTo(ChronoUnit.MILLIS))

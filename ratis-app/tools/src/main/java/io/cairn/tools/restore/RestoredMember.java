@@ -6,6 +6,6 @@ import java.nio.file.Path;
  * The data directory of a member of a new cluster.
  *
  * @param sourceRevision the last revision of the restored data; the new cluster usually begins above it
- * @param stateHash equal for members that can found a cluster together
+ * @param stateHash the hash of the restored state; members can form a cluster together only if their hashes are equal
  */
 public record RestoredMember(String name, Path directory, long sourceRevision, int stateHash) {}

@@ -17,14 +17,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Creates the data directories of a new cluster from a backup and the archive after it. The peers found the cluster when they
- * are first started on them. Thread-safe.
+ * Creates the data directories of a new cluster from a backup and the archive after it. The peers form the cluster when
+ * they first start on those directories. Thread-safe.
  */
 public final class Restorer {
     private final Staging staging;
     private final ToolListener listener;
 
-    /** @param replayedTo the time of the last replayed entry; empty if the backup was restored as it is */
+    /** @param replayedTo the time of the last replayed entry; empty if the backup was restored without the archive */
     public record Result(List<RestoredMember> members, Optional<Instant> replayedTo) {}
 
     public Restorer(Staging staging, ToolListener listener) {
@@ -32,7 +32,7 @@ public final class Restorer {
         this.listener = listener;
     }
 
-    /** With the default staging directory, and silent. */
+    /** Creates a restorer that uses the default staging directory and reports nothing. */
     public Restorer() {
         this(Staging.inCache(), ToolListener.NONE);
     }
@@ -40,10 +40,11 @@ public final class Restorer {
     /**
      * Fills all of the cluster's directories or none, and verifies each. Blocks.
      *
-     * @param source {@code s3://BUCKET/PREFIX} or a directory of backups, a single backup, a snapshot file of Cairn or etcd, or the
-     *     data directory of a stopped etcd
-     * @throws ToolException if a directory is not empty, the source is corrupt, or the replay needs another state machine
-     * @throws IOException if the source cannot be read or does not have the moment, or a directory cannot be written
+     * @param source {@code s3://BUCKET/PREFIX} or a directory of backups, a single backup, a snapshot file of Cairn or
+     *     etcd, or the data directory of a stopped etcd
+     * @throws ToolException if a directory is not empty, the source is corrupt, or the replay needs another state
+     *     machine
+     * @throws IOException if the source cannot be read or does not cover the moment, or a directory cannot be written
      */
     public Result restore(String source, NewCluster cluster, RestoreOptions options) throws IOException {
         Optional<BackupAddress> address = BackupAddress.parse(source);

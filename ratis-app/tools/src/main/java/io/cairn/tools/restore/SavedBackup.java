@@ -36,7 +36,7 @@ record SavedBackup(Backup backup, ScratchDirectory scratch) implements RestoreIn
         backup.checkState(store);
     }
 
-    /** Also marks the backup as verified, if it is writable. */
+    /** Verifies the backup, and marks it as verified if its directory is writable. */
     @Override
     public VerifiedBackup verify() throws IOException {
         backup.checkContents();

@@ -13,7 +13,7 @@ final class ScratchDirectory implements AutoCloseable {
     private final Thread shutdownHook = new Thread(this::abandon, "abandon-scratch");
 
     ScratchDirectory(Path beside) {
-        // Not the process id: containers that share a volume have the same.
+        // The name is random, because containers that share a volume may have the same process ID.
         this.directory = DurableFiles.parent(beside.toAbsolutePath().normalize())
                 .resolve(".cairn-scratch-" + ThreadLocalRandom.current().nextLong(Long.MAX_VALUE));
         Runtime.getRuntime().addShutdownHook(shutdownHook);
@@ -30,14 +30,14 @@ final class ScratchDirectory implements AutoCloseable {
         }
     }
 
-    /** Renames the directory first, so that concurrent writers cannot add files during the deletion. */
+    /** Deletes the directory at shutdown. Renames it first, so that concurrent writers cannot add files meanwhile. */
     private void abandon() {
         Path abandoned = directory.resolveSibling(directory.getFileName() + "-abandoned");
         try {
             DurableFiles.rename(directory, abandoned);
             DurableFiles.delete(abandoned);
         } catch (IOException missing) {
-            // Or deletion failed, which cannot be reported during shutdown.
+            // Either the directory does not exist, or the deletion failed, which cannot be reported during shutdown.
             return;
         }
     }
@@ -47,7 +47,7 @@ final class ScratchDirectory implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException shuttingDown) {
-            // The shutdown hook deletes it.
+            // The shutdown hook deletes the directory.
             return;
         }
         DurableFiles.delete(directory);

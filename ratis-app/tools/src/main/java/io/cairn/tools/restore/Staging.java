@@ -16,13 +16,13 @@ import java.nio.file.Path;
 /**
  * The local directory for what is uploaded to or downloaded from a bucket, and for the old values of a revert.
  *
- * @param directory may not exist yet
+ * @param directory the staging directory, which need not exist yet
  */
 public record Staging(Path directory) {
-    /** For the help of an option. */
+    /** The default directory, as the help text of an option describes it. */
     public static final String DEFAULT_DIRECTORY = "$XDG_CACHE_HOME/cairn or ~/.cache/cairn";
 
-    /** In the {@link #DEFAULT_DIRECTORY}. */
+    /** Returns a staging area in the {@link #DEFAULT_DIRECTORY}. */
     public static Staging inCache() {
         String cache = System.getenv("XDG_CACHE_HOME");
         return new Staging(
@@ -36,7 +36,10 @@ public record Staging(Path directory) {
         T read(RestoreSource source) throws IOException;
     }
 
-    /** Opens a location for new backups. Fails if another process stages backups for it here. */
+    /**
+     * Opens a location for new backups. Fails if another process is staging backups for that location in this
+     * directory.
+     */
     public BackupStore open(String location) throws IOException {
         BackupStore store = BackupStore.open(
                 S3Address.is(location)
@@ -72,7 +75,10 @@ public record Staging(Path directory) {
         }
     }
 
-    /** So that the next listing, restore and scheduled backup know of damage that the reader has run into. */
+    /**
+     * Calls the reader and records any damage that it finds, so that later listings, restores and scheduled backups
+     * know of the damage.
+     */
     private static <T> T recordingDamage(BackupStore store, RestoreSource found, Reader<T> reader) throws IOException {
         try {
             return reader.read(found);

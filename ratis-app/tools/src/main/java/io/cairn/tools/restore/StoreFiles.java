@@ -3,12 +3,12 @@ package io.cairn.tools.restore;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The files of a store that is not open, with which every member of a new cluster can begin. */
+/** The files of a closed store, from which every member of a new cluster can start. */
 interface StoreFiles {
     /** The database directory. */
     Path files();
 
-    /** The cluster that wrote them; 0 if unknown. */
+    /** The ID of the cluster that wrote the files; 0 if unknown. */
     long clusterId();
 
     /**

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param term the last persisted term; -1 if none
  * @param base the newest readable state; null if none
  * @param snapshotIndex index of the newest readable snapshot; 0 if none
- * @param logged the last configuration in the log; null if none
+ * @param logged the last configuration in the Raft log; null if none
  * @param problems human-readable descriptions of what is unreadable
  */
 record Survivor(
@@ -43,7 +43,7 @@ record Survivor(
         return directory.identity().id();
     }
 
-    /** The base state or, without one, that of an empty store, for a log that goes back to the beginning. */
+    /** The base state. Without a base, the state of an empty store, onto which a complete Raft log can be replayed. */
     StoredState state() {
         return base == null
                 ? new StoredState(EntryId.START, 1, -1)
@@ -54,7 +54,7 @@ record Survivor(
         return directory.raftLog().read(state().lastEntry().index(), consumer);
     }
 
-    /** Whether there is no gap between the state and the start of the log. */
+    /** Whether there is no gap between the state and the start of the Raft log. */
     boolean isContiguous() {
         return raftLog.first() > 0 && raftLog.first() <= state().lastEntry().index() + 1;
     }
@@ -74,7 +74,7 @@ record Survivor(
         return isUsable() && problems.isEmpty();
     }
 
-    /** Whether it may have acknowledged entries that its log no longer has. */
+    /** Whether the peer may have acknowledged entries that its Raft log no longer has. */
     boolean hasLostRaftLog() {
         RaftLogDamage damage = raftLog.damage();
         return damage != null && !damage.torn() || problems.contains(SurvivorReader.RAFT_LOG_GONE);

@@ -70,7 +70,7 @@ final class SurvivorReader {
         return new Survivor(directory, survivor.term(), raftLog, base, snapshotIndex, survivor.logged(), problems);
     }
 
-    /** Whether the peer may have acknowledged something that was recorded only in its log. */
+    /** Whether the peer may have acknowledged something that was recorded only in its Raft log. */
     private boolean mayHaveAcknowledged() {
         Identity.Phase phase = directory.identity().phase();
         return phase == Identity.Phase.STARTED || phase == Identity.Phase.LISTED;
@@ -112,7 +112,10 @@ final class SurvivorReader {
         }
     }
 
-    /** Includes a snapshot that was received but not yet adopted; excludes incomplete and quarantined ones. */
+    /**
+     * Lists the snapshots, including a snapshot that was received but not yet adopted. Excludes incomplete and
+     * quarantined snapshots.
+     */
     private List<Path> snapshots() throws IOException {
         List<Path> found = new ArrayList<>();
         if (Files.isDirectory(directory.snapshots())) {

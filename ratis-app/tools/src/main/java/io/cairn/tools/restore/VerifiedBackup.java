@@ -6,9 +6,9 @@ import java.util.HexFormat;
 /**
  * A backup that was read in full, opened and hashed.
  *
- * @param path as an operator names it
+ * @param path the path by which an operator names the backup
  * @param hash etcd's HashKV at the revision
- * @param compared whether the source peer had the same hash; a snapshot file does not record it
+ * @param compared whether the hash was compared with the source peer's hash, which a snapshot file does not record
  */
 public record VerifiedBackup(
         String path, long revision, int hash, boolean compared, int files, long bytes, Instant time) {

@@ -20,29 +20,35 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The archive of one cluster; see docs/backup-format.md. Files are never changed or merged. They may overlap, if
- * two archivers ran at once. Files with other names are never seen. Thread-safe.
+ * The archive of one cluster's Raft log; see docs/backup-format.md. Files are never changed or merged. They may overlap
+ * if two archivers ran at once. Files whose names do not follow the archive's format are ignored. Thread-safe.
  */
 public record Archive(long clusterId, BackupStore store) {
     /** The directory with the archives of all clusters. */
     public static final String ROOT = "log";
 
-    /** Replaces the suffix in the name of an empty file that marks another as damaged, and sorts just before it. */
+    /**
+     * The suffix of an empty marker file that marks an archive file as damaged. It replaces that file's suffix, so the
+     * marker sorts just before the file.
+     */
     private static final String DAMAGED = ".damaged";
 
-    /** The name of an empty file: the log up to an index has expired at a time. Sorts after the files that it means. */
+    /**
+     * The name of an empty marker file, which records when the archive up to an index expired. The marker sorts after
+     * the files that it covers.
+     */
     private static final Pattern EXPIRY = Pattern.compile("(0\\d{18})_expired_(\\d{1,18})");
 
-    /** Longer than any restore takes. */
+    /** How long expired files are kept, which is longer than any restore takes. */
     static final Duration DELETED_AFTER = Duration.ofDays(1);
 
-    /** Sees files in the order of their last index. */
+    /** Visits archive files in the order of their last index. */
     public interface Visitor {
-        /** Returns whether to go on. */
+        /** Returns whether to continue the scan. */
         boolean visit(ArchiveFile file, boolean knownDamaged) throws IOException;
     }
 
-    /** Lists the files that have this entry or later ones, without reading them or keeping their names. */
+    /** Visits the files that contain the given index or later entries, without reading them or keeping their names. */
     public void scan(long index, Visitor visitor) throws IOException {
         Set<String> marks = new HashSet<>();
         store.scan(directory(), ArchiveFile.namePrefix(index), name -> {
@@ -55,10 +61,10 @@ public record Archive(long clusterId, BackupStore store) {
     }
 
     /**
-     * The files that continue the log after this index without a gap, in order. Each adds entries, but may begin with
-     * some that came before.
+     * Returns the files that continue the Raft log after the given index without a gap, in order. Each file adds
+     * entries, but may begin with entries that precede them.
      *
-     * @param isLast ends the list early, with the file that it accepts
+     * @param isLast ends the list early: the first file that it accepts is the last file returned
      */
     public List<ArchiveFile> after(long index, Predicate<ArchiveFile> isLast) throws IOException {
         List<ArchiveFile> files = new ArrayList<>();
@@ -73,7 +79,7 @@ public record Archive(long clusterId, BackupStore store) {
         return files;
     }
 
-    /** @param entries at least one */
+    /** @param entries the content of the new file, with at least one entry */
     public void add(CommittedEntries entries) throws IOException {
         byte[] content = entries.toByteArray();
         store.write(directory() + ArchiveFile.of(entries, content).name(), content);
@@ -82,7 +88,7 @@ public record Archive(long clusterId, BackupStore store) {
     /**
      * Reads a file and verifies it.
      *
-     * @throws DamagedArchiveException if it is missing, unreadable, cut or damaged
+     * @throws DamagedArchiveException if the file is missing, unreadable, truncated or damaged
      */
     public CommittedEntries read(ArchiveFile file) throws IOException {
         Optional<byte[]> content;
@@ -103,7 +109,7 @@ public record Archive(long clusterId, BackupStore store) {
                 "the archive is corrupt: " + locate(file) + ": " + cause.getMessage(), cause);
     }
 
-    /** From now on the file counts as a gap. It stays, as evidence. */
+    /** Marks a file as damaged, so that it counts as a gap. The file is kept as evidence. */
     public void markDamaged(ArchiveFile file) throws IOException {
         store.write(directory() + mark(file), new byte[0]);
     }
@@ -111,7 +117,7 @@ public record Archive(long clusterId, BackupStore store) {
     /**
      * Reads the files with entries after one index and up to another, and records which are damaged.
      *
-     * @param stop asked before each file
+     * @param stop checked before each file; true ends the verification
      * @param problems receives a line for each damaged file
      * @return the number of files that were read
      */
@@ -155,8 +161,9 @@ public record Archive(long clusterId, BackupStore store) {
     }
 
     /**
-     * Deletes the files that end at this index or before, a day after the first call that includes them: a restore may
-     * still be reading them. An empty file records that call, so that any process can finish the work.
+     * Deletes the files that end at or before the given index, a day after the first call that covers them, because a
+     * restore may still be reading them. An empty marker file records that call, so that any process can finish the
+     * work.
      *
      * @return the number of files that were deleted
      */
@@ -181,7 +188,7 @@ public record Archive(long clusterId, BackupStore store) {
         return due.get() < 0 ? 0 : deleteUpTo(due.get(), stop);
     }
 
-    /** Returns the number of files that were deleted. */
+    /** Deletes the whole archive, and returns the number of files that were deleted. */
     public long deleteAll() throws IOException {
         return deleteUpTo(Long.MAX_VALUE - 1, () -> false);
     }
@@ -232,7 +239,7 @@ public record Archive(long clusterId, BackupStore store) {
         return directory(clusterId);
     }
 
-    /** A file as an operator names it. */
+    /** Returns the full path or URL of a file, as shown to an operator. */
     public String locate(ArchiveFile file) {
         return store.location().replaceFirst("/$", "") + "/" + directory() + file.name();
     }

@@ -8,10 +8,13 @@ import java.util.Optional;
  * A location of backups, or one backup in it.
  *
  * @param location a local directory or {@code s3://bucket/prefix}
- * @param backup the name of the one that the operator means; empty for the whole location
+ * @param backup the name of the backup that the operator means; empty for the whole location
  */
 public record BackupAddress(String location, Optional<String> backup) {
-    /** Empty for anything else, such as a snapshot file or etcd's data directory. */
+    /**
+     * Parses a backup or a location of backups. Returns empty for anything else, such as a snapshot file or an etcd
+     * data directory.
+     */
     public static Optional<BackupAddress> parse(String source) {
         if (S3Address.is(source)) {
             S3Address address = S3Address.parse(source);
@@ -30,7 +33,7 @@ public record BackupAddress(String location, Optional<String> backup) {
                 .map(parent -> new BackupAddress(parent.toString(), Optional.of(DirectoryBackups.name(backup))));
     }
 
-    /** How an operator names a backup in this location. */
+    /** Returns the path or URL by which an operator names a backup in this location. */
     public String of(StoredBackup stored) {
         return (location.endsWith("/") ? location : location + "/") + stored.name();
     }

@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Which backup of a location is meant if the operator names none. Refuses to guess. */
+/**
+ * Chooses a backup in a location when the operator names none. Fails rather than guesses if the choice is ambiguous.
+ */
 public final class BackupChoice {
     private final String location;
     private final List<StoredBackup> backups;
 
-    /** @param location as the operator names it */
+    /** @param location the path or URL of the location, as the operator gave it */
     public BackupChoice(String location, List<StoredBackup> backups) {
         this.location = location.endsWith("/") ? location : location + "/";
         this.backups = backups.stream()
@@ -23,15 +25,19 @@ public final class BackupChoice {
     }
 
     /**
-     * The one with the highest revision, provided that its cluster has replaced all others in the location.
+     * Returns the backup with the highest revision, provided that its cluster has replaced all other clusters in the
+     * location.
      *
-     * @throws IOException if there is none, it is damaged, or another cluster's may be meant
+     * @throws IOException if there is no backup, the newest is damaged, or another cluster's backup may be meant
      */
     StoredBackup newest() throws IOException {
         return newest(Map.of());
     }
 
-    /** @param raftLogEnds by cluster id; they show how long a cluster ran after its last backup */
+    /**
+     * @param raftLogEnds the end of each archive, by cluster ID, which shows how long a cluster ran after its last
+     *     backup
+     */
     public StoredBackup newest(Map<Long, RestorableRange.Point> raftLogEnds) throws IOException {
         if (backups.isEmpty()) {
             throw new IOException("there is no backup in " + location);
@@ -51,9 +57,9 @@ public final class BackupChoice {
     }
 
     /**
-     * The oldest intact one whose history may reach back to the moment.
+     * Returns the oldest intact backup whose history may reach back to the moment.
      *
-     * @throws IOException if there is none, or if another cluster's may be meant
+     * @throws IOException if there is no such backup, or if another cluster's backup may be meant
      */
     public StoredBackup firstAfter(Moment moment) throws IOException {
         List<StoredBackup> later = backups.stream()
@@ -80,7 +86,10 @@ public final class BackupChoice {
                 + alternatives(". Specify a backup; the newest of each cluster:"));
     }
 
-    /** Logs and the state machine change without a new revision. Times depend on a clock, so the log's index decides. */
+    /**
+     * Returns the most advanced backup with the same cluster and revision as the given backup. Logs and the state
+     * machine change without a new revision, and times depend on a clock, so the Raft index decides.
+     */
     private StoredBackup mostAdvancedLike(StoredBackup last) {
         return backups.stream()
                 .filter(other ->
@@ -124,7 +133,10 @@ public final class BackupChoice {
                 .orElse(0L);
     }
 
-    /** The manifest of an idle cluster may be older than its backup. */
+    /**
+     * The time of a backup. Prefers the time in its name, because the manifest of an idle cluster may be older than the
+     * backup.
+     */
     private static Instant time(StoredBackup backup) {
         return BackupName.parse(backup.name())
                 .map(BackupName::time)

@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * The backups in a store, as the schedule of one cluster sees them. Only those of its own cluster count.
+ * The backups in a store, as the backup schedule of one cluster sees them. Only that cluster's backups count.
  *
- * @param location as an operator names it
+ * @param location the path or URL of the store, as shown to an operator
  */
 public record BackupInventory(String location, long clusterId, List<StoredBackup> all) {
     public static BackupInventory of(BackupStore store, long clusterId) throws IOException {
@@ -37,17 +37,17 @@ public record BackupInventory(String location, long clusterId, List<StoredBackup
                 .toList();
     }
 
-    /** The good backup that is furthest in the log. */
+    /** The good backup with the highest Raft index. */
     public Optional<StoredBackup> newest() {
         return own().stream().filter(StoredBackup::isGood).max(Comparator.comparingLong(StoredBackup::index));
     }
 
-    /** The index of the first backup, good or not; 0 if there is none. */
+    /** The Raft index of the oldest backup, good or not; 0 if there is none. */
     public long oldestIndex() {
         return own().stream().mapToLong(StoredBackup::index).min().orElse(0);
     }
 
-    /** The index of the backup that follows this one in the log, if there is one. */
+    /** The Raft index of the next backup after the given backup, if there is one. */
     public OptionalLong indexAfter(StoredBackup backup) {
         return own().stream()
                 .mapToLong(StoredBackup::index)
@@ -60,10 +60,11 @@ public record BackupInventory(String location, long clusterId, List<StoredBackup
     }
 
     /**
-     * The backups to delete, oldest first. One that is not good takes no good one's place. It stays as long as it would
-     * if it were good, since it may be repaired, and at least a day, since it may be in the middle of its verification.
+     * The backups to delete, oldest first. A backup that is not good never displaces a good backup. It is kept as long
+     * as it would be if it were good, because it may be repaired, and for at least a day, because its verification may
+     * be in progress.
      *
-     * @param rule selects those that are not to be kept
+     * @param rule selects the backups that are not to be kept
      */
     public List<StoredBackup> outdated(UnaryOperator<List<BackupName>> rule, Instant now) {
         List<StoredBackup> own = own();
@@ -78,7 +79,7 @@ public record BackupInventory(String location, long clusterId, List<StoredBackup
                 .toList();
     }
 
-    /** What the operator should know: other clusters' backups, and corrupt ones. */
+    /** Returns messages for the operator about other clusters' backups and about corrupt backups. */
     public Set<String> notices() {
         Set<String> notices = new LinkedHashSet<>();
         for (StoredBackup backup : all) {

@@ -8,13 +8,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a backup consists of, and which cluster it is of.
+ * The files of a backup, and the cluster that it belongs to.
  *
- * @param index the index of an entry that it includes
+ * @param index the index of a Raft entry that the backup includes
  */
 public record BackupManifest(long clusterId, long index, Instant created, List<DataFile> files) {
 
-    /** Empty unless the bytes are a complete manifest in a known format: unlisted files would be mistaken for unused. */
+    /**
+     * Decodes a manifest. Returns empty unless the manifest is complete and in a known format, because files that are
+     * not listed would be mistaken for unused files.
+     */
     static Optional<BackupManifest> decode(byte[] bytes) {
         try {
             return Optional.of(of(Manifest.decode(bytes)));

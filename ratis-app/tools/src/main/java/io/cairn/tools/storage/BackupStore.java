@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Where backups and the archives of the Raft log are kept, of any number of clusters: a directory or a bucket. See
- * docs/backup-format.md. Only the methods for single files, which have a path below the location, are thread-safe. Every failure
- * is an {@link IOException} with a one-line message for the operator.
+ * A directory or a bucket that holds the backups and archives of any number of clusters. See docs/backup-format.md.
+ * Only the methods for single files, which take a path below the location, are thread-safe. Every failure is an
+ * {@link IOException} with a one-line message for the operator.
  */
 public interface BackupStore extends AutoCloseable {
     /** Longer than any backup takes, so older leftovers come from a killed process. */
@@ -28,10 +28,10 @@ public interface BackupStore extends AutoCloseable {
         return backups.stream().filter(backup -> backup.name().equals(name)).findFirst();
     }
 
-    /** As an operator names it. */
+    /** The path or URL of this store, as shown to an operator. */
     String location();
 
-    /** All backups, also damaged ones, sorted by name. Reads no data files. */
+    /** Lists all backups, including damaged backups, sorted by name. Reads no data files. */
     List<StoredBackup> list() throws IOException;
 
     /** The archive of a cluster, which may be empty. */
@@ -42,7 +42,8 @@ public interface BackupStore extends AutoCloseable {
     /**
      * The local directory in which to save and verify a backup before {@link #add}. The first call creates it.
      *
-     * @param staging where a store that is not local creates that directory, which it locks until it is closed
+     * @param staging the parent in which a remote store creates the directory; the store locks the directory until the
+     *     store is closed
      */
     Path stage(Path staging) throws IOException;
 
@@ -62,16 +63,17 @@ public interface BackupStore extends AutoCloseable {
     void record(StoredBackup backup, ScrubRecord scrubRecord) throws IOException;
 
     /**
-     * Deletes a backup, or returns false if that would delete something else too. A partly deleted one is never listed.
+     * Deletes a backup, or returns false if that would delete something else too. A partly deleted backup is never
+     * listed.
      *
-     * @param steps receives a log line for either outcome
+     * @param steps receives a message for either outcome
      */
     boolean delete(StoredBackup backup, Consumer<String> steps) throws IOException;
 
-    /** Deletes what is left of deleted backups, and of these clusters' backups that were abandoned unfinished. */
+    /** Deletes the leftovers of deleted backups, and of the given clusters' abandoned, unfinished backups. */
     void deleteLeftovers(Set<Long> clusterIds, Consumer<String> steps) throws IOException;
 
-    /** Passes on the names in a directory that sort after this text, in order, until the visitor returns false. */
+    /** Visits the names in a directory that sort after {@code after}, in order, until the visitor returns false. */
     void scan(String directory, String after, Visitor visitor) throws IOException;
 
     /**
@@ -84,24 +86,24 @@ public interface BackupStore extends AutoCloseable {
     /** Writes a file atomically. It is durable on return. */
     void write(String path, byte[] content) throws IOException;
 
-    /** Ignores a missing file. */
+    /** Deletes a file if it exists. */
     void deleteFile(String path) throws IOException;
 
     @Override
     void close() throws IOException;
 
-    /** Sees the names of files. */
+    /** Visits file names. */
     interface Visitor {
-        /** Returns whether to go on. */
+        /** Returns whether to continue the scan. */
         boolean visit(String name) throws IOException;
     }
 
     /**
-     * What was added.
+     * The result of adding a backup.
      *
-     * @param path as an operator names the backup
+     * @param path the path or URL by which an operator names the backup
      * @param uploadedFiles the number of files that a bucket did not have yet; 0 for a directory
-     * @param uploadedBytes the size of these files
+     * @param uploadedBytes the total size of the uploaded files
      */
     record Added(String path, int uploadedFiles, long uploadedBytes) {}
 }

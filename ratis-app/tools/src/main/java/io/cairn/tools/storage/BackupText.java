@@ -10,14 +10,17 @@ import java.util.Optional;
  * A text file of a backup: lines of a key, a space and a value, then a line with their checksum. See
  * docs/backup-format.md. Lines with unknown keys are kept, and a key may repeat.
  *
- * @param lines without the checksum
+ * @param lines the lines, without the checksum line
  */
 public record BackupText(List<String> lines) {
     static final String MANIFEST = "manifest";
     static final String STATE = "state";
     static final String VERIFIED = "verified";
 
-    /** The largest manifest that a peer writes. More is not read, so the checksum of a larger file does not match. */
+    /**
+     * The size of the largest manifest that a peer writes. Reading stops at this size, so a larger file fails its
+     * checksum.
+     */
     static final int BYTES_MAX = 8 << 20;
 
     static final BackupText EMPTY = new BackupText(List.of());
@@ -26,7 +29,7 @@ public record BackupText(List<String> lines) {
         lines = List.copyOf(lines);
     }
 
-    /** Empty if the checksum does not match. */
+    /** Decodes a text file; empty if its checksum does not match. */
     static Optional<BackupText> decode(byte[] bytes) {
         try {
             return Optional.of(new BackupText(CheckedText.decode("", bytes)));
@@ -52,12 +55,12 @@ public record BackupText(List<String> lines) {
         return values(key).stream().findFirst();
     }
 
-    /** Empty unless the value is a number without a sign. */
+    /** The value for a key as a number; empty unless the value is an unsigned number. */
     Optional<Long> number(String key) {
         return value(key).filter(digits -> digits.matches("\\d{1,18}")).map(Long::parseLong);
     }
 
-    /** A value in milliseconds since 1970. */
+    /** The value for a key as a time, which is stored in milliseconds since the epoch. */
     Optional<Instant> time(String key) {
         return number(key).map(Instant::ofEpochMilli);
     }

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 
 /**
  * The object store operations that backups need. If the store is unresponsive or far too slow, calls fail with a
- * one-line message for the operator; with a {@link TransientStoreException} if trying again may help.
+ * one-line message for the operator. The exception is a {@link TransientStoreException} if retrying may help.
  */
 interface Bucket extends AutoCloseable {
     /** An object without its content. */
@@ -24,14 +24,15 @@ interface Bucket extends AutoCloseable {
     /**
      * Lists objects with this prefix, sorted by key.
      *
-     * @param wanted tests the rest of each key, so that millions of foreign objects take no memory
+     * @param wanted a filter on the part of each key after the prefix, so that millions of unrelated objects take no
+     *     memory
      */
     List<StoredObject> list(String prefix, Predicate<String> wanted) throws IOException;
 
     /**
-     * Passes on the keys with this prefix in order and without it, until the visitor returns false.
+     * Visits the keys with this prefix in order, with the prefix removed, until the visitor returns false.
      *
-     * @param after begins with the first key whose rest sorts after this
+     * @param after the exclusive lower bound for the part of each key after the prefix
      */
     void scan(String prefix, String after, BackupStore.Visitor visitor) throws IOException;
 
@@ -41,13 +42,13 @@ interface Bucket extends AutoCloseable {
     void put(String key, byte[] content) throws IOException;
 
     /**
-     * Empty if there is no such object.
+     * Reads an object; empty if there is no such object.
      *
      * @param size the expected number of bytes, for the deadline
      */
     <T> Optional<T> read(String key, long size, Reader<T> reader) throws IOException;
 
-    /** Ignores a missing object. */
+    /** Deletes an object if it exists. */
     void delete(String key) throws IOException;
 
     @Override

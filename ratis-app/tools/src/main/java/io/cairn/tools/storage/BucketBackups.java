@@ -20,7 +20,7 @@ public final class BucketBackups implements BackupStore {
     private final S3Address address;
     private final BucketObjects objects;
 
-    /** Backups whose manifest is deleted, but not yet the rest. */
+    /** The names of backups whose manifest has been deleted, but whose other objects have not been deleted yet. */
     private final Set<String> deleted = new HashSet<>();
 
     private @Nullable StagingDirectory uploads;
@@ -40,7 +40,7 @@ public final class BucketBackups implements BackupStore {
         return address.toString();
     }
 
-    /** Uploads the backup, except for the files that the store has intact. */
+    /** Uploads the backup, except for the files of which the store already has an intact copy. */
     @Override
     public Added add(Path backup, Consumer<String> steps) throws IOException {
         try {
@@ -49,7 +49,7 @@ public final class BucketBackups implements BackupStore {
             return added;
         } finally {
             if (uploads != null) {
-                // Also if the upload has failed, since the next attempt takes a new backup.
+                // Delete older staged backups even if the upload failed, because the next attempt takes a new backup.
                 uploads.deleteAllBut(Set.of(backup));
             }
         }
@@ -66,7 +66,10 @@ public final class BucketBackups implements BackupStore {
         }
     }
 
-    /** False for a manifest that is missing: another process is deleting that backup. */
+    /**
+     * Whether a backup's manifest is damaged. False if it is missing, because another process is then deleting the
+     * backup.
+     */
     private boolean isDamaged(String name) throws IOException {
         try {
             return objects.readText(name, BackupText.MANIFEST)
@@ -77,7 +80,7 @@ public final class BucketBackups implements BackupStore {
         }
     }
 
-    /** Of all backups that have a manifest, sorted. */
+    /** The sorted names of all backups that have a manifest. */
     List<String> names() throws IOException {
         return objects.listTexts().entrySet().stream()
                 .filter(backup -> backup.getValue().containsKey(BackupText.MANIFEST))
@@ -94,7 +97,7 @@ public final class BucketBackups implements BackupStore {
             backups.add(StoredBackup.read(name, new BucketParts(objects, name, sizes)));
         }
         if (backups.stream().anyMatch(backup -> backup.problem().isPresent())) {
-            // A backup that was deleted meanwhile only looks damaged.
+            // A backup that was deleted during the listing looks damaged, so leave it out.
             List<String> still = names();
             backups.removeIf(backup -> !still.contains(backup.name()));
         }
@@ -158,7 +161,7 @@ public final class BucketBackups implements BackupStore {
         objects.writeText(backup.name(), BackupText.VERIFIED, scrubRecord.encode());
     }
 
-    /** Its other objects go with {@link #deleteLeftovers}. */
+    /** Deletes the backup's manifest. {@link #deleteLeftovers} deletes its other objects. */
     @Override
     public boolean delete(StoredBackup backup, Consumer<String> steps) throws IOException {
         String name = backup.name();
@@ -172,7 +175,10 @@ public final class BucketBackups implements BackupStore {
         return true;
     }
 
-    /** Replaces a damaged intent. Returns false if nothing says which files the backup has; these then stay. */
+    /**
+     * Rewrites the backup's intent from its manifest if the intent is damaged. Returns false if neither is intact; the
+     * backup's data files are then unknown, and are not deleted.
+     */
     private boolean ensureIntent(String name) throws IOException {
         if (objects.readManifest(name, BucketObjects.INTENT).isPresent()) {
             return true;

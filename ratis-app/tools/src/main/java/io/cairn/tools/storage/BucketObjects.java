@@ -13,17 +13,23 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The objects of a backup location in a bucket; see docs/backup-format.md. Objects with other keys are never seen. Many
- * stores do not check what they receive, so everything that is written is read back.
+ * The objects of a backup location in a bucket; see docs/backup-format.md. Objects whose keys do not follow that format
+ * are ignored. Many stores do not check what they receive, so everything that is written is read back.
  */
 record BucketObjects(S3Address address, Bucket bucket) {
-    /** A copy of the manifest, written before all else and deleted after all else: it says which files are Cairn's. */
+    /**
+     * The name of a backup's intent: a copy of its manifest that is written first and deleted last. The intent records
+     * which data files Cairn wrote.
+     */
     static final String INTENT = "intent";
 
     private static final Pattern TEXT_KEY = Pattern.compile("([^/]+)/(intent|manifest|state|verified)");
     private static final Pattern DATA_KEY = Pattern.compile("[0-9a-f]{8}-\\d+-[^/]+");
 
-    /** Damage in transit is rare; a store that damages an object this often is broken. */
+    /**
+     * The maximum number of uploads of one object. Damage in transit is rare, so a store that damages an object this
+     * often is broken.
+     */
     private static final int WRITES_MAX = 3;
 
     /** The key prefix of the text files. */
@@ -44,12 +50,12 @@ record BucketObjects(S3Address address, Bucket bucket) {
         return data() + file.key();
     }
 
-    /** The key as an operator names it. */
+    /** Returns the URL of a key, as shown to an operator. */
     String url(String key) {
         return address + key.substring(address.prefix().length());
     }
 
-    /** When each text file was written, by the name of its backup, sorted, and by its own name. */
+    /** Returns when each text file was written, by backup name (sorted) and then by file name. */
     Map<String, Map<String, Instant>> listTexts() throws IOException {
         Map<String, Map<String, Instant>> backups = new TreeMap<>();
         for (Bucket.StoredObject object : bucket.list(texts(), TEXT_KEY.asMatchPredicate())) {
@@ -69,7 +75,7 @@ record BucketObjects(S3Address address, Bucket bucket) {
     }
 
     /**
-     * Empty if it is missing.
+     * Reads a text file of a backup; empty if the file is missing.
      *
      * @throws UnreadableFileException if only this object is affected
      */
@@ -97,7 +103,10 @@ record BucketObjects(S3Address address, Bucket bucket) {
         }
     }
 
-    /** Some stores return an error for a corrupt object. A listing distinguishes that from an outage. */
+    /**
+     * Reads an object. Some stores return an error for a corrupt object; a successful listing distinguishes that error
+     * from an outage.
+     */
     <T> Optional<T> read(String key, long size, Bucket.Reader<T> reader) throws IOException {
         try {
             return bucket.read(key, size, reader);

@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Deletes what remains of backups that have an intent but no manifest. A data file goes only if such an intent lists
- * it, which proves that Cairn wrote it, and if no other backup or upload of any cluster does. Use an instance once.
+ * Deletes what remains of backups that have an intent but no manifest. A data file is deleted only if such an intent
+ * lists it, which proves that Cairn wrote it, and if no other backup or upload of any cluster lists it. Use an instance
+ * only once.
  */
 final class BucketSweep {
     private final BucketObjects objects;
@@ -29,7 +30,7 @@ final class BucketSweep {
 
     /**
      * @param deleted backups whose manifest this process has deleted
-     * @param clusterIds whose uploads count as abandoned after {@link BackupStore#ABANDONED_AFTER}
+     * @param clusterIds the clusters whose uploads count as abandoned after {@link BackupStore#ABANDONED_AFTER}
      */
     void run(Set<String> deleted, Set<Long> clusterIds) throws IOException {
         findRemains(deleted, clusterIds);
@@ -61,7 +62,10 @@ final class BucketSweep {
         seen.addAll(remains.keySet());
     }
 
-    /** Returns false if it had to stop. The intent goes last, so a later sweep continues an interrupted one. */
+    /**
+     * Deletes the remains of one backup, and returns false if it had to stop. The intent is deleted last, so that a
+     * later sweep can finish an interrupted sweep.
+     */
     private boolean sweep(String name, BackupManifest intent) throws IOException {
         Set<String> stored = objects.listData().keySet();
         int files = 0;
@@ -86,8 +90,8 @@ final class BucketSweep {
     }
 
     /**
-     * Called before each deletion, since an upload that has begun meanwhile may reuse any file. Returns false if it
-     * cannot be known which files a backup needs.
+     * Collects the files that other backups need. Called before each deletion, because an upload that has begun
+     * meanwhile may reuse any file. Returns false if the files of some backup cannot be determined.
      */
     private boolean learnWhatIsNeeded() throws IOException {
         for (Map.Entry<String, Map<String, Instant>> backup :

@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Uploads one verified backup. It exists once its manifest does, and by then all its files have been read back. */
+/**
+ * Uploads one verified backup. The backup exists once its manifest does, and by then all its files have been read back.
+ */
 final class BucketUpload {
     private final BucketObjects objects;
     private final Path backup;
@@ -59,7 +61,10 @@ final class BucketUpload {
         uploaded.add(file);
     }
 
-    /** Another process may have been about to delete a file when the intent appeared. */
+    /**
+     * Uploads the files that have disappeared. Another process may have been about to delete a file when the intent was
+     * written.
+     */
     private void uploadVanished(BackupManifest manifest) throws IOException {
         Set<String> stored = objects.listData().keySet();
         for (DataFile file : manifest.files()) {

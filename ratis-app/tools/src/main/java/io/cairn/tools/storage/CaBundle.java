@@ -25,7 +25,7 @@ record CaBundle(String origin, Path file) {
 
     private static final String PROPERTY = "ca_bundle";
 
-    /** From the environment, or else from the current profile of the AWS configuration. */
+    /** Returns the bundle configured in the environment, or else in the current profile of the AWS configuration. */
     static Optional<CaBundle> configured() {
         return Optional.ofNullable(System.getenv(VARIABLE))
                 .filter(file -> !file.isBlank())

@@ -21,7 +21,7 @@ record Checksum(long size, int crc32c) {
         return new Checksum(content.length, (int) sum.getValue());
     }
 
-    /** What is wrong with a file of this content; empty if it is as the manifest lists it. */
+    /** Describes how this size or checksum differs from the file's entry in the manifest; empty if both match. */
     Optional<String> differenceFrom(DataFile file) {
         return file.sizeProblem(Optional.of(size))
                 .or(() -> crc32c == file.crc32c()

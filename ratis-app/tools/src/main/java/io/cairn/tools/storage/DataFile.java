@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * A file of a backup's database, as its manifest lists it. Different contents almost never have the same {@link #key}.
  *
- * @param name its name in the backup's {@link #DIRECTORY}
+ * @param name the file name in the backup's {@link #DIRECTORY}
  */
 record DataFile(String name, long size, int crc32c) {
     static final String DIRECTORY = "files";

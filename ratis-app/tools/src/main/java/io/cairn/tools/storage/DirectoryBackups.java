@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /** Backups in a local directory, which share files by hard links. */
 public record DirectoryBackups(Path root) implements BackupStore {
-    /** The names that Cairn gives to what it is saving, verifying or deleting. */
+    /** The temporary names that Cairn gives to files and directories while it saves, verifies or deletes them. */
     static final Pattern TEMPORARY = Pattern.compile(
             "\\.saving-\\d+--?\\d+(-abandoned)?|\\.deleting-(\\d{19}_|\\.saving-|\\.cairn-scratch-|\\.deleting-).*\\d|\\.cairn-scratch-.+");
 
@@ -55,7 +55,10 @@ public record DirectoryBackups(Path root) implements BackupStore {
         return String.valueOf(entry.getFileName());
     }
 
-    /** Files named {@code manifest} or {@code state} are common, so a renamed backup needs all its parts. */
+    /**
+     * Whether a directory entry is a backup. Files named {@code manifest} or {@code state} are common, so a renamed
+     * backup is recognized only if it has all its parts.
+     */
     private static boolean isBackup(Path entry) {
         long parts = Stream.of(BackupText.MANIFEST, BackupText.STATE, DataFile.DIRECTORY)
                 .filter(part -> Files.exists(entry.resolve(part)))
@@ -65,7 +68,7 @@ public record DirectoryBackups(Path root) implements BackupStore {
                 : parts == 3 && !name(entry).startsWith(".");
     }
 
-    /** A file in the backup's directory that is not part of it. A restore rejects such a backup. */
+    /** Finds a file in the backup's directory that is not part of the backup. A restore rejects such a backup. */
     private Optional<String> foreignFile(StoredBackup backup) {
         Path directory = root.resolve(backup.name());
         Set<Path> own = new HashSet<>(Set.of(directory));
@@ -79,7 +82,8 @@ public record DirectoryBackups(Path root) implements BackupStore {
                     .map(path -> directory.relativize(path).toString())
                     .findFirst();
         } catch (IOException | UncheckedIOException goneOrUnreadable) {
-            // Either shows as a missing part, and a deletion would fail in the same way.
+            // A deleted or unreadable directory is reported as a missing part, and deleting it would fail in the same
+            // way.
             return Optional.empty();
         }
     }
@@ -130,7 +134,7 @@ public record DirectoryBackups(Path root) implements BackupStore {
         replace(root.resolve(backup.name()).resolve(BackupText.VERIFIED), writeTemporary(scrubRecord.encode()));
     }
 
-    /** A synced file that only its owner can read. */
+    /** Writes and syncs a temporary file that only its owner can read. */
     private Path writeTemporary(byte[] content) throws IOException {
         Path file = Files.createFile(
                 temporary(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
@@ -166,8 +170,9 @@ public record DirectoryBackups(Path root) implements BackupStore {
     }
 
     /**
-     * A new backup links the copy that the newest other one has, unless it is damaged. Then the peer has sent the file
-     * again, and all that share the damaged copy can have the new one.
+     * Repairs damaged copies of a file in other backups. A new backup links to the copy in the newest other backup,
+     * unless that copy is damaged. In that case the peer has sent the file again, and all backups that share the
+     * damaged copy are linked to the new copy.
      *
      * @param sharing the other backups that list the file, newest first
      */
@@ -234,7 +239,7 @@ public record DirectoryBackups(Path root) implements BackupStore {
         Files.deleteIfExists(root.resolve(path));
     }
 
-    /** Replaces a file of a backup with a link to the intact copy that another one has. */
+    /** Replaces a file of a backup with a link to the intact copy in another backup. */
     private void relink(StoredBackup backup, DataFile file, StoredBackup source) throws IOException {
         replace(path(backup, file), Files.createLink(temporary(), path(source, file)));
     }
@@ -269,7 +274,7 @@ public record DirectoryBackups(Path root) implements BackupStore {
         return true;
     }
 
-    /** The temporary directories hold no backup, so they are deleted whichever cluster they are of. */
+    /** Deletes old temporary directories. They hold no backup, so they are deleted whichever cluster they belong to. */
     @Override
     public void deleteLeftovers(Set<Long> clusterIds, Consumer<String> steps) throws IOException {
         // Use the file system's clock, since the limit is compared with file times.
@@ -284,7 +289,10 @@ public record DirectoryBackups(Path root) implements BackupStore {
         }
     }
 
-    /** Only directories: a temporary link has the time of the file that it shares. */
+    /**
+     * Whether the entry is a directory older than the limit. Files are excluded, because a temporary hard link has the
+     * modification time of the file that it links to.
+     */
     private static boolean isOlder(Path entry, Instant limit) {
         return attributes(entry)
                 .filter(found -> found.isDirectory()

@@ -10,10 +10,10 @@ import java.util.Set;
 /**
  * The restores that led to the cluster of a backup; see docs/backup-format.md.
  *
- * @param restores newest first; none if the cluster began without data
+ * @param restores the restores, newest first; empty if the cluster began without data
  */
 public record Lineage(long clusterId, List<Restore> restores) {
-    /** @param sourceCluster 0 for a snapshot file */
+    /** @param sourceCluster the ID of the cluster whose data was restored; 0 for a snapshot file */
     public record Restore(long sourceCluster, long sourceRevision, long firstRevision, Instant time) {
         private static Restore parse(String line) {
             String[] fields = line.split(" ");

@@ -14,15 +14,17 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A stretch of one cluster's history in which every moment can be restored: a backup, and the archive from there on
- * without a gap. A backup that no log follows is a range of one moment.
+ * A range of one cluster's history in which every moment can be restored: a backup, and the archive that follows it
+ * without a gap. A backup that no archive follows is a range of a single moment.
  *
- * @param backups those in the range, oldest first; at least one
+ * @param backups the backups in the range, oldest first; at least one
  */
 public record RestorableRange(long clusterId, List<StoredBackup> backups, Point from, Point to) {
     /** A point in a cluster's history. */
     public record Point(long index, long revision, Instant time) {
-        /** The backup has all entries up to the index and none after the time. */
+        /**
+         * Returns the point of a backup. The backup has all entries up to the point's index and none after its time.
+         */
         public static Point of(StoredBackup backup) {
             BackupManifest manifest = backup.manifest().orElseThrow();
             return new Point(
@@ -46,14 +48,14 @@ public record RestorableRange(long clusterId, List<StoredBackup> backups, Point 
         }
     }
 
-    /** Files without a gap between them. */
+    /** A sequence of archive files without a gap. */
     private record Run(long firstIndex, Point end) {}
 
     /**
-     * The ranges of all clusters, by their first revision. Lists the archive, and reads none of it.
+     * Returns the ranges of all clusters, sorted by first revision. Lists the archive files without reading them.
      *
      * @param backups the backups of the store; those that are known to be corrupt do not count
-     * @param damaged receives the location of each file of the log that is left out because it is known to be damaged
+     * @param damaged receives the location of each archive file that is left out because it is known to be damaged
      */
     public static List<RestorableRange> of(BackupStore store, List<StoredBackup> backups, Consumer<String> damaged)
             throws IOException {
@@ -90,7 +92,7 @@ public record RestorableRange(long clusterId, List<StoredBackup> backups, Point 
         return ranges;
     }
 
-    /** Whether it is more than the moment of a backup. */
+    /** Whether the range extends beyond the moment of its first backup. */
     public boolean hasArchive() {
         return to.index() > from.index();
     }

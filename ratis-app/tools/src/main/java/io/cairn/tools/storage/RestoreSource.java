@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param highestRevision the highest revision of the backups in the same location; 0 if there are none
  */
 public record RestoreSource(Path path, long highestRevision) {
-    /** @param path may also be a directory of backups */
+    /** @param path one backup, a snapshot file, an etcd data directory, or a directory of backups */
     public static RestoreSource local(Path path) throws IOException {
         Optional<BackupAddress> address = BackupAddress.parse(path.toString());
         if (address.isEmpty()) {
@@ -43,12 +43,16 @@ public record RestoreSource(Path path, long highestRevision) {
         try {
             return highest(DurableFiles.names(backup.resolve("..")).stream());
         } catch (AccessDeniedException e) {
-            // The others matter only if the clocks are wrong, so they must not prevent a restore.
+            // The revisions of the other backups matter only if the clocks are wrong, so failing to list them must not
+            // prevent a restore.
             return 0;
         }
     }
 
-    /** By their names alone: the revisions of a backup that cannot be read were given out too. */
+    /**
+     * Returns the highest revision in the backup names. Only the names are used, because clients may also have seen the
+     * revisions of a backup that cannot be read.
+     */
     private static long highest(Stream<String> names) {
         return names.map(BackupName::parse)
                 .flatMap(Optional::stream)

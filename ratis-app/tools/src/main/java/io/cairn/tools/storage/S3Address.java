@@ -9,13 +9,13 @@ import java.util.regex.Pattern;
  * A backup location in an S3-compatible store, or one backup in it.
  *
  * @param prefix the key prefix; empty or ending with a slash
- * @param backup empty for the newest
+ * @param backup the backup that the address names; empty for the newest
  */
 public record S3Address(String bucket, String prefix, Optional<BackupName> backup) {
     private static final String SCHEME = "s3://";
     private static final Pattern FORM = Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(/.*)?");
 
-    /** Whether this means an object store, not a local path. */
+    /** Whether the target names an object store rather than a local path. */
     public static boolean is(String target) {
         return target.startsWith(SCHEME);
     }

@@ -80,7 +80,7 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
         S3ClientBuilder builder = S3Client.builder()
                 .credentialsProvider(credentials(address))
                 .region(region())
-                // Callers compare with the manifest, and can name the damaged file.
+                // Callers check the content against the manifest, which lets them name the damaged file.
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .httpClientBuilder(http);
         S3Client client = builder.build();
@@ -99,7 +99,7 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
             credentials.resolveCredentials();
             return credentials;
         } catch (SdkClientException e) {
-            // A role or profile that is set but does not work is no reason to set a key.
+            // If a role or profile is configured but does not work, advising the user to set a key would mislead.
             boolean configured = Stream.of(
                             "AWS_PROFILE", "AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CONTAINER_CREDENTIALS_FULL_URI")
                     .anyMatch(variable -> System.getenv(variable) != null);
@@ -112,7 +112,7 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
         }
     }
 
-    /** Resolves the region like the AWS CLI, which has one more variable than the SDK, and a default. */
+    /** Resolves the region like the AWS CLI, which unlike the SDK also reads AWS_DEFAULT_REGION and has a default. */
     private static Region region() {
         try {
             return Optional.ofNullable(System.getenv("AWS_DEFAULT_REGION"))
@@ -204,7 +204,10 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
         });
     }
 
-    /** Has the SDK retry a broken download, but not a failure of the reader, such as a full disk. */
+    /**
+     * Passes the content to the reader. The SDK retries a broken download, but not a failure of the reader, such as a
+     * full disk.
+     */
     private static <T> T consume(InputStream content, @Nullable Long length, Reader<T> reader) {
         try {
             return reader.read(new Download(content, length == null ? 0 : length));
@@ -213,7 +216,10 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
         }
     }
 
-    /** The SDK would take an {@link IOException} anywhere among the causes for a network failure. */
+    /**
+     * Carries a failure of the reader, but not as its cause: the SDK would treat an {@link IOException} anywhere among
+     * the causes as a network failure.
+     */
     private static final class ReaderFailure extends RuntimeException {
         private static final long serialVersionUID = 1L;
         private final IOException failure;
@@ -223,7 +229,10 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
         }
     }
 
-    /** Java 17 reports a connection that was closed too early as a regular end, which would look like damage. */
+    /**
+     * A stream that fails if the download ends early. Java 17 reports a connection that was closed too early as a
+     * normal end of stream, which would look like a damaged object.
+     */
     private static final class Download extends InputStream {
         private final InputStream content;
         private long left;
@@ -262,7 +271,7 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
                         request -> request.bucket(address.bucket()).key(key).overrideConfiguration(timeoutFor(0))));
     }
 
-    /** @param action what the request does with objects, for errors */
+    /** @param action the verb that describes the request in error messages, such as "read" */
     private <T> T call(String action, Supplier<T> request) throws IOException {
         try {
             return request.get();
@@ -304,7 +313,7 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
         return new TransientStoreException("cannot reach " + endpoint() + ": " + reason, failure);
     }
 
-    /** Includes a custom endpoint, since that may be the cause of the error. */
+    /** Names the store in error messages. Includes a custom endpoint, since that may be the cause of the error. */
     private String endpoint() {
         return client.serviceClientConfiguration()
                 .endpointOverride()
@@ -312,7 +321,7 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
                 .orElse(address.toString());
     }
 
-    /** Some responses have no body, and therefore no error code. */
+    /** The S3 error code; empty for a response without a body. */
     private static String code(S3Exception e) {
         return e.awsErrorDetails() == null
                 ? ""

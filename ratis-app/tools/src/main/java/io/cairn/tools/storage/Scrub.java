@@ -12,43 +12,46 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Reads stored data files again, and records the result with every backup that shares them. The records also tell which
- * backups are next, so the rotation needs no state outside the store. Use an instance for one round.
+ * Rereads stored data files, and records the result with every backup that shares them. The records also determine
+ * which backups are read next, so the rotation needs no state outside the store. Use an instance for one round only.
  */
 public final class Scrub {
-    /** Costs a round little, and lets a small cluster have most of its backups read in each. */
+    /** The minimum read budget of a round. It is cheap, yet lets each round read most backups of a small cluster. */
     public static final long BYTES_MIN = 64 << 20;
 
-    /** What a file of the archive counts as. Most are small, but each takes a request. */
+    /**
+     * The number of bytes that one archive file counts for in the read budget. Most files are small, but each takes a
+     * request.
+     */
     private static final long LOG_FILE_BYTES = 64 << 10;
 
     private final BackupStore store;
     private final List<StoredBackup> backups;
     private final Instant now;
 
-    /** By {@link BackupStore#copyOf}; empty for an intact file. */
+    /** The problem found in each stored file, keyed by {@link BackupStore#copyOf}; empty for an intact file. */
     private final Map<Object, Optional<String>> results = new HashMap<>();
 
     private final Set<String> checked = new HashSet<>();
 
-    /** By name: backups that were opened in this round, and whether they held the right state. */
+    /** Whether each backup that was opened in this round held the expected state, by backup name. */
     private final Map<String, Boolean> opened = new HashMap<>();
 
     private long bytesRead;
 
-    /** @param backups all in the store, since clusters share files with their predecessors */
+    /** @param backups all backups in the store, since clusters share files with their predecessors */
     public Scrub(BackupStore store, List<StoredBackup> backups, Instant now) {
         this.store = store;
         this.backups = backups;
         this.now = now;
     }
 
-    /** Records, if it may, that all files of this backup were read just now. */
+    /** Records that all files of the named backup were just read and found intact, if the store is writable. */
     public static void recordIntact(BackupStore store, String name) {
         examine(store, name, Scrub::trust);
     }
 
-    /** Reads a backup that turned out to be corrupt, and records, if it may, which files are damaged. */
+    /** Reads a backup that turned out to be corrupt, and records which files are damaged, if the store is writable. */
     public static void recordDamage(BackupStore store, String name) {
         examine(store, name, Scrub::diagnose);
     }
@@ -72,14 +75,14 @@ public final class Scrub {
         }
     }
 
-    /** Takes the files of a backup that was read just now as intact. */
+    /** Treats the files of a backup that was just verified as intact, without reading them again. */
     public void trust(StoredBackup backup) {
         backup.files().forEach(file -> results.put(store.copyOf(backup, file), Optional.empty()));
         checked.add(backup.name());
         opened.put(backup.name(), true);
     }
 
-    /** If no file explains why a backup is corrupt, the backup as a whole is. */
+    /** Checks the files of a corrupt backup. If no file explains the corruption, the whole backup counts as damaged. */
     private void diagnose(StoredBackup backup) throws IOException {
         check(backup);
         if (backup.problem().isEmpty() && scrubRecord(backup).damage().isEmpty()) {
@@ -87,15 +90,15 @@ public final class Scrub {
         }
     }
 
-    /** The archive from a backup to the next. */
+    /** Verifies the archive between a backup and the next backup. */
     public interface RaftLogAfter {
-        /** Returns the number of files that it has read. */
+        /** Returns the number of archive files that were read. */
         long verify(StoredBackup backup) throws IOException;
     }
 
     /**
-     * Reads the backups that were read longest ago, each with its log, and begins no further one once {@code bytes} have
-     * been read.
+     * Reads the least recently checked backups, each with the archive after it. Starts no further backup once
+     * {@code bytes} have been read.
      */
     public void rotate(List<StoredBackup> candidates, long bytes, RaftLogAfter raftLog) throws IOException {
         List<StoredBackup> queue = candidates.stream()
@@ -111,12 +114,17 @@ public final class Scrub {
         recheckDamaged(bytesRead + bytes);
     }
 
-    /** A time in the future comes from a wrong clock, and must not exempt a backup. */
+    /**
+     * When a backup was last checked. A time in the future comes from a wrong clock, and must not exempt the backup
+     * from checks.
+     */
     private Instant lastChecked(StoredBackup backup) {
         return backup.scrubRecord().checked().filter(time -> !time.isAfter(now)).orElse(Instant.EPOCH);
     }
 
-    /** They may have been repaired since, or a read may have failed transiently. */
+    /**
+     * Rereads the files recorded as damaged: they may have been repaired since, or a read may have failed transiently.
+     */
     private void recheckDamaged(long limit) throws IOException {
         for (StoredBackup backup : backups) {
             for (DataFile file : backup.files()) {
@@ -143,7 +151,10 @@ public final class Scrub {
         }
     }
 
-    /** Writes what has changed. Checksums alone never make a backup verified: it must have been opened once. */
+    /**
+     * Writes the scrub records that have changed. Checksums alone never make a backup verified: it must have been
+     * opened once.
+     */
     public void record() throws IOException {
         for (StoredBackup backup : backups) {
             ScrubRecord scrubRecord = scrubRecord(backup);

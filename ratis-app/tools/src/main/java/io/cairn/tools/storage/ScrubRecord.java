@@ -17,13 +17,13 @@ import java.util.TreeMap;
 record ScrubRecord(Optional<Instant> verified, Optional<Instant> checked, Map<String, String> damage) {
     static final ScrubRecord NONE = new ScrubRecord(Optional.empty(), Optional.empty(), Map.of());
 
-    /** For a {@code verified} file that is itself damaged: the backup is the next to be read. */
+    /** The record used when the {@code verified} file is itself damaged. It makes the backup the next to be checked. */
     static final ScrubRecord LOST = new ScrubRecord(Optional.empty(), Optional.of(Instant.EPOCH), Map.of());
 
-    /** Stands for damage that is not that of a single file. Only opening the backup clears it. */
+    /** The key for damage that cannot be attributed to a single file. Only opening the backup clears such damage. */
     static final String ALL_FILES = DataFile.DIRECTORY;
 
-    /** Together they keep the file below the 4 KiB that the restore of any build accepts. */
+    /** This limit and {@link #REASON_MAX} keep the file below the 4 KiB that every build accepts in a restore. */
     private static final int DAMAGE_MAX = 16;
 
     private static final int REASON_MAX = 160;

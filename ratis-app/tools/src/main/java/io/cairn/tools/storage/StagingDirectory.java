@@ -18,13 +18,15 @@ import java.util.Set;
 
 /**
  * The local directory in which backups are verified before upload, or to which they are downloaded. Locked by one
- * process at a time; the next process deletes a killed one's leftovers. The user names only its parent, which may hold
- * anything.
+ * process at a time; the next process deletes the leftovers of a killed process. The user names only the parent
+ * directory, which may hold anything.
  */
 public record StagingDirectory(Path path, FileChannel lock) implements AutoCloseable {
     private static final String LOCK = ".lock";
 
-    /** Without it, the directory for a bucket could be an unrelated directory of the same name. */
+    /**
+     * The name prefix that keeps the staging directory of a bucket apart from an unrelated directory of the same name.
+     */
     private static final String PREFIX = "cairn-staging-";
 
     /** Backups contain clients' secrets and data from which passwords can be guessed. */
@@ -55,7 +57,7 @@ public record StagingDirectory(Path path, FileChannel lock) implements AutoClose
         FileChannel channel;
         try {
             Files.createDirectories(path, OWNER_ONLY);
-            // It may have existed already. This fails if it belongs to another user.
+            // The directory may have existed already. Setting the permissions fails if it belongs to another user.
             Files.setPosixFilePermissions(path, OWNER_ONLY.value());
             channel = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (FileSystemException e) {
@@ -72,7 +74,7 @@ public record StagingDirectory(Path path, FileChannel lock) implements AutoClose
         return new StagingDirectory(path, channel);
     }
 
-    /** Takes the lock, which the operating system gives up when this process ends. */
+    /** Tries to take the lock, which the operating system releases when this process ends. */
     private static boolean isFree(FileChannel channel) throws IOException {
         try {
             return channel.tryLock() != null;

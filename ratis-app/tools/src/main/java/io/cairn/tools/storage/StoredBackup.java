@@ -11,9 +11,9 @@ import java.util.Optional;
  * A backup in a directory or a bucket, as its text files and the sizes of its data files describe it.
  *
  * @param name a {@link BackupName}, unless its directory was renamed
- * @param manifest empty if it is damaged
- * @param state the lines of its {@code state} file; none if that is damaged
- * @param problem why it cannot be restored; empty if no damage is known
+ * @param manifest the backup's manifest; empty if the manifest is damaged
+ * @param state the lines of the backup's {@code state} file; empty if that file is damaged
+ * @param problem why the backup cannot be restored; empty if no damage is known
  */
 public record StoredBackup(
         String name,
@@ -25,13 +25,13 @@ public record StoredBackup(
     /** The parts of one backup. */
     interface Parts {
         /**
-         * Empty if it is missing.
+         * Reads a text file; empty if the file is missing.
          *
          * @throws UnreadableFileException if only this file is affected
          */
         Optional<byte[]> text(String name) throws IOException;
 
-        /** Empty if it is missing. */
+        /** The size of a data file; empty if the file is missing. */
         Optional<Long> size(DataFile file);
     }
 
@@ -71,22 +71,22 @@ public record StoredBackup(
         }
     }
 
-    /** Keeps a problem that is known already. */
+    /** Returns this backup with the given problem, unless it already has a known problem. */
     StoredBackup withProblem(Optional<String> other) {
         return new StoredBackup(name, manifest, state, scrubRecord, problem.or(() -> other));
     }
 
-    /** Empty if the manifest is damaged. */
+    /** The ID of the backup's cluster; empty if the manifest is damaged. */
     public Optional<Long> clusterId() {
         return manifest.map(BackupManifest::clusterId);
     }
 
-    /** It has all entries up to this one, and maybe a few more; 0 if the manifest is damaged. */
+    /** The Raft index up to which the backup has all entries; it may have a few more. 0 if the manifest is damaged. */
     public long index() {
         return manifest.map(BackupManifest::index).orElse(0L);
     }
 
-    /** None if the manifest is damaged. */
+    /** The backup's data files; empty if the manifest is damaged. */
     List<DataFile> files() {
         return manifest.map(BackupManifest::files).orElse(List.of());
     }
@@ -96,12 +96,14 @@ public record StoredBackup(
         return scrubRecord.verified();
     }
 
-    /** Whether it was verified and no damage is known. */
+    /** Whether the backup was verified and no damage is known. */
     public boolean isGood() {
         return verified().isPresent() && problem.isEmpty();
     }
 
-    /** Whether the manifest proves that it is of this cluster, and it has not been set apart by renaming. */
+    /**
+     * Whether the manifest proves that the backup belongs to the given cluster, and the backup has not been renamed.
+     */
     public boolean belongsTo(long cluster) {
         return clusterId().equals(Optional.of(cluster))
                 && BackupName.parse(name).isPresent();

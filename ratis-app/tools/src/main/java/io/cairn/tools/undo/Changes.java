@@ -4,15 +4,15 @@ import io.cairn.tools.Moment;
 import io.cairn.tools.ToolException;
 import java.util.Optional;
 
-/** The changes that a {@link Revert} takes back. */
+/** The changes that a {@link Revert} undoes. */
 public sealed interface Changes {
-    /** The arguments of the command line that name them, in a form that keeps its meaning over time. */
+    /** The command-line arguments that select these changes, in a form that keeps its meaning over time. */
     String arguments();
 
     /** Whether to revert keys that have changed more than once. */
     boolean overwrites();
 
-    /** @param revision at least 2, the first with a change */
+    /** @param revision the revision to undo; at least 2, which is the first revision with a change */
     record OfRevision(long revision) implements Changes {
         public OfRevision {
             if (revision <= 1) {
@@ -34,9 +34,10 @@ public sealed interface Changes {
     /**
      * All changes after a moment.
      *
-     * @param to the state to go back to; empty for that of the backup
-     * @param until the last change to take back; empty for the present
-     * @param backup has the old state, if the cluster has compacted it: one backup, a snapshot file, or a location of backups
+     * @param to the moment to revert to; empty for the state of the backup
+     * @param until the last change to undo; empty for the present
+     * @param backup the source of the old state if the cluster has compacted it: one backup, a snapshot file, or a
+     *     location of backups
      */
     record Since(Optional<Moment> to, Optional<Moment> until, Optional<String> backup, boolean overwrites)
             implements Changes {

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys of a range at one revision of the cluster. Most keys of a comparison are unchanged, so values are read on demand. */
 final class ClusterKeys implements SortedKeys {
-    /** Large, because etcd counts the whole rest of the range for each page. */
+    /** The page size for keys. It is large because etcd counts the whole rest of the range for each page. */
     private static final int KEYS_PER_PAGE = 5000;
-    /** Small, because values can be several megabytes. */
+    /** The page size for values. It is small because a value can be several megabytes. */
     private static final int VALUES_PER_PAGE = 100;
 
     private final Kv kv;
@@ -25,12 +25,12 @@ final class ClusterKeys implements SortedKeys {
     private @Nullable KeyRange unread;
     private List<KeyValue> keys = List.of();
     private int next;
-    /** With their values, those of {@link #keys} from the index {@link #valuesFrom} on. */
+    /** The elements of {@link #keys} from the index {@link #valuesFrom} on, with their values. */
     private List<KeyValue> values = List.of();
 
     private int valuesFrom;
 
-    /** @param revision not in the future */
+    /** @param revision the revision to read at, which must not be in the future */
     ClusterKeys(Kv kv, Retry retry, KeyRange range, long revision) {
         this.kv = kv;
         this.retry = retry;

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the keys that differ between two states, by merging them.
  *
- * @param sameHistory whether equal revisions prove equal keys, which they do not if a backup is of another cluster
+ * @param sameHistory whether equal modification revisions prove that a key is unchanged; false for a backup, which may
+ *     come from another cluster
  */
 record KeyComparison(SortedKeys before, SortedKeys after, boolean sameHistory) {
     void run(UndoListener listener, KeyDiff.Sink sink) throws IOException, InterruptedException {

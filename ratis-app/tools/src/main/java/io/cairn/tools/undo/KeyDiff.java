@@ -5,7 +5,8 @@ import io.cairn.common.Bytes;
 import java.io.IOException;
 
 /**
- * One key in two states. Where it is missing, it has the version and revisions 0, as in the conditions of a transaction.
+ * One key in two states. In a state that lacks the key, its version and revisions are 0, as in the conditions of a
+ * transaction.
  */
 public record KeyDiff(KeyValue before, KeyValue after) {
     /** Receives differences in the order of their keys. */
@@ -27,7 +28,7 @@ public record KeyDiff(KeyValue before, KeyValue after) {
         return kv.modRevision() != 0;
     }
 
-    /** Whether they are the same but for their revisions, which nobody can write. */
+    /** Whether two states of a key are the same apart from their revisions, which clients cannot set. */
     static boolean isSame(KeyValue one, KeyValue other) {
         return exists(one) == exists(other) && one.value().equals(other.value()) && one.lease() == other.lease();
     }
@@ -40,7 +41,7 @@ public record KeyDiff(KeyValue before, KeyValue after) {
         return before.lease() != 0 || after.lease() != 0;
     }
 
-    /** Whether the value after is not the result of the first change. Always false for a key that ends up deleted. */
+    /** Whether the key changed more than once between the two states. Always false for a key that ends up deleted. */
     boolean changedTwice() {
         boolean recreated = exists(before) && before.createRevision() != after.createRevision();
         return exists(after) && (recreated || after.version() > before.version() + 1);

@@ -16,16 +16,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The keys under a prefix, at any moment that a cluster has not compacted. Calls block, and are retried through an outage. A
- * refusal is a {@link ToolException}. Not thread-safe.
+ * The keys under a prefix, at any moment that a cluster has not compacted. Calls block, and are retried through an
+ * outage. Refusals are thrown as {@link ToolException}. Not thread-safe.
  *
- * @param prefix empty for all keys
+ * @param prefix the key prefix; empty for all keys
  */
 public record PrefixHistory(CairnClient client, String prefix, UndoListener listener) {
     /**
-     * Passes on the keys that differ between two moments.
+     * Sends the keys that differ between two moments to the sink.
      *
-     * @param to empty for the present
+     * @param to the moment to compare with; empty for the present
      */
     public void diff(Moment from, Optional<Moment> to, KeyDiff.Sink sink) throws IOException, InterruptedException {
         Header present = present();
@@ -37,18 +37,21 @@ public record PrefixHistory(CairnClient client, String prefix, UndoListener list
         return KeyRange.prefix(prefix);
     }
 
-    /** Unlike later calls, this one does not wait for a cluster that cannot be reached. */
+    /** Returns a header with the current revision. Unlike later calls, does not wait for an unreachable cluster. */
     Header present() {
         return permitted("read", () -> client.kv().range(range(), GetOptions.DEFAULTS.countOnly()))
                 .header();
     }
 
-    /** A denial must not come halfway. Servers check both branches, and without conditions this one never runs. */
+    /**
+     * Checks the write permission up front, so that a revert is not denied halfway. Servers check the permissions of
+     * both branches of a transaction, and without conditions the failure branch, which deletes the range, never runs.
+     */
     void requireWritePermission() {
         permitted("write", () -> client.kv().commit(Txn.when().otherwise(Op.delete(range(), DeleteOptions.DEFAULTS))));
     }
 
-    /** Explains a denial of a call for the whole range. */
+    /** Makes a call for the whole range, and adds advice to the error if permission is denied. */
     private static <T> T permitted(String access, Supplier<T> call) {
         try {
             return call.get();
@@ -61,7 +64,7 @@ public record PrefixHistory(CairnClient client, String prefix, UndoListener list
         }
     }
 
-    /** @param moment empty for the present */
+    /** @param moment the moment to resolve; empty for the present */
     long revisionAt(Optional<Moment> moment, Header present) {
         if (moment.orElse(null) instanceof Moment.Revision given && given.revision() > present.revision()) {
             throw new ToolException("revision " + given + " is in the future; the cluster is at " + present.revision());

@@ -13,14 +13,17 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Takes back changes of the keys under a prefix, while the cluster serves its clients. It saves all differences in the staging
- * directory, and only then begins to write. Calls block and fail as those of {@link PrefixHistory}. Not thread-safe.
+ * Undoes changes to the keys under a prefix, while the cluster serves its clients. Saves all differences in the staging
+ * directory before it begins to write. Calls block and fail like those of {@link PrefixHistory}. Not thread-safe.
  */
 public record Revert(PrefixHistory keys, Changes changes, Staging staging) {
-    /** After this long, the same arguments probably mean a new mistake. */
+    /**
+     * The maximum age of a saved plan that is resumed. After this long, the same arguments probably refer to a new
+     * mistake.
+     */
     private static final Duration PLAN_AGE_MAX = Duration.ofDays(1);
 
-    /** Writes the old values. If an equal revert was interrupted, continues that one. */
+    /** Writes the old values. If a revert with the same arguments was interrupted, resumes that revert. */
     public RevertTotals run() throws IOException, InterruptedException {
         Header present = keys.present();
         SavedPlan plan = savedPlan(present);

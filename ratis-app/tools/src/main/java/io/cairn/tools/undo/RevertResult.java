@@ -1,19 +1,19 @@
 package io.cairn.tools.undo;
 
-/** What became of a key in a revert, or what would in a dry run. */
+/** What a revert did to a key or, in a dry run, would do. */
 public enum RevertResult {
-    /** It had been deleted. */
+    /** The key had been deleted, and was restored. */
     RESTORED,
     OVERWRITTEN,
-    /** It had been created. */
+    /** The key had been created, and was deleted. */
     DELETED,
     ALREADY_REVERTED,
-    /** Left out, because it has or had a lease. */
+    /** The key was skipped, because it has or had a lease. */
     LEASED,
-    /** Kept, because it has changed more than once and the revert was not forced. */
+    /** The key was left unchanged, because it has changed more than once and the revert was not forced. */
     CHANGED_TWICE,
-    /** Kept, because a client changed it after the comparison. */
+    /** The key was left unchanged, because a client changed it after the comparison. */
     CHANGED_MEANWHILE,
-    /** Kept, because the guarded write exceeds the servers' limit for a request. */
+    /** The key was left unchanged, because the conditional write exceeds the servers' request limit. */
     TOO_LARGE
 }

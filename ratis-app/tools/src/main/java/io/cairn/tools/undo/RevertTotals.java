@@ -6,14 +6,14 @@ import java.util.Map;
  * The outcome of a revert.
  *
  * @param keys the number of keys with each result that occurred
- * @param transactions clients can see a revert half done if there is more than one
+ * @param transactions the number of transactions; with more than one, clients can see a partly done revert
  */
 public record RevertTotals(Map<RevertResult, Long> keys, long transactions) {
     public long count(RevertResult result) {
         return keys.getOrDefault(result, 0L);
     }
 
-    /** Whether a key without a lease is not as it was. */
+    /** Whether any key without a lease was not reverted. */
     public boolean keptAny() {
         return count(RevertResult.CHANGED_TWICE) + count(RevertResult.CHANGED_MEANWHILE) + count(RevertResult.TOO_LARGE)
                 > 0;

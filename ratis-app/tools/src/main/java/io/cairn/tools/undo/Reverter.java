@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Takes differences back, several in a transaction. Each key has a nested transaction with its own condition, so one that
- * has changed meanwhile does not hold up the others, and sending a transaction again is harmless. Not thread-safe.
+ * Reverts differences, several per transaction. Each key has a nested transaction with its own condition, so a key that
+ * has changed meanwhile does not block the other keys, and resending a transaction is harmless. Not thread-safe.
  */
 final class Reverter {
     /** Below the servers' default --max-txn-ops, which the nested operations count against too. */
@@ -105,7 +105,7 @@ final class Reverter {
         }
     }
 
-    /** For a server with lower limits. */
+    /** Retries the batch in two halves, for a server whose limits are lower than the defaults. */
     private void split(List<KeyDiff> diffs) throws InterruptedException {
         if (diffs.size() == 1) {
             report(diffs.get(0).key(), RevertResult.TOO_LARGE);

@@ -17,22 +17,23 @@ import java.time.temporal.ChronoUnit;
 import java.util.UUID;
 
 /**
- * The differences that a command is about to take back, in a local file. With them, a run can be finished after a
- * compaction or an interruption. The file exists only when it is complete; it holds each key before and after.
+ * The differences that a command is about to revert, saved in a local file so that a run can be finished after a
+ * compaction or an interruption. The file exists only when it is complete. It holds each key's state before and after
+ * the change.
  */
 record SavedPlan(Path file) {
     private static final String DIRECTORY = "cairn-revert";
 
-    /** @param command equal for runs that may continue each other */
+    /** @param command text that identifies the revert; runs with the same text may resume each other */
     static SavedPlan of(Path staging, String command) {
         UUID digest = UUID.nameUUIDFromBytes(command.getBytes(StandardCharsets.UTF_8));
         return new SavedPlan(staging.resolve(DIRECTORY).resolve(digest.toString()));
     }
 
-    /** Creates the directory of plans. Others must neither read the values there nor supply a plan. */
+    /** Creates the directory of plans. Other users must not be able to read the values there or supply a plan. */
     static Path createDirectory(Path staging) throws IOException {
         try {
-            // This fails if it belongs to another user.
+            // Setting the permissions fails if the directory belongs to another user.
             return Files.setPosixFilePermissions(
                     Files.createDirectories(staging.resolve(DIRECTORY)), PosixFilePermissions.fromString("rwx------"));
         } catch (FileSystemException e) {
@@ -41,7 +42,7 @@ record SavedPlan(Path file) {
         }
     }
 
-    /** An empty file, which is deleted also if the user interrupts this process. */
+    /** Creates an empty file that is deleted when this process exits, even if the user interrupts it. */
     static Path temporaryFile(Path directory) throws IOException {
         Path file = Files.createTempFile(directory, null, null);
         file.toFile().deleteOnExit();
@@ -77,7 +78,7 @@ record SavedPlan(Path file) {
         return new KeyValue(kv.key(), Bytes.EMPTY, kv.createRevision(), kv.modRevision(), kv.version(), kv.lease());
     }
 
-    /** The values after are empty. */
+    /** Sends the saved differences to the sink. Their "after" states have empty values. */
     void sendTo(KeyDiff.Sink sink) throws IOException, InterruptedException {
         try (KeyFile keys = new KeyFile(file)) {
             while (keys.peek() != null) {

@@ -10,10 +10,10 @@ interface SortedKeys {
     @Nullable
     KeyValue peek() throws IOException, InterruptedException;
 
-    /** Returns the whole key that {@link #peek} has just returned, and moves on. */
+    /** Returns the key that {@link #peek} has just returned, with all its fields, and advances to the next key. */
     KeyValue take() throws IOException, InterruptedException;
 
-    /** Like {@link #take}, but saves reading the value. */
+    /** Like {@link #take}, but may avoid reading the value. */
     default void skip() throws IOException, InterruptedException {
         take();
     }

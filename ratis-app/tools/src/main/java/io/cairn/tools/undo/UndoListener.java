@@ -3,13 +3,13 @@ package io.cairn.tools.undo;
 import io.cairn.common.Bytes;
 import io.cairn.tools.ToolListener;
 
-/** Follows a comparison or a revert, on the thread that runs it. By default it ignores everything. */
+/** Receives the progress of a comparison or a revert, on the thread that runs it. By default its methods do nothing. */
 public interface UndoListener extends ToolListener {
-    /** Called for each key, with the number of keys before it. */
+    /** Called for each key, with the number of keys compared so far. */
     default void compared(long keys) {}
 
     default void reverted(Bytes key, RevertResult result) {}
 
-    /** The keys that were reported so far are written, unless this is a dry run. */
+    /** Called after each transaction. The keys reported so far have been written, unless this is a dry run. */
     default void transactionEnded() {}
 }

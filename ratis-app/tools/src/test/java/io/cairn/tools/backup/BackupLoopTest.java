@@ -158,13 +158,18 @@ class BackupLoopTest {
     }
 
     @Test
-    void shouldBackUpWhenDueAndApplyRetention() throws Exception {
+    void shouldBackUpWhenDue() throws Exception {
         run(Duration.ofDays(10));
         assertEquals(4 * 10 + 1, cluster.made.size());
         assertGaps(EVERY);
-        assertEquals(2 + 1, good().size(), "two hours, and the evening before");
         assertEquals("- PT6H", cluster.notes.get(0), "before anything can fail");
         assertEquals(START + " PT6H", cluster.notes.get(1));
+    }
+
+    @Test
+    void shouldApplyRetention() throws Exception {
+        run(Duration.ofDays(10));
+        assertEquals(2 + 1, good().size(), "two hours, and the evening before");
     }
 
     @Test
@@ -393,16 +398,23 @@ class BackupLoopTest {
     }
 
     @Test
-    void shouldRetryOnlyTransientFailuresOfASingleRunAndNotForEver() throws Exception {
+    void shouldRetryTransientFailuresOfASingleRun() throws Exception {
         cluster.errors.addAll(List.of(Kind.TIMEOUT, Kind.UNAVAILABLE, Kind.NO_LEADER, Kind.OVERLOADED));
         cron();
         assertEquals(1, cluster.made.size());
+    }
 
+    @Test
+    void shouldNotRetryAPermanentFailureOfASingleRun() throws Exception {
         cluster.errors.add(Kind.PERMISSION_DENIED);
         assertThrows(CairnException.class, this::cron);
+        assertEquals(0, cluster.made.size());
+    }
 
+    @Test
+    void shouldNotRetryASingleRunForEver() throws Exception {
         cluster.errors.addAll(Collections.nCopies(BackupLoop.ONCE_ATTEMPTS, Kind.TIMEOUT));
         assertThrows(CairnException.class, this::cron);
-        assertEquals(1, cluster.made.size());
+        assertEquals(0, cluster.made.size());
     }
 }

@@ -198,13 +198,21 @@ class RestorePlannerTest {
     }
 
     @Test
-    void shouldSayWhatANamedBackupLeavesOutAndBeginWithIt() throws IOException {
+    void shouldSayWhatANamedBackupLeavesOut() throws IOException {
         Path named = backup(10);
         assertEquals(Optional.empty(), planner(named).raftLogLeftOut());
-        Path later = backup(25);
+        backup(25);
         archive(11, 30);
 
         assertTrue(planner(named).raftLogLeftOut().orElseThrow().contains("--at=" + second(30)));
+    }
+
+    @Test
+    void shouldBeginWithANamedBackup() throws IOException {
+        Path named = backup(10);
+        Path later = backup(25);
+        archive(11, 30);
+
         assertPlan(planner(named).at(time(30)), named, 30);
         assertRefused(() -> planner(later).at(time(20)), "before that backup");
     }

@@ -116,11 +116,18 @@ class BackupStoreTest {
     }
 
     @Test
-    void shouldStageForOneProcessAtATimeAndKeepOnlyTheLastBackup() throws IOException {
+    void shouldStageForOneProcessAtATime() throws IOException {
         S3Address address = S3Address.parse("s3://bucket/a/b/");
         try (StagingDirectory staging = StagingDirectory.toUpload(directory, address)) {
             assertEquals(directory.toAbsolutePath().resolve("cairn-staging-bucket_a_b"), staging.path());
             assertThrows(IOException.class, () -> StagingDirectory.toUpload(directory, address));
+        }
+    }
+
+    @Test
+    void shouldKeepOnlyTheLastStagedBackup() throws IOException {
+        S3Address address = S3Address.parse("s3://bucket/a/b/");
+        try (StagingDirectory staging = StagingDirectory.toUpload(directory, address)) {
             for (String name : List.of(FIRST.text(), SECOND.text(), ".saving-1-2")) {
                 Files.createDirectories(staging.path().resolve(name).resolve("files"));
             }

@@ -43,7 +43,7 @@ public final class Access {
         return tokenKey;
     }
 
-    /** Returns why a logged command is denied, or null if it is allowed. */
+    /** Returns why a command from the Raft log is denied, or null if it is allowed. */
     public @Nullable Reason denial(State state, Command command) {
         if (tokenKey == null) {
             return null;
@@ -75,7 +75,7 @@ public final class Access {
     /**
      * Returns why access is denied, or null if it is allowed.
      *
-     * @param state must hold the users and roles that this instance was created for
+     * @param state a state with the users and roles that this instance was created for
      * @param principal null if unauthenticated
      */
     public @Nullable Reason denial(State state, @Nullable Principal principal, RequiredPermission permission) {

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies user and role commands with etcd's semantics. {@link Access} authorizes them. */
 public final class AuthRules {
-    /** The role that may do everything, and the user who must have it. The role need not exist to be granted. */
+    /**
+     * The name of the role that may do everything, and of the user who must have that role. The role need not exist to
+     * be granted.
+     */
     static final String ROOT = "root";
 
     /** Heap copies of a changed row: as read, decoded, being encoded, and retained. */
@@ -41,7 +44,7 @@ public final class AuthRules {
 
     /**
      * @param revision the store's revision, which these commands do not change
-     * @param budget charged with the heap bytes that the command is about to use; may throw
+     * @param budget a callback that is charged with the heap bytes that the command is about to use; may throw
      */
     public static Outcome run(TableOverlay state, AuthCommand command, long revision, LongConsumer budget) {
         Reason rejected = new AuthRules(state, budget).run(command);

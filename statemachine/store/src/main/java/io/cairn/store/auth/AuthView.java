@@ -22,10 +22,10 @@ public interface AuthView {
     /** Whether the user was created as a passwordless user. */
     boolean isWithoutPassword(String user);
 
-    /** Names, ascending by their bytes. */
+    /** The names of all users, in ascending byte order. */
     List<String> users();
 
-    /** Names, ascending by their bytes. */
+    /** The names of all roles, in ascending byte order. */
     List<String> roles();
 
     /** The roles of a user, ascending; null when there is no such user. */

@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * A stored role, without its name: {@code count (type:byte key end)*}.
  *
- * @param permissions ascending by key; those of one key in the order in which they were granted
+ * @param permissions the permissions, ascending by key; permissions with the same key are in the order granted
  */
 public record RoleRow(List<Permission> permissions) {
     static final RoleRow EMPTY = new RoleRow(List.of());

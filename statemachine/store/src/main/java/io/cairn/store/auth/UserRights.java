@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A user's effective permissions: the union over all of the user's roles.
  *
- * @param password see {@link io.cairn.store.model.PasswordHash#id}
- * @param admin has the role root
+ * @param password the ID of the user's password hash; see {@link io.cairn.store.model.PasswordHash#id}
+ * @param admin whether the user has the root role
  */
 record UserRights(long password, boolean admin, KeySet readable, KeySet writable) {
     static final UserRights NONE = new UserRights(0, false, new KeySet(), new KeySet());
@@ -55,7 +55,8 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
     }
 
     /**
-     * @param writable caches the leases whose keys are all writable, since that check is linear in the number of keys
+     * @param writable a cache of the leases whose keys are all writable, since that check is linear in the number of
+     *     keys
      */
     private boolean allow(Operation operation, LeaseTable leases, Set<Long> writable) {
         if (operation instanceof Range range) {

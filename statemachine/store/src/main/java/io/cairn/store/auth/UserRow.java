@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /**
  * A stored user, without its name: {@code flags:byte hash count role*}; flags: 1 no password.
  *
- * @param roles ascending
+ * @param roles the names of the user's roles, in ascending order
  */
 public record UserRow(boolean noPassword, PasswordHash password, List<String> roles) {
     private static final int NO_PASSWORD = 1;

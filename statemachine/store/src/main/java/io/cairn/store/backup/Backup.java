@@ -39,8 +39,8 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
     /**
      * Reads a backup's metadata and checks file names and sizes, but not contents.
      *
-     * @throws CorruptSnapshotException names the bad file
-     * @throws NoSuchFileException there is no such directory
+     * @throws CorruptSnapshotException if a file is invalid; the exception names the file
+     * @throws NoSuchFileException if there is no such directory
      */
     public static Backup open(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
@@ -84,8 +84,9 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
      * Opens a copy of the backup, reads it in full, and compares it with what the source peer reported. Checksums only
      * show that the files arrived intact; this shows that they hold the right state.
      *
-     * @param copy a store that {@link Seed} has made of {@link #files}; it is converted to this build's format first
-     * @throws CorruptSnapshotException if it fails to open or holds a different state
+     * @param copy a store that {@link Seed} has created from {@link #files}; it is first converted to this build's
+     *     format
+     * @throws CorruptSnapshotException if the copy fails to open or holds a different state
      */
     public void checkState(Path copy) throws IOException {
         try {

@@ -11,11 +11,11 @@ import java.util.List;
  * Describes the state in a backup, as reported by the source peer. Stored in a checksummed file.
  *
  * @param peer name of the source peer
- * @param revision the revision of the files, which may be later than that in their manifest
+ * @param revision the revision of the files, which may be later than the revision in their manifest
  * @param compactedRevision the compacted revision of the files; -1 before the first compaction
  * @param hash etcd's HashKV at the revision
  * @param lineage the restores that led to the cluster, newest first
- * @param timeMillis by the log's clock, the files hold nothing later; 0 if that is not known
+ * @param timeMillis a time, by the clock of the Raft log, after which the files hold no changes; 0 if unknown
  */
 public record BackupState(
         String peer, long revision, long compactedRevision, int hash, List<Restore> lineage, long timeMillis) {

@@ -26,12 +26,14 @@ public final class AlarmRules {
         return clusterMetadata.alarmed(Alarm.Type.NOSPACE) && Growth.of(command) > 0 ? Reason.NO_SPACE : null;
     }
 
-    /** A timer that found no space would be lost, so timers wait for the alarm to clear. */
+    /**
+     * Whether timers may fire. A timer that failed for lack of space would be lost, so timers wait for alarms to clear.
+     */
     public static boolean allowsTimers(ClusterMetadata clusterMetadata) {
         return clusterMetadata.alarms().isEmpty();
     }
 
-    /** Whether old records are trimmed. That frees space. */
+    /** Whether expired records may be trimmed. Trimming frees space, so only a CORRUPT alarm suspends it. */
     public static boolean allowsExpiry(ClusterMetadata clusterMetadata) {
         return !clusterMetadata.alarmed(Alarm.Type.CORRUPT);
     }

@@ -121,7 +121,7 @@ public record ClusterMetadata(
         return rows;
     }
 
-    /** Invited, and not yet in the configuration. */
+    /** The invitations of members that are not yet in the configuration. */
     List<Invitation> pending() {
         return invitations.stream().filter(i -> !configuration.includes(i.id())).toList();
     }

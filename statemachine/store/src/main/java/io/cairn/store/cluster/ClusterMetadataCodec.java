@@ -11,7 +11,7 @@ import io.cairn.store.model.Invitation;
 import io.cairn.store.model.Member;
 import java.util.List;
 
-/** Encodes the membership row. */
+/** Encodes the cluster metadata for the store's "membership" row. */
 public final class ClusterMetadataCodec {
     private static final Alarm.Type[] ALARMS = Alarm.Type.values();
 

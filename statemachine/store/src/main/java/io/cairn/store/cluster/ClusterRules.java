@@ -24,10 +24,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies cluster commands.
  *
- * @param clusterMetadata the membership after the command; unchanged if it was rejected
+ * @param clusterMetadata the cluster metadata after the command; unchanged if the command was rejected
  */
 public record ClusterRules(ClusterMetadata clusterMetadata, Outcome outcome) {
-    /** @param index the index of the command's entry, which has this time */
+    /**
+     * @param index the index of the command's entry
+     * @param timeMillis the time of the command's entry
+     */
     public static ClusterRules run(
             ClusterMetadata before, ClusterCommand command, long revision, long index, long timeMillis) {
         if (command instanceof BeginCheck) {
@@ -50,7 +53,10 @@ public record ClusterRules(ClusterMetadata clusterMetadata, Outcome outcome) {
                 : new ClusterRules(change(before, command), new Outcome.Published(revision));
     }
 
-    /** A complete check settles the dispute of an earlier one. */
+    /**
+     * Adds a member's report to the current check. If the report completes the check, clears the alarm that an earlier
+     * check raised because no majority agreed on a hash.
+     */
     private static ClusterMetadata report(ClusterMetadata before, ReportCheck command) {
         CheckStatus checks = before.checks();
         long member = command.report().member();

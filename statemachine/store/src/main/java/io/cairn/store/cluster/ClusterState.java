@@ -10,7 +10,7 @@ import io.cairn.store.model.Member;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the replicated state says about the cluster itself, after one entry. Immutable, so it needs no closing. */
+/** The cluster metadata in the replicated state after one entry. Immutable, and does not need to be closed. */
 public interface ClusterState {
     /** The last entry that was applied, whether it changed anything or not. */
     EntryId lastEntry();
@@ -26,14 +26,14 @@ public interface ClusterState {
     /** The Raft configuration. */
     Configuration configuration();
 
-    /** The members, including those that were added and have not started yet. */
+    /** The members, including members that were added but have not started yet. */
     List<Member> members();
 
     List<Invitation> invitations();
 
     List<Alarm> alarms();
 
-    /** The last batch that a member has proposed; null if it is not a member. */
+    /** The deduplication state of a member, which identifies its last executed batch; null if it is not a member. */
     @Nullable
     DedupEntry dedupEntry(long id);
 }

@@ -3,8 +3,8 @@ package io.cairn.store.command;
 import java.util.List;
 
 /**
- * The ordered commands of one peer's clients, carried in a log entry. Each (origin, incarnation, sequence) is executed
- * at most once, however often it appears in the log.
+ * The ordered commands of one peer's clients, carried in a Raft log entry. Each (origin, incarnation, sequence) is
+ * executed at most once, however often it appears in the Raft log.
  *
  * @param origin Raft id of the proposing peer
  * @param incarnation start counter of the origin's data directory; only goes up

@@ -19,7 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The bytes of a batch in the log.
+ * The encoding of a batch in the Raft log.
  *
  * <pre>
  * batch    = version:byte origin:fixed64 incarnation:varint nonce:fixed64 sequence:varint count:varint command*
@@ -29,7 +29,7 @@ import java.util.List;
  *          | 12 body | 13 body                                  (13: may not put)
  *          | 14 member:fixed64 bytes:varint
  *          | 50 nonce:fixed64 | 51 slot:varint nonce:fixed64 sequence:varint operation      (no range)
- *          | 20..28, 40, 41: see AuthCodec | 30..35: see ClusterCodec
+ *          | 20..28, 40, 41: see AuthCodec | 30..38: see ClusterCodec
  *          | 60 upgrade | 61 | 62..65 as operations
  * operation= 1 put | 2 deleteRange | 3 range | 4 txn
  *          | 62 log expected:varint records | 63 log before:varint | 64 log retention | 65 body
@@ -79,7 +79,7 @@ public final class BatchCodec {
      * Reads the buffer to its limit.
      *
      * @throws UnknownCommandException for a version or tag of a newer build
-     * @throws MalformedBatchException for anything else that {@link #encode} cannot have made
+     * @throws MalformedBatchException for any other input that {@link #encode} cannot have produced
      */
     public static Batch decode(ByteBuffer buffer) throws MalformedBatchException {
         try {
@@ -91,7 +91,7 @@ public final class BatchCodec {
         }
     }
 
-    /** An upper bound, without encoding, of what a command adds to a batch: close for large values. */
+    /** Returns an upper bound on a command's encoded size, without encoding it. The bound is close for large values. */
     public static long encodedSize(Command command) {
         if (command instanceof Operation operation) {
             return sizeOf(operation);
@@ -162,7 +162,7 @@ public final class BatchCodec {
         return size;
     }
 
-    /** A single key is written without its end: a request for a key of 1 MiB must not count as two. */
+    /** A single-key range is encoded without its end, so a request for a key of 1 MiB must not count as 2 MiB. */
     private static long endLength(KeyRange range) {
         return range.end() == null || range.isSingle() ? 0 : range.end().length();
     }

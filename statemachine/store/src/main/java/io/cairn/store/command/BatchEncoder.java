@@ -21,7 +21,7 @@ import java.util.List;
 
 /** Writes a batch: the format is described at {@link BatchCodec}. */
 final class BatchEncoder {
-    /** Covers everything except the commands. */
+    /** An upper bound on the encoded size of a batch without its commands. */
     private static final int HEADER_BYTES_MAX = 64;
 
     private final ByteWriter out;

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The result of applying one batch. */
 public sealed interface BatchResult {
-    /** Executed now; one outcome per command, in order. */
+    /** The batch was executed, with one outcome per command, in order. */
     record Executed(List<Outcome> outcomes) implements BatchResult {}
 
     /** This copy of the batch was ignored and changed nothing. */
@@ -12,7 +12,7 @@ public sealed interface BatchResult {
 
     /** Why a batch was skipped. */
     enum SkipReason {
-        /** The store already covers this index (replay after a restart or an install). */
+        /** The store has already applied this entry, which is being replayed after a restart or a snapshot install. */
         COVERED,
         /** This sequence number, or a later one, was executed before. */
         DUPLICATE,
@@ -20,7 +20,7 @@ public sealed interface BatchResult {
         OLD_INCARNATION,
         /** The origin is not in the Raft configuration. */
         UNKNOWN_ORIGIN,
-        /** Same incarnation, other process: a cloned data directory. */
+        /** The incarnation matches but the process differs, which indicates a cloned data directory. */
         CLONED
     }
 }

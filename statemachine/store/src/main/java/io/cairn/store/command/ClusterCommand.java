@@ -23,7 +23,7 @@ public sealed interface ClusterCommand extends Command {
      * Claims an invitation for a data directory. The last claim wins until the id is in the Raft configuration; after
      * that, only the same directory may repeat its claim.
      *
-     * @param claim random number of the directory, never 0
+     * @param claim the random ID of the data directory, never 0
      */
     record ClaimMember(long id, long claim) implements ClusterCommand {}
 
@@ -47,7 +47,7 @@ public sealed interface ClusterCommand extends Command {
     /** Updates the backup status; see {@link BackupStatus#after}. Idempotent. */
     record RecordBackup(BackupStatus status) implements ClusterCommand {}
 
-    /** Has every member check its data, and hash its state after this entry; see {@link CheckStatus}. */
+    /** Makes every member verify its data and hash its state as of this entry; see {@link CheckStatus}. */
     record BeginCheck() implements ClusterCommand {}
 
     /**

@@ -1,10 +1,11 @@
 package io.cairn.store.command;
 
 /**
- * The one number that decides what may be in the Raft log and in the store. A build runs at any version from {@link #OLDEST} to its
- * own {@link #latest}, so the previous build can come back until the version is raised through the Raft log.
+ * The version number that determines what the Raft log and the store may contain. A build runs at any version from
+ * {@link #OLDEST} to its own {@link #latest}, so a rollback to the previous build is possible until the version is
+ * raised through the Raft log.
  *
- * <p>There is only one version so far. The test of rolling upgrades replaces this class with one that has a second.
+ * <p>There is only one version so far. The rolling upgrade test replaces this class with a copy that has two versions.
  */
 public final class ClusterVersion {
     /** The version of a new cluster. Lower numbers belong to builds that were never released, whose backups are converted. */

@@ -32,7 +32,7 @@ public sealed interface Command
     /**
      * Makes all revisions before this one unreadable; their rows are deleted in the background.
      *
-     * @param automatic initiated by a peer, so no permission is needed
+     * @param automatic whether a peer initiated the compaction, in which case no permission is needed
      */
     record Compact(long revision, boolean automatic) implements Command {
         public Compact(long revision) {
@@ -43,7 +43,8 @@ public sealed interface Command
     /**
      * Creates a lease.
      *
-     * @param id never 0; if the client leaves it open, one is assigned before the command is proposed
+     * @param id the lease ID, never 0; if the client does not choose an ID, it is assigned before the command is
+     *     proposed
      * @param ttlSeconds at least 1, already raised to the server's minimum
      */
     record LeaseGrant(long id, long ttlSeconds) implements Command {}
@@ -55,7 +56,7 @@ public sealed interface Command
      * Expires a lease. Like {@link LeaseRevoke}, but valid only in an entry of the term in which the leader detected
      * the expiry: a later leader may have renewed the lease.
      *
-     * @param granted grant index of the expired lease; a later lease with the same id is unaffected
+     * @param granted the index of the entry that granted the lease; a later lease with the same id is unaffected
      * @param term the term in which the expiry was detected
      */
     record LeaseExpire(long id, long granted, long term) implements Command {}
@@ -83,7 +84,8 @@ public sealed interface Command
      * The embedding program's command for its {@link io.cairn.statemachine.StateMachine}. Unlike an {@link Operation.Submit}, it
      * needs no permission, so it must never be made from a client's request.
      *
-     * @param mayPut false if it was submitted while the store had no space: it is rejected if it adds data
+     * @param mayPut false if the command was submitted while the store had no space; it is then rejected if it adds
+     *     data
      */
     record MachineCommand(Bytes body, boolean mayPut) implements Command {
         public MachineCommand(Bytes body) {
@@ -97,10 +99,11 @@ public sealed interface Command
     /**
      * Raises the active versions; see {@link Versions#raisedTo}. Every member must support them.
      *
-     * @param machine null to leave it as it is
+     * @param machine the state machine version to activate; null to leave it unchanged
      */
     record Upgrade(int clusterVersion, Versions.@Nullable Machine machine) implements Command {
-        // Not compact: javac would leave the annotation out of the class file, where NullAway looks for it.
+        // This is not a compact constructor, because javac would then leave the annotation out of the class file, where
+        // NullAway looks for it.
         public Upgrade(int clusterVersion, Versions.@Nullable Machine machine) {
             if (clusterVersion < ClusterVersion.OLDEST) {
                 throw new IllegalArgumentException("cannot upgrade to cluster version " + clusterVersion);
@@ -119,7 +122,8 @@ public sealed interface Command
     /**
      * Opens a session, in which a client can retry a write without it being applied twice.
      *
-     * @param nonce random; distinguishes this session from others that use the same slot, even in a restored cluster
+     * @param nonce a random number that distinguishes this session from others in the same slot, even in a restored
+     *     cluster
      */
     record OpenSession(long nonce) implements Command {}
 
@@ -138,7 +142,7 @@ public sealed interface Command
      *
      * @param slot the slot of the session, from {@link Outcome.SessionOpened}
      * @param nonce the nonce that the session was opened with
-     * @param sequence from 1; rises with each write. A session has one write in flight
+     * @param sequence the number of the write within the session, from 1. A session has at most one write in flight
      */
     record RequestId(long slot, long nonce, long sequence) {}
 }

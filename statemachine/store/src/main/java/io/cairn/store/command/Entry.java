@@ -5,11 +5,14 @@ import java.util.List;
 /**
  * What one entry of the Raft log holds.
  *
- * @param timeMillis when the leader made it, since the epoch
+ * @param timeMillis the time at which the leader created the entry, in milliseconds since the epoch
  */
 public record Entry(long timeMillis, List<Batch> batches) {
 
-    /** Whether clients of this peer may be waiting for the entry: it has their commands, or records for whoever follows a log. */
+    /**
+     * Whether clients of the given peer may be waiting for this entry, because it contains their commands or appends
+     * records to a log that they may be following.
+     */
     public boolean isAwaitedAt(long peer) {
         for (Batch batch : batches) {
             if (batch.origin() == peer) {

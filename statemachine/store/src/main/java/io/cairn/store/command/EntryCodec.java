@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of one log entry: a format byte, the time as a fixed64, the number of batches as a varint, and
- * each batch as {@link BatchCodec} encodes it, with its length before it.
+ * The encoding of one Raft log entry: a format byte, the time as a fixed64, the number of batches as a varint, and each
+ * batch as {@link BatchCodec} encodes it, prefixed with its length.
  */
 public final class EntryCodec {
     private static final int FORMAT = 2;
@@ -20,8 +20,8 @@ public final class EntryCodec {
     private EntryCodec() {}
 
     /**
-     * @param timeMillis since the epoch
-     * @param batches encoded, at least one
+     * @param timeMillis the entry's time, in milliseconds since the epoch
+     * @param batches the encoded batches, at least one
      */
     public static byte[] encode(long timeMillis, List<byte[]> batches) {
         int size = ByteWriter.sizeOf(batches.size()) - batches.size() + 1 + Long.BYTES;
@@ -37,8 +37,8 @@ public final class EntryCodec {
     /**
      * Reads what {@link #encode} wrote.
      *
-     * @throws UnknownCommandException when a newer build wrote it
-     * @throws MalformedBatchException when it is not an entry
+     * @throws UnknownCommandException if a newer build wrote the entry
+     * @throws MalformedBatchException if the bytes are not a valid entry
      */
     public static Entry decode(ByteBuffer buffer) throws MalformedBatchException {
         ByteReader in = new ByteReader(buffer.slice());

@@ -18,8 +18,9 @@ public final class Growth {
     private Growth() {}
 
     /**
-     * Bytes; 0 for what never needs space, and for an {@link Operation.Submit}, whose growth shows only when it is
-     * applied. A transaction counts as the larger of its branches.
+     * Returns the estimated growth in bytes. It is 0 for commands that never need space, and for an
+     * {@link Operation.Submit}, whose growth is known only when it is applied. A transaction counts as the larger of
+     * its branches.
      */
     public static long of(Command command) {
         if (command instanceof Put put) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An operation in a transaction branch. */
 public sealed interface Operation {
-    /** Whether this operation, or one in any of its branches at any depth, matches. */
+    /** Whether the predicate matches this operation, or any operation nested in its branches at any depth. */
     default boolean contains(Predicate<Operation> matches) {
         return matches.test(this);
     }
@@ -21,7 +21,7 @@ public sealed interface Operation {
      * Reads a range at one revision, by the rules of etcd's Range.
      *
      * @param limit maximum number of keys; 0 or less for no limit
-     * @param revision 0: the current one. Outside a transaction less than 0 means the same
+     * @param revision the revision to read; 0 for the current revision, as is a negative value outside a transaction
      * @param minModRevision 0 for no bound, as with the other three bounds
      */
     record Range(
@@ -123,7 +123,10 @@ public sealed interface Operation {
 
     /** Changes a log. Logs are not keys: they have no history, and leave the revision as it is. */
     sealed interface LogWrite extends Command, Operation {
-        /** See {@link LogInfo#checkName}. Needs the permission to write the key of the same name. */
+        /**
+         * The name of the log; see {@link LogInfo#checkName}. Writing to a log requires permission to write the key
+         * with the same name.
+         */
         String log();
     }
 
@@ -139,7 +142,10 @@ public sealed interface Operation {
         }
     }
 
-    /** Removes the records before a position. Beyond the log's next position, it is an {@link Outcome.WrongPosition}. */
+    /**
+     * Removes the records before a position. If that position is beyond the log's next position, the outcome is
+     * {@link Outcome.WrongPosition}.
+     */
     record Trim(String log, long before) implements LogWrite {
         public Trim {
             LogInfo.checkName(log);
@@ -153,7 +159,10 @@ public sealed interface Operation {
         }
     }
 
-    /** A client's command for the {@link io.cairn.statemachine.StateMachine}. If that throws, the whole command fails. */
+    /**
+     * A client's command for the {@link io.cairn.statemachine.StateMachine}. If the state machine throws, the whole
+     * command fails, including any enclosing transaction.
+     */
     record Submit(Bytes body) implements Command, Operation {
         /** Commands need the permission to write this key, and queries the permission to read it. */
         public static final Bytes PERMISSION_KEY = Bytes.utf8("cairn:machine");
@@ -167,7 +176,7 @@ public sealed interface Operation {
      * @param value what VALUE is compared with
      */
     record Compare(KeyRange range, Result result, Compare.Target target, long number, Bytes value) {
-        /** etcd's compare result; one that etcd does not know is always true. */
+        /** etcd's compare result. A comparison with a result that etcd does not recognize is always true. */
         public enum Result {
             EQUAL,
             GREATER,
@@ -176,7 +185,7 @@ public sealed interface Operation {
             UNRECOGNIZED
         }
 
-        /** etcd's compare target; one that etcd does not know compares as equal. */
+        /** etcd's compare target. A target that etcd does not recognize compares as equal. */
         public enum Target {
             VERSION,
             CREATE,

@@ -33,20 +33,23 @@ public sealed interface Outcome {
     /** @param first position of the first appended record */
     record Appended(long revision, long first) implements Outcome {}
 
-    /** @param log after a trim or a change of its retention */
+    /** @param log the state of the log after a trim or a change of its retention */
     record Trimmed(long revision, LogInfo log) implements Outcome {}
 
     /**
      * An append or a trim did not match the end of its log. The command changed nothing.
      *
-     * @param next the position that the log's next record would have got
+     * @param next the log's next position at the time of the append or trim
      */
     record WrongPosition(long revision, String log, long next) implements Outcome {}
 
     /** The result from the application's state machine. */
     record MachineResult(long revision, Bytes result) implements Outcome {}
 
-    /** The state machine threw a {@link io.cairn.statemachine.Rejection} or something else. The command changed nothing. */
+    /**
+     * The state machine threw a {@link io.cairn.statemachine.Rejection} or another throwable. The command changed
+     * nothing.
+     */
     record Failed(long revision, Throwable cause) implements Outcome {}
 
     record SessionOpened(long revision, long slot) implements Outcome {}
@@ -60,7 +63,7 @@ public sealed interface Outcome {
     /** An earlier copy of this write was applied, and its outcome was too large to keep. */
     record AlreadyApplied(long revision) implements Outcome {}
 
-    /** Cluster metadata was updated. */
+    /** A command that has no result of its own succeeded, such as an update of the cluster metadata. */
     record Published(long revision) implements Outcome {}
 
     /** @param alarms the alarms that the command raised (or found raised already), or cleared */

@@ -7,7 +7,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The records of one append, each with its length before it. Packed, so that many small ones take little heap. */
+/**
+ * The records of one append, each prefixed with its length. They are packed into one array, so that many small records
+ * take little heap.
+ */
 public final class Records implements Iterable<Bytes> {
     private final int count;
     private final Bytes packed;

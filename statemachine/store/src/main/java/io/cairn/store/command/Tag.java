@@ -3,7 +3,7 @@ package io.cairn.store.command;
 import io.cairn.store.command.BatchCodec.UnknownCommandException;
 import io.cairn.store.model.ByteReader;
 
-/** Type tags and flags in the log. Never reuse a number. */
+/** The type tags and flags of commands in the Raft log. Never reuse a number. */
 final class Tag {
     static final int PUT = 1;
     static final int DELETE_RANGE = 2;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param machine null until a state machine has been activated
  */
 public record Versions(int cluster, @Nullable Machine machine) {
-    /** Of an empty store. */
+    /** The versions of an empty store. */
     public static final Versions INITIAL = new Versions(ClusterVersion.OLDEST, null);
 
     /**
@@ -52,7 +52,7 @@ public record Versions(int cluster, @Nullable Machine machine) {
         return machine == null ? 1 : machine.version();
     }
 
-    /** Why a peer with this state machine, or with none, must not apply entries; null if it may. */
+    /** Returns why a peer with the given state machine (null for none) must not apply entries, or null if it may. */
     public @Nullable String mismatchWith(@Nullable StateMachine own) {
         if (machine == null) {
             return null;
@@ -67,7 +67,10 @@ public record Versions(int cluster, @Nullable Machine machine) {
                         + ", and this peer was started with version " + own.version();
     }
 
-    /** Ignores whatever is not higher than what is active. */
+    /**
+     * Returns these versions raised to the given versions. A version that is not higher than the active version is
+     * ignored.
+     */
     public Versions raisedTo(int nextCluster, @Nullable Machine nextMachine) {
         Machine active = machine == null || nextMachine != null && nextMachine.version() > machine.version()
                 ? nextMachine

@@ -1,4 +1,4 @@
-/** State machine commands, their outcomes, and their log encoding. */
+/** State machine commands, their outcomes, and their encoding in the Raft log. */
 @NullMarked
 package io.cairn.store.command;
 

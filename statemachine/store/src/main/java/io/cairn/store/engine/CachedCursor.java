@@ -7,11 +7,14 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Walks the latest keys of a range part by part: in a page of the {@link RangeCache} if there is one, else in RocksDB. */
+/**
+ * Iterates over the latest keys of a range in parts. Each part is read from a page of the {@link RangeCache} if it is
+ * cached, and otherwise from RocksDB.
+ */
 final class CachedCursor implements State.Cursor {
     /**
-     * Each read of an empty range leaves a page, and each part may cost an iterator. After this many parts without a key,
-     * the rest is read from RocksDB in one.
+     * Each read of an empty range leaves a page in the cache, and each part may cost a RocksDB iterator. After this
+     * many empty parts, the rest of the range is read from RocksDB in a single scan.
      */
     private static final int EMPTY_PARTS_MAX = 16;
 
@@ -25,7 +28,7 @@ final class CachedCursor implements State.Cursor {
     /** Where the next part begins; null after the last. */
     private @Nullable Bytes rest;
 
-    /** @param stored opens cursors on the published state of that revision */
+    /** @param stored a function that opens cursors on the published state at {@code revision} */
     CachedCursor(RangeCache cache, Function<KeyRange, State.Cursor> stored, KeyRange range, long revision) {
         this.cache = cache;
         this.stored = stored;
@@ -69,7 +72,7 @@ final class CachedCursor implements State.Cursor {
                 kvs.subList(RangeCache.indexOf(kvs, start), end == null ? kvs.size() : RangeCache.indexOf(kvs, end)));
     }
 
-    /** The next part, which ends there or with the range. */
+    /** Returns the next part, which ends at {@code end} or at the end of the range, whichever comes first. */
     private KeyRange take(Bytes start, @Nullable Bytes end) {
         rest = end != null && range.contains(end) ? end : range.end();
         return new KeyRange(start, rest);

@@ -18,16 +18,19 @@ import org.rocksdb.WriteOptions;
  * rows from before the range, and the row itself if it is a tombstone below the compacted revision. Keys unchanged in
  * the range are not visited, so the cost depends on the changes since the last pass, not on the store's size.
  *
- * <p>Takes its own snapshot, since a published one would not show the last call's progress. Only rows that no new reader
- * can reach are deleted. Each scan of the index covers one key up to the target, where no row is ever added, so the gaps
- * that it finds hold for all later calls.
+ * <p>The collector takes its own RocksDB snapshot, since a published snapshot would not show the last call's progress.
+ * Only rows that no new reader can reach are deleted. Each scan of the index covers one key up to the target revision,
+ * where no row is ever added, so the gaps that the scan finds remain valid for all later calls.
  */
 public final class Collector implements AutoCloseable {
     private final Database database;
     private final ReadSnapshot snapshot;
     private final Rows rows;
 
-    /** @param revision and {@code compactedRevision} of the newest published state */
+    /**
+     * @param revision the revision of the newest published state
+     * @param compactedRevision the compacted revision of the newest published state
+     */
     public Collector(Database database, long revision, long compactedRevision) {
         this.database = database;
         this.snapshot = new ReadSnapshot(database);
@@ -82,7 +85,7 @@ public final class Collector implements AutoCloseable {
             byte[] indexRow = RowKeys.index(key, main, RowKeys.historySub(row));
             batch.delete(database.handle(Family.INDEX), indexRow);
             batch.delete(database.handle(Family.HISTORY), row);
-            // The versions before a tombstone go with it; otherwise a later put would appear to continue them.
+            // The versions before a tombstone are deleted with it; otherwise a later put would appear to continue them.
             return RowKeys.isTombstone(row) && index.seek(indexRow) ? deleteOlder(index, batch) : 0;
         }
         if (RowKeys.isTombstone(row) && isPast(main, target)) {
@@ -124,14 +127,18 @@ public final class Collector implements AutoCloseable {
     /**
      * Garbage collection progress.
      *
-     * @param target the compacted revision being collected, or -1; states from it on, and events after it, are intact
+     * @param target the compacted revision being collected, or -1; the states at and after this revision, and the
+     *     events after it, are intact
      * @param main main revision of the next history row to examine; above the target when done
      * @param sub sub revision of that row
      */
     record CollectorRow(long target, long main, long sub) {
         static final CollectorRow NONE = new CollectorRow(-1, 0, 0);
 
-        /** Retargets to a later compaction. Keeps progress, but revisits the old target, whose tombstones were kept. */
+        /**
+         * Moves the target to a later compaction. Keeps the progress, but revisits the old target revision, whose
+         * tombstones were kept.
+         */
         CollectorRow towards(long next) {
             return next == target ? this : new CollectorRow(next, Math.max(0, Math.min(main, target)), 0);
         }

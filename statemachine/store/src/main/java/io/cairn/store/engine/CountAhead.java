@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Counts keys before a client asks, so that a {@link RangeCounter} finds all of them in spans of moderate size. */
+/** Counts keys before a client asks, so that a {@link RangeCounter} finds all keys in spans of moderate size. */
 public final class CountAhead {
-    /** A client's count scans the spans at its ends. Up to this size, that takes a few milliseconds. */
+    /**
+     * A client's count scans the spans at both ends of its range. Up to this span size, that takes a few milliseconds.
+     */
     static final int SPAN_KEYS_MAX = 8192;
 
-    /** A step takes a few milliseconds. */
+    /** Limits one step to a few milliseconds. */
     private static final int SPANS_PER_STEP = 32;
 
     private CountAhead() {}
@@ -26,11 +28,14 @@ public final class CountAhead {
             return false;
         }
         snapshot.learn(ScanHints.of(new Counts(Spans.of(divide(snapshot, range)))));
-        // Beside very long keys, the counts may have had no room.
+        // With very long keys, the new counts may not have fit into the memory limit.
         return !range.equals(firstToScan(snapshot.hints().counts()));
     }
 
-    /** The first range that is unknown, or that has grown too large. It must double first, since not all can be divided. */
+    /**
+     * Returns the first range that is not counted or whose span has grown too large. A span must also have doubled
+     * since its last scan, because not every span can be divided.
+     */
     private static @Nullable KeyRange firstToScan(Counts counts) {
         Bytes reached = Bytes.EMPTY;
         for (Span span : counts.spans().all()) {

@@ -7,14 +7,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** The number of keys in some ranges, at one revision. When the ranges no longer fit, neighbors are joined. */
+/** The number of keys in some ranges, at one revision. Adjacent ranges are joined when the memory limit is exceeded. */
 record Counts(Spans spans) {
     static final Counts NONE = new Counts(Spans.NONE);
 
-    /** Neighbors are joined up to this multiple of the mean count, which at least halves an unbroken sequence. */
+    /**
+     * Adjacent spans are joined up to this multiple of the mean count, which at least halves the number of spans in a
+     * contiguous sequence.
+     */
     private static final int JOINED_MEANS = 4;
 
-    /** Drops the counts that overlap a found one, and all others too if joining does not make room. */
+    /**
+     * Adds newly found counts. Drops the old counts that they overlap, and all old counts if joining spans does not
+     * free enough memory.
+     */
     Counts with(Counts found) {
         Spans all = spans.with(found.spans);
         while (!all.fits()) {
@@ -46,7 +52,10 @@ record Counts(Spans spans) {
         return Spans.of(joined);
     }
 
-    /** Both lists are ascending, and have a key as often as it was created or deleted. */
+    /**
+     * Returns the counts after keys were created and deleted. Both lists are ascending, and contain a key once for each
+     * time it was created or deleted.
+     */
     Counts after(List<Bytes> created, List<Bytes> deleted) {
         return new Counts(add(add(spans, created, 1), deleted, -1));
     }

@@ -47,7 +47,7 @@ public final class Database {
 
     /**
      * @param create whether to create the database if it is missing
-     * @throws IOException when it is locked by another process, unreadable, or made by a newer build
+     * @throws IOException if the database is locked by another process, unreadable, or written by a newer build
      */
     public static Database open(Path directory, StoreOptions options, boolean create) throws IOException {
         RocksVersion.loaded().requireReadable(directory);
@@ -101,7 +101,7 @@ public final class Database {
         return pastCounts;
     }
 
-    /** What the {@link Collector} keeps between its calls. */
+    /** The scan hints that the {@link Collector} keeps between its calls. */
     AtomicReference<ScanHints> collected() {
         return collected;
     }

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds gaps while rows are deleted in order, as by a range delete or a queue, so that not even the first scan steps
- * over them. Its work is proportional to the deletes. Apply thread.
+ * Finds gaps while rows are being deleted in key order, as by a range delete or a queue consumer, so that not even the
+ * first scan has to step over the tombstones. The work is proportional to the number of deletes. Apply thread.
  */
 final class DeletedRuns {
-    /** The deletes between two searches in a family. */
+    /** The minimum number of deletes between two gap searches in a family. */
     private static final int DELETES_MIN = 128;
 
     /** A deleted row leaves a tombstone and its versions, of which RocksDB visits at most nine. */
@@ -26,7 +26,7 @@ final class DeletedRuns {
 
     private final Map<Family, Run> runs = new EnumMap<>(Family.class);
 
-    /** @param snapshot includes the changes */
+    /** @param snapshot a snapshot that includes the changes */
     void follow(RowChanges changes, ReadSnapshot snapshot) {
         for (Family family : ScanHints.FAMILIES) {
             List<Bytes> deleted = changes.deleted(family);

@@ -20,7 +20,10 @@ public final class EventScan {
     /** Per-event overhead on top of key and value, so that pages of empty events are bounded too. */
     private static final int EVENT_OVERHEAD_BYTES = 64;
 
-    /** The most of one revision that a page holds, unless it is one event or the limits allow more. Above a default request. */
+    /**
+     * The maximum bytes of one revision in a page, unless the revision has a single event or the limits allow more.
+     * Larger than the default request size limit.
+     */
     private static final long REVISION_BYTES_MAX = 2 << 20;
 
     private EventScan() {}

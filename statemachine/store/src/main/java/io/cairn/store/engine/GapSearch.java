@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /** Finds the {@link Gaps} of one family in a snapshot, and adds them to its {@link ScanHints}. */
 record GapSearch(ReadSnapshot snapshot, Family family) {
     /**
-     * A gap begins at this many tombstones and old versions, about 32 deleted rows. Stepping over them costs as much as
-     * a few seeks. Overwritten rows stay below it, since RocksDB itself seeks after eight versions.
+     * A run of this many tombstones and old versions, about 32 deleted rows, counts as a gap. Stepping over the run
+     * costs as much as a few seeks. Overwritten rows stay below this limit, since RocksDB itself seeks after eight
+     * versions.
      */
     static final long SKIPS_MAX = 64;
 
@@ -22,14 +23,14 @@ record GapSearch(ReadSnapshot snapshot, Family family) {
         return gap != null && gap.contains(row);
     }
 
-    /** Returns the end of the known gap that contains the row, which may be null, or else the row. */
+    /** If a known gap contains the row, returns the end of that gap (null if unbounded); otherwise returns the row. */
     @Nullable
     Bytes skip(Bytes row) {
         KeyRange gap = known().from(row);
         return gap != null && gap.contains(row) ? gap.end() : row;
     }
 
-    /** Returns the first row of a range that begins with a gap; null if it has none. */
+    /** Records the gap at the start of a range and returns the first row after it; null if the range has no rows. */
     @Nullable
     Bytes cross(KeyRange range) {
         KeyRange gap = measure(range, RowIterator.UNLIMITED);
@@ -40,7 +41,10 @@ record GapSearch(ReadSnapshot snapshot, Family family) {
         return end != null && range.contains(end) ? end : null;
     }
 
-    /** Looks for a gap that begins at a deleted row, but gives up on an unknown part of more than {@code skipsMax}. */
+    /**
+     * Looks for a gap that begins at a deleted row. Stops at an unknown part that takes more than {@code skipsMax}
+     * skips.
+     */
     void explore(Bytes deleted, long skipsMax) {
         KeyRange gap = measure(new KeyRange(deleted, null), skipsMax);
         if (!gap.isEmpty() && (!known().extend(gap).equals(gap) || isLong(gap))) {
@@ -48,14 +52,19 @@ record GapSearch(ReadSnapshot snapshot, Family family) {
         }
     }
 
-    /** Whether a scan would give up in this range, which has no rows. */
+    /**
+     * Whether a scan of this range, which has no rows, would exceed the limit on skipped tombstones and old versions.
+     */
     boolean isLong(KeyRange gap) {
         try (RowIterator rows = snapshot.iterator(family, gap.end(), SKIPS_MAX)) {
             return !rows.seek(gap.start().unsafeArray()) && rows.gaveUp();
         }
     }
 
-    /** Returns the gap at the start of the range, which may reach beyond it. Steps only through what is unknown. */
+    /**
+     * Returns the gap at the start of the range; the gap may extend beyond the range. Steps only through the parts that
+     * are not known gaps.
+     */
     private KeyRange measure(KeyRange range, long skipsMax) {
         Gaps known = known();
         Bytes reached = range.start();

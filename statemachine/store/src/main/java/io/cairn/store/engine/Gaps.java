@@ -10,13 +10,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ranges of one family that have no rows, but many tombstones. When they no longer fit, all are forgotten: scans find
- * those again that still matter.
+ * Ranges of one family that have no rows, but many tombstones. When the gaps exceed their memory limit, all are
+ * dropped; scans rediscover the gaps that still matter.
  */
 record Gaps(Spans spans) {
     static final Gaps NONE = new Gaps(Spans.NONE);
 
-    /** @param gap not empty */
+    /** @param gap a non-empty range */
     static Gaps of(KeyRange gap) {
         return new Gaps(Spans.of(List.of(new Span(gap, 0))));
     }
@@ -28,7 +28,7 @@ record Gaps(Spans spans) {
         return gap == null ? null : gap.range();
     }
 
-    /** Joins the found gaps with those that they touch. */
+    /** Adds newly found gaps, and joins them with the known gaps that they touch. */
     Gaps with(Gaps found) {
         if (!found.spans.fits()) {
             return this;
@@ -58,8 +58,9 @@ record Gaps(Spans spans) {
     /**
      * Splits the gaps at new rows.
      *
-     * @param rows ascending
-     * @param isLong whether a part is worth keeping. Otherwise, each of a million rows could leave one behind
+     * @param rows the new rows, in ascending order
+     * @param isLong whether a part of a split gap is worth keeping. Without this test, a million new rows could leave a
+     *     million small gaps
      */
     Gaps without(List<Bytes> rows, Predicate<KeyRange> isLong) {
         Spans rest = spans.change(

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the rows of the history that the keys of one cursor refer to. Keys that were written in their order have their
- * rows side by side, and a step to the next row costs a fraction of a lookup.
+ * Reads the history rows that the keys of one cursor refer to. Keys that were written in key order have adjacent
+ * history rows, and a step to the next row costs a fraction of a lookup.
  */
 final class HistoryLookups implements AutoCloseable {
     /** An iterator costs about as much as this many lookups, and many cursors read only a key or two. */

@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
  * </pre>
  */
 public final class LatestRow {
-    /** A value up to this size is copied: that takes about as much space as its key does, and saves a lookup. */
+    /** A value up to this size is copied, because the copy takes about as much space as the key and saves a lookup. */
     public static final int COPIED_BYTES_MAX = 64;
 
     private static final int REFERENCE = 0;
@@ -45,7 +45,7 @@ public final class LatestRow {
                 .toArray();
     }
 
-    /** @param history returns the row of the history with this key, in the state that the latest row is from */
+    /** @param history a function that reads a history row by its row key, from the same state as the latest row */
     static KeyValue keyValue(byte[] row, UnaryOperator<byte[]> history) {
         return KeyValueRow.decode(isReference(row) ? history.apply(MetaRows.parse(row, LatestRow::readTarget)) : row);
     }

@@ -60,7 +60,7 @@ public final class MetaRows {
 
     private MetaRows() {}
 
-    /** Rejects a format that this build does not run at. */
+    /** Rejects a store format that this build does not support. */
     public static void checkFormat(Rows rows, String where) throws IOException {
         int format = format(rows.read(Family.META, FORMAT_ROW));
         if (format > ClusterVersion.latest()) {
@@ -73,7 +73,7 @@ public final class MetaRows {
         }
     }
 
-    /** A fresh, empty database has no format row. */
+    /** Parses the format row. A new, empty database has no such row, and counts as the oldest supported version. */
     public static int format(byte @Nullable [] row) {
         return row == null ? ClusterVersion.OLDEST : parse(row, in -> (int) in.readVarint());
     }
@@ -109,7 +109,7 @@ public final class MetaRows {
         return new EntryId(in.readFixed64(), in.readFixed64());
     }
 
-    /** Without membership and origins. */
+    /** Parses only the "applied" row, without the cluster metadata and the deduplication table. */
     public static StoredState state(byte @Nullable [] appliedRow) {
         return appliedRow == null
                 ? new StoredState(

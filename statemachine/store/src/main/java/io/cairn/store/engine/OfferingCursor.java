@@ -15,7 +15,7 @@ final class OfferingCursor implements State.Cursor {
     private final long revision;
     private final boolean reserved;
 
-    /** All keys from {@link #runStart} up to the current one, which is excluded. */
+    /** All key-values from {@link #runStart} up to, but excluding, the current key. */
     private final List<KeyValue> run = new ArrayList<>();
 
     /** Null after a key whose value was not loaded. */
@@ -92,7 +92,10 @@ final class OfferingCursor implements State.Cursor {
         return stored.withoutValue();
     }
 
-    /** A page of a list ends before its range does. A reader of just the first key gains nothing from the cache. */
+    /**
+     * Offers the unfinished run to the cache, since a paginated read stops before the end of its range. Very short runs
+     * are not offered, since a reader of just the first key gains nothing from the cache.
+     */
     @Override
     public void close() {
         try (stored) {

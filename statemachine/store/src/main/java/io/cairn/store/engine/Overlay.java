@@ -191,7 +191,7 @@ public final class Overlay implements State {
                 + changesIn(range, at).stream().mapToLong(Change::growth).sum();
     }
 
-    /** The last change up to a revision of each key in the range, in key order. */
+    /** For each key in the range, the last change at or before a revision, in key order. */
     private List<Change> changesIn(KeyRange range, long at) {
         if (range.isEmpty() || newest.isEmpty() || at <= base.revision()) {
             return List.of();

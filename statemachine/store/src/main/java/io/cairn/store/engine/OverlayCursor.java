@@ -18,7 +18,7 @@ final class OverlayCursor implements State.Cursor {
 
     private boolean onBelow;
 
-    /** @param above in key order */
+    /** @param above the changes, in key order */
     OverlayCursor(State.Cursor below, List<Change> above) {
         this.below = below;
         this.above = above;

@@ -7,8 +7,9 @@ import io.cairn.store.row.RowKeys;
 import io.cairn.store.row.RowKeys.IndexValue;
 
 /**
- * What a {@link PastCursor} would spend on the first page of a range, in units of reading one change from the history. It visits
- * every key in the index, also those deleted long ago. Found out lazily, so that asking costs no more than the answer can save.
+ * Estimates the cost for a {@link PastCursor} to read the first page of a range, in units of reading one change from
+ * the history. That cursor visits every key in the index, including keys that were deleted long ago. The estimate is
+ * computed lazily, so that it costs no more than it can save.
  */
 final class PastCost implements AutoCloseable {
     /** A {@link PastCursor} spends about as much on one key as reading this many changes costs. */
@@ -16,7 +17,10 @@ final class PastCost implements AutoCloseable {
 
     private static final int PAGE_KEYS = RecentCursor.CHANGES_MAX / CHANGES_PER_KEY;
 
-    /** At an old revision, only deleted keys can tip the balance. A few live keys show that they do not dominate. */
+    /**
+     * At an old revision, only deleted keys can make the cursor the more expensive choice. Finding this many live keys
+     * shows that deleted keys do not dominate.
+     */
     private static final int SAMPLE_KEYS = 16;
 
     private final long revision;
@@ -34,7 +38,7 @@ final class PastCost implements AutoCloseable {
         this.liveKeysLeft = range.isEmpty() ? 0 : page;
     }
 
-    /** Whether it would spend at least this much. */
+    /** Whether the cursor would cost at least as much as reading this many changes. */
     boolean reaches(long changes) {
         while (cost < changes && liveKeysLeft > 0 && index.advance(following)) {
             following = RowKeys.indexAfter(RowKeys.indexKey(index.key()));

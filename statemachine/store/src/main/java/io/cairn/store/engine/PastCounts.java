@@ -11,14 +11,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /**
- * The {@link Counts} of past revisions. Each page of a list reports how many keys are left at the revision of its first
- * page. The keys at a revision never change, so nothing has to be invalidated. Thread-safe.
+ * The {@link Counts} of past revisions. Each page of a paginated read reports how many keys are left at the revision of
+ * the first page. The keys at a revision never change, so nothing has to be invalidated. Thread-safe.
  */
 final class PastCounts {
-    /** The revisions that can be listed at once. The least recently used one is dropped, and counts again. */
+    /**
+     * The maximum number of cached revisions. The least recently used revision is dropped and must be counted again.
+     */
     static final int REVISIONS_MAX = 64;
 
-    /** The heap for all of them; less if they share spans. */
+    /** The heap limit for the counts of all revisions. Actual use is lower if revisions share spans. */
     private static final long BYTES_MAX = 8 << 20;
 
     private static final Events.Limits RECENT =
@@ -30,8 +32,8 @@ final class PastCounts {
     private final AtomicReference<List<Counted>> revisions = new AtomicReference<>(List.of());
 
     /**
-     * @param range not empty
-     * @param current the counts of the rows
+     * @param range a non-empty range
+     * @param current the counts at the current revision of {@code rows}
      */
     long count(Rows rows, KeyRange range, long revision, Counts current) {
         Counts cached = find(Objects.requireNonNull(revisions.get()), revision);
@@ -42,7 +44,10 @@ final class PastCounts {
         return new RangeCounter(part -> rows.cursor(part, revision), found -> add(revision, found)).count(range, known);
     }
 
-    /** Undoes the changes since a recent revision in the current counts, if these would save more than a short scan. */
+    /**
+     * Derives the counts at a recent revision by undoing the later changes in the current counts, if that saves more
+     * than a short scan.
+     */
     private static Counts rewind(Rows rows, KeyRange range, long revision, Counts current) {
         if (rows.revision() - revision > RECENT.revisions()
                 || current.spans().overlapping(range).size() <= 2
@@ -66,7 +71,7 @@ final class PastCounts {
                 .orElse(Counts.NONE);
     }
 
-    /** Also marks the revision as used. */
+    /** Adds counts for a revision, and marks the revision as the most recently used. */
     private void add(long revision, Counts found) {
         revisions.updateAndGet(before -> {
             Counts counts = find(before, revision).with(found);

@@ -11,8 +11,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the keys of a range as they were at a revision, in the index. A key that has changed since is looked up in the
- * history. The others, usually most, come from a scan of the latest versions, which saves the lookup of small values.
+ * Iterates over the keys of a range as they were at a revision, using the index. A key that has changed since is looked
+ * up in the history. The other keys, usually the majority, come from a scan of the latest versions, which saves the
+ * lookup of small values.
  */
 public final class PastCursor implements State.Cursor {
     private final Rows rows;

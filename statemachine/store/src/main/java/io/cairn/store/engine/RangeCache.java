@@ -18,20 +18,26 @@ import org.jspecify.annotations.Nullable;
  * The current keys and values of ranges that are read repeatedly, decoded and in disjoint pages. In RocksDB, each key
  * costs a step over each of its recent versions and a lookup of its value.
  *
- * <p>The first read of a range only reserves its page, so a list that does not fit leaves little garbage. The second
- * fills it. Each entry is applied to the pages before its state is published, so a page is right for every published
- * state from its revision on. That holds for reservations too: they show whether a reader's keys are still current.
+ * <p>The first read of a range only reserves its page, so listing a range that does not fit into the cache creates
+ * little garbage. The second read fills the page. Each entry is applied to the pages before its state is published, so
+ * a page is valid for every published state from the page's revision on. Reserved pages are updated too, so they show
+ * whether the keys that a reader offers are still current.
  *
- * <p>Thread-safe; nobody waits.
+ * <p>Thread-safe and non-blocking.
  */
 final class RangeCache {
-    /** A change copies its page, and a reader of an older state has to read that page from RocksDB. */
+    /**
+     * Pages are small, because a change copies its page, and a reader of an older state then has to read that page's
+     * range from RocksDB.
+     */
     static final int PAGE_KEYS = 64;
 
-    /** A page is then dropped, so that writes do not pay forever for a range that nobody reads any more. */
+    /**
+     * A page is dropped after this many changes, so that writes do not keep paying for a range that is no longer read.
+     */
     static final int PAGE_CHANGES_MAX = 4 * PAGE_KEYS;
 
-    /** Each reader holds this much while it collects a page. */
+    /** The maximum size of a page. Each reader holds up to this much heap while it collects a page. */
     private static final long PAGE_BYTES_MAX = 256 << 10;
 
     private static final int PAGES_MIN = 8;
@@ -42,9 +48,9 @@ final class RangeCache {
     private static final int KEY_VALUE_BYTES = 128;
 
     /**
-     * @param revision no key in the range has changed after it
-     * @param kvs ascending; null if the page is only reserved
-     * @param bytes the size of a reservation: what it would hold
+     * @param revision a revision after which no key in the range has changed
+     * @param kvs the key-values in key order; null if the page is only reserved
+     * @param bytes the size of the page; for a reserved page, the size that it would have if filled
      */
     record Page(KeyRange range, long revision, @Nullable List<KeyValue> kvs, long bytes, int changes) {
         private Page after(Overlay.Change change, long now) {
@@ -70,13 +76,13 @@ final class RangeCache {
 
     private final AtomicLong bytes = new AtomicLong();
 
-    /** No key has changed after it. */
+    /** A revision after which no key has changed. */
     private volatile long revision;
 
     /** Set while a reader reserves a page, so that pages stay disjoint. Other readers reserve none meanwhile. */
     private final AtomicBoolean reserving = new AtomicBoolean();
 
-    /** Pages make way in the order of their keys, in a circle. This was the start of the last one. */
+    /** The start key of the last evicted page. Pages are evicted in key order, wrapping around at the end. */
     private volatile Bytes evicted = Bytes.EMPTY;
 
     RangeCache(long bytesMax) {
@@ -105,9 +111,9 @@ final class RangeCache {
     }
 
     /**
-     * Reserves or fills a page, unless other pages or later changes are in the way.
+     * Reserves or fills a page, unless the range overlaps other pages or has changed since it was read.
      *
-     * @param range not empty
+     * @param range a non-empty range
      * @param kvs all keys of the range at a published revision
      */
     void offer(KeyRange range, List<KeyValue> kvs, long readAt) {
@@ -144,7 +150,8 @@ final class RangeCache {
         Page undated = new Page(range, Long.MAX_VALUE, null, size, 0);
         bytes.addAndGet(size);
         pages.put(range.start(), undated);
-        // The revision is read last: an entry that has missed the page has set it before.
+        // The revision is read after the page is added, because an entry that did not see the page has already updated
+        // the revision by then.
         replace(undated, new Page(range, revision, null, size, 0));
     }
 
@@ -175,7 +182,10 @@ final class RangeCache {
         }
     }
 
-    /** Drops the page instead if the new one exceeds a limit. Returns false if another thread was first. */
+    /**
+     * Replaces a page, or drops it if the replacement exceeds a limit. Returns false if another thread changed the page
+     * first.
+     */
     private boolean replace(Page page, Page next) {
         long growth = next.bytes() - page.bytes();
         if (next.changes() > PAGE_CHANGES_MAX || next.bytes() > pageBytesMax() || bytes.get() + growth > bytesMax) {

@@ -10,26 +10,32 @@ import java.util.function.Function;
 
 /** Counts the keys of one range: adds up the known {@link Counts}, scans the rest, and reports what it has found. */
 final class RangeCounter {
-    /** The keys in a new span: about half a page of Kubernetes. Smaller ranges are just scanned. */
+    /** The number of keys in a new span, about half of a Kubernetes list page. Smaller ranges are simply scanned. */
     static final int STRIDE = 256;
 
-    /** A long scan reports in parts, since those that take too long do not reach the newest {@link ScanHintsCache}. */
+    /**
+     * A long scan reports its spans in parts, since counts that are reported too late do not reach the newest
+     * {@link ScanHintsCache}.
+     */
     private static final int SPANS_PER_REPORT = 128;
 
-    /** A span begins at a longer key only if a range does, so that a few keys cannot displace all others. */
+    /**
+     * The maximum length of a key at which a range is divided into spans, so that a few long keys cannot displace all
+     * other spans. A span begins at a longer key only if the requested range does.
+     */
     static final int BOUNDARY_BYTES_MAX = 8 << 10;
 
     private final Function<KeyRange, State.Cursor> keys;
     private final Consumer<Counts> report;
     private final List<Span> found = new ArrayList<>();
 
-    /** @param keys opens cursors at the revision that is counted */
+    /** @param keys a function that opens cursors at the revision being counted */
     RangeCounter(Function<KeyRange, State.Cursor> keys, Consumer<Counts> report) {
         this.keys = keys;
         this.report = report;
     }
 
-    /** @param range not empty */
+    /** @param range a non-empty range */
     long count(KeyRange range, Counts known) {
         long count = 0;
         Bytes reached = range.start();
@@ -63,7 +69,7 @@ final class RangeCounter {
             }
         }
         if (count > 2 * STRIDE) {
-            // The span has grown, or was joined. Divide it for the next page.
+            // The span has grown or was joined, so it is divided to speed up the count for the next page.
             survey(span.range());
         }
         return count;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 
-/** A RocksDB snapshot that many views share; keeps its database open until the last of them is closed. */
+/** A RocksDB snapshot that many views share; keeps its database open until the last view is closed. */
 public final class ReadSnapshot {
     private final Database database;
     private final Snapshot snapshot;
@@ -35,9 +35,9 @@ public final class ReadSnapshot {
     }
 
     /**
-     * Takes the snapshot after the next write, which inherits this one's layout. Apply thread.
+     * Takes a new snapshot after the next write. The new snapshot inherits this snapshot's scan hints. Apply thread.
      *
-     * @param entry what was written; null if only the metadata
+     * @param entry the changes that were written; null if only the metadata changed
      */
     public ReadSnapshot next(@Nullable Overlay entry) {
         RowChanges changes = new RowChanges(entry);
@@ -51,7 +51,7 @@ public final class ReadSnapshot {
         return layout.get();
     }
 
-    /** Adds to the layout of this snapshot and of the newest. */
+    /** Adds to the scan hints of this snapshot and of the newest snapshot. */
     void learn(ScanHints found) {
         layout.learn(found, this);
     }
@@ -61,7 +61,10 @@ public final class ReadSnapshot {
         return new RowIterator(database, family, snapshot, end == null ? null : end.unsafeArray(), skipsMax, true);
     }
 
-    /** An iterator that steps over any gap, and leaves the block cache to the reads of clients. */
+    /**
+     * Returns an iterator that steps over gaps of any length and does not fill the block cache, which is left to
+     * clients' reads.
+     */
     RowIterator backgroundIterator(Family family, @Nullable Bytes end) {
         byte[] bound = end == null ? null : end.unsafeArray();
         return new RowIterator(database, family, snapshot, bound, RowIterator.UNLIMITED, false);

@@ -3,12 +3,18 @@ package io.cairn.store.engine;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** A checksum for each of the latest entries that has one. Written by the apply thread; any thread may read. */
+/**
+ * The checksums of the most recent entries; not every entry has a checksum. Written by the apply thread; any thread may
+ * read.
+ */
 public final class RecentChecksums {
-    /** Several seconds of entries at full speed, in 256 KiB. */
+    /** Enough for several seconds of entries at full speed. Takes 256 KiB. */
     static final int KEPT = 1 << 15;
 
-    /** The checksum in the low half, and in the high half which of the indices that share the slot it belongs to. */
+    /**
+     * A ring buffer. Each slot holds a checksum in its low half, and in its high half the lap number, which identifies
+     * the entry among all indexes that share the slot.
+     */
     private final AtomicLongArray slots = new AtomicLongArray(KEPT);
 
     private volatile long lastIndex;
@@ -18,12 +24,15 @@ public final class RecentChecksums {
         lastIndex = index;
     }
 
-    /** The newest entry that has a checksum; 0 if there is none. */
+    /** The index of the newest entry that has a checksum; 0 if there is none. */
     public long lastIndex() {
         return lastIndex;
     }
 
-    /** Empty if this process has no checksum of that entry, or has applied too many since. */
+    /**
+     * Returns the checksum after an entry; empty if this process has no checksum for the entry, or has applied too many
+     * entries since.
+     */
     public OptionalInt after(long index) {
         long found = slots.get(slot(index));
         return index > 0 && found >>> Integer.SIZE == lap(index) ? OptionalInt.of((int) found) : OptionalInt.empty();
@@ -33,7 +42,9 @@ public final class RecentChecksums {
         return Math.floorMod(index, KEPT);
     }
 
-    /** From 1, so that an empty slot matches no index. */
+    /**
+     * The pass through the ring buffer that an index belongs to. Starts at 1, so that an empty slot matches no index.
+     */
     private static long lap(long index) {
         return index / KEPT + 1;
     }

@@ -12,14 +12,15 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the keys of a range as they were a few changes ago, as the later pages of a list do: scans the latest versions,
- * and looks up only the keys that have changed since. Unlike {@link PastCursor}, it never has to skip old versions.
+ * Iterates over the keys of a range as they were a few changes ago, as the later pages of a paginated read require.
+ * Scans the latest versions, and looks up only the keys that have changed since. Unlike {@link PastCursor}, it never
+ * has to skip old versions.
  */
 final class RecentCursor implements State.Cursor {
     /** With more changes than this, a {@link PastCursor} is faster for a page of 500 keys. */
     static final int CHANGES_MAX = 2048;
 
-    /** The same for large values. Also bounds the changed keys on the heap. */
+    /** The equivalent of {@link #CHANGES_MAX} in bytes, for large values. Also bounds the heap for the changed keys. */
     static final int CHANGES_BYTES_MAX = 4 << 20;
 
     /** Reading this many bytes costs as much as one more change. */
@@ -32,13 +33,13 @@ final class RecentCursor implements State.Cursor {
     private final long revision;
     private final State.Cursor latest;
 
-    /** The changed keys that are still ahead. */
+    /** The changed keys that the cursor has not reached yet. */
     private final NavigableSet<Bytes> changed;
 
     private boolean latestUsed = true;
     private boolean latestValid;
 
-    /** Is at the current key, if that has changed since the revision. */
+    /** A cursor on the current key if that key has changed since the revision; otherwise null. */
     private @Nullable PastCursor older;
 
     private RecentCursor(Rows rows, KeyRange range, long revision, NavigableSet<Bytes> changed) {

@@ -2,7 +2,7 @@ package io.cairn.store.engine;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A reference count for a native resource. Starts at one; zero is final. */
+/** A reference count for a native resource. It starts at one, and cannot rise again once it has reached zero. */
 final class References {
     private final AtomicInteger count = new AtomicInteger(1);
 

@@ -33,7 +33,7 @@ final class RowChanges {
         }
         entry.newest().forEach(this::addKey);
         entry.userData().changes().forEach((key, row) -> {
-            // A log is read from its first record on, so nobody steps over its trimmed ones.
+            // A log is read from its first retained record on, so no scan steps over its trimmed chunks.
             if (row.isPresent() || !UserDataRows.LOG_CHUNK.includes(key)) {
                 add(row.isPresent() ? added : deleted, Family.USER_DATA, key);
             }
@@ -57,12 +57,12 @@ final class RowChanges {
         bytes += ROW_BYTES + row.length();
     }
 
-    /** Exact for the latest keys; in other families, overwritten rows are included. */
+    /** The added rows. Exact for the "latest" family; in other families, overwritten rows are included. */
     List<Bytes> added(Family family) {
         return family == Family.INDEX ? index : added.getOrDefault(family, List.of());
     }
 
-    /** Exact for the latest keys; in other families, only a hint. */
+    /** The deleted rows. Exact for the "latest" family; in other families, only a hint. */
     List<Bytes> deleted(Family family) {
         return deleted.getOrDefault(family, List.of());
     }

@@ -12,7 +12,7 @@ import org.rocksdb.Status;
 
 /** RocksDB's iterator over one family, with its native resources. Errors are thrown, never mistaken for the end. */
 final class RowIterator implements AutoCloseable {
-    /** For {@code skipsMax}. */
+    /** The value of {@code skipsMax} that sets no limit. */
     static final long UNLIMITED = 0;
 
     private final @Nullable Slice bound;
@@ -22,8 +22,8 @@ final class RowIterator implements AutoCloseable {
     /**
      * @param snapshot null to read the live database
      * @param end first row after the scan; null: to the end of the family
-     * @param skipsMax the tombstones and old versions after which a move gives up
-     * @param cached whether the blocks that it reads go into the block cache
+     * @param skipsMax the number of skipped tombstones and old versions after which a seek or step gives up
+     * @param cached whether the blocks that the iterator reads go into the block cache
      */
     RowIterator(
             Database database,
@@ -34,7 +34,8 @@ final class RowIterator implements AutoCloseable {
             boolean cached) {
         bound = end == null ? null : new Slice(end);
         options = new ReadOptions().setMaxSkippableInternalKeys(skipsMax);
-        // A scan needs few rows of a block of the history, or reads it only once. The cache is left to lookups.
+        // A scan of the history needs few rows of a block, or reads the block only once, so the block cache is left to
+        // point lookups.
         options.setFillCache(cached && family != Family.HISTORY);
         if (snapshot != null) {
             options.setSnapshot(snapshot);
@@ -45,19 +46,24 @@ final class RowIterator implements AutoCloseable {
         iterator = database.rocks().newIterator(database.handle(family), options);
     }
 
-    /** Moves to the first row at or after the given one. If this returns false, ask {@link #gaveUp}. */
+    /**
+     * Moves to the first row at or after the given row. If this returns false, call {@link #gaveUp} to find out why.
+     */
     boolean seek(byte[] row) {
         iterator.seek(row);
         return iterator.isValid();
     }
 
-    /** If this returns false, ask {@link #gaveUp}. */
+    /** Moves to the next row. If this returns false, call {@link #gaveUp} to find out why. */
     boolean next() {
         iterator.next();
         return iterator.isValid();
     }
 
-    /** Why the last move found no row: it gave up, or else it reached the end. Throws if it failed. */
+    /**
+     * Returns true if the last move found no row because it reached the skip limit, and false if it reached the end.
+     * Throws if the move failed.
+     */
     boolean gaveUp() {
         try {
             iterator.status();
@@ -70,7 +76,7 @@ final class RowIterator implements AutoCloseable {
         }
     }
 
-    /** Call at the end of an unlimited iterator. */
+    /** Throws if the iteration stopped because of an error. Call at the end of an iterator that has no skip limit. */
     void throwIfFailed() {
         if (gaveUp()) {
             throw new IllegalStateException("the iterator is not at its end");

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 
-/** Reads a database, either at a snapshot or live, before it has one. */
+/** Reads a database, either at a RocksDB snapshot or, before the database has a snapshot, directly. */
 public final class Rows implements State {
     private final Database database;
     private final ReadOptions options;

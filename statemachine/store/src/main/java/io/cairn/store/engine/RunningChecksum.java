@@ -6,8 +6,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CRC-32C over the checksum of the previous entry and the rows that this one writes. Peers that differed in one entry
- * therefore differ after all later ones, and one comparison covers their whole past. Not thread-safe.
+ * A CRC-32C over the checksum of the previous entry and the rows that the current entry writes. Peers that diverged at
+ * one entry therefore differ after all later entries, and one comparison covers their whole history. Not thread-safe.
  */
 final class RunningChecksum {
     private static final int DELETED = -1;

@@ -13,7 +13,10 @@ public final class Scan implements AutoCloseable {
     /** A seek costs about ten steps, so a few wasted steps matter little. */
     private static final int STEPS_BEFORE_SEEK = 2;
 
-    /** Recording a short gap costs more than stepping over it. After this many, a scan stops only for longer ones. */
+    /**
+     * Recording a short gap costs more than stepping over it, so a scan doubles its minimum gap length each time it has
+     * found this many gaps.
+     */
     private static final int GAPS_BEFORE_DOUBLING = 16;
 
     private final @Nullable Bytes end;

@@ -8,17 +8,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What is known about where the rows of one snapshot are. It is exact but never complete: it only saves work, differs
- * between peers, and is not stored. Immutable.
+ * What is known about the distribution of rows in one snapshot. The hints are exact but never complete: they only save
+ * work, differ between peers, and are not stored. Immutable.
  *
- * @param counts how many of the latest keys some ranges have
+ * @param counts the number of live keys in some ranges
  */
 record ScanHints(Map<Family, Gaps> gaps, Counts counts) {
     static final ScanHints UNKNOWN = new ScanHints(Map.of(), Counts.NONE);
 
     /**
-     * The families whose gaps are tracked; {@link RowChanges} must report each row that is added to them. The history is
-     * scanned only above its deleted rows or as a whole, and the meta family hardly has any.
+     * The families whose gaps are tracked; {@link RowChanges} must report each row that is added to them. The history
+     * is scanned only above its deleted rows or as a whole, and the meta family has hardly any deleted rows.
      */
     static final Set<Family> FAMILIES = EnumSet.of(Family.USER_DATA, Family.LATEST, Family.INDEX, Family.LEASE);
 
@@ -34,7 +34,7 @@ record ScanHints(Map<Family, Gaps> gaps, Counts counts) {
         return gaps.getOrDefault(family, Gaps.NONE);
     }
 
-    /** @param found about the same snapshot */
+    /** @param found further hints about the same snapshot */
     ScanHints with(ScanHints found) {
         Map<Family, Gaps> all = new EnumMap<>(Family.class);
         all.putAll(gaps);

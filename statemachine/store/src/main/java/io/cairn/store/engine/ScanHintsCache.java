@@ -5,8 +5,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link ScanHints} of one snapshot. Readers add what they find, and the next snapshot inherits it. A reader may finish
- * many entries later, so each cache links to its successor with the changes between them. Thread-safe.
+ * The {@link ScanHints} of one snapshot. Readers add the hints that they find, and the next snapshot inherits them. A
+ * reader may finish many entries later, so each cache links to its successor, with the changes between the two
+ * snapshots. Thread-safe.
  */
 final class ScanHintsCache {
     private final AtomicReference<ScanHints> known = new AtomicReference<>(ScanHints.UNKNOWN);
@@ -19,7 +20,7 @@ final class ScanHintsCache {
         return Objects.requireNonNull(known.get());
     }
 
-    /** Adds to this layout and to the newest one that it is linked to. */
+    /** Adds hints to this cache and to the newest cache that it is linked to. */
     void learn(ScanHints found, ReadSnapshot snapshot) {
         add(found);
         ScanHints carried = found;
@@ -41,9 +42,12 @@ final class ScanHintsCache {
         known.set(ScanHints.UNKNOWN);
     }
 
-    /** The caches of a database, from the oldest that has readers. Apply thread. */
+    /** The caches of a database, starting with the oldest cache that still has readers. Apply thread. */
     static final class Chain {
-        /** The heap for the changes in all links: about 20,000 puts. Older readers learn only for themselves. */
+        /**
+         * The heap limit for the changes in all links, enough for about 20,000 puts. Hints that readers of older
+         * snapshots find are not passed on.
+         */
         static final long BYTES_MAX = 4 << 20;
 
         private ScanHintsCache oldest;
@@ -56,11 +60,12 @@ final class ScanHintsCache {
         }
 
         /**
-         * @param next the empty cache of the snapshot
-         * @param snapshot the first with these changes
+         * @param next the empty cache of the new snapshot
+         * @param snapshot the first snapshot that includes the changes
          */
         void append(RowChanges changes, ScanHintsCache next, ReadSnapshot snapshot) {
-            // The link comes first: what a reader adds is then either inherited here or passed on by the reader.
+            // The link is set first, so that hints that a reader adds are either inherited here or passed on by the
+            // reader.
             newest.link = new Link(changes, next);
             ScanHints inherited = newest.get().after(changes, snapshot);
             next.known.updateAndGet(inherited::with);

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 final class Spans {
     static final Spans NONE = new Spans(List.of(), 0);
 
-    /** The heap for one instance: about 2,000 spans with keys of 50 bytes, whose list is copied in microseconds. */
+    /**
+     * The heap limit for one instance: about 2,000 spans with keys of 50 bytes, a list that is copied in microseconds.
+     */
     static final long BYTES_MAX = 512 << 10;
 
     /** Heap for a span, without the bytes of its keys. */
@@ -21,8 +23,8 @@ final class Spans {
     private final long bytes;
 
     /**
-     * @param range not empty
-     * @param scanned the rows that it had when it was scanned
+     * @param range a non-empty range
+     * @param scanned the number of rows that the range had when it was scanned
      */
     record Span(KeyRange range, long rows, long scanned) {
         Span(KeyRange range, long rows) {
@@ -49,7 +51,7 @@ final class Spans {
         this.bytes = bytes;
     }
 
-    /** @param spans disjoint and ascending */
+    /** @param spans disjoint spans in ascending order */
     static Spans of(List<Span> spans) {
         return new Spans(List.copyOf(spans), bytes(spans));
     }
@@ -89,7 +91,7 @@ final class Spans {
         return index > 0 ? spans.get(index - 1) : null;
     }
 
-    /** @param range not empty */
+    /** @param range a non-empty range */
     List<Span> overlapping(KeyRange range) {
         return spans.subList(indexFrom(range.start()), countBefore(range.end()));
     }
@@ -99,7 +101,7 @@ final class Spans {
         return before > 0 && spans.get(before - 1).range().contains(row) ? before - 1 : before;
     }
 
-    /** How many spans begin before the row; all if it is null. */
+    /** Returns the number of spans that begin before the row, or of all spans if the row is null. */
     private int countBefore(@Nullable Bytes row) {
         if (row == null) {
             return spans.size();
@@ -117,7 +119,7 @@ final class Spans {
         return low;
     }
 
-    /** Adds spans, and drops those that they overlap. */
+    /** Adds spans, and drops the existing spans that they overlap. */
     Spans with(Spans added) {
         Copy copy = new Copy();
         for (Span span : added.spans) {
@@ -129,8 +131,8 @@ final class Spans {
     /**
      * Replaces each span that contains some of the rows.
      *
-     * @param rows ascending
-     * @param change gets a span and its rows, and returns spans within it
+     * @param rows row keys in ascending order
+     * @param change a function that receives a span and the rows in it, and returns replacement spans within that span
      */
     Spans change(List<Bytes> rows, BiFunction<Span, List<Bytes>, List<Span>> change) {
         Copy copy = new Copy();
@@ -153,7 +155,7 @@ final class Spans {
         return copy.finish();
     }
 
-    /** Takes replacements in ascending order, and copies nothing if there is none. */
+    /** Builds a modified copy from replacements in ascending order. Copies nothing if there are no replacements. */
     private final class Copy {
         private @Nullable List<Span> result;
         private long resultBytes = bytes;

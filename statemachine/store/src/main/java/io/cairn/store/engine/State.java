@@ -57,7 +57,7 @@ public interface State {
 
         KeyValue keyValue();
 
-        /** Saves the lookup of the value where it can. */
+        /** Returns the current key-value without its value, and avoids looking up the value where possible. */
         default KeyValue withoutValue() {
             return keyValue().withoutValue();
         }

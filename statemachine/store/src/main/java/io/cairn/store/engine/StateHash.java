@@ -11,13 +11,16 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CRC-32C over the rows of all families that a client can read. Of the changes up to the compacted revision, those are the
- * puts that were current at that revision; garbage collection deletes the others, on each peer in its own time.
+ * A CRC-32C over the rows, in all families, that a client can read. Of the changes up to the compacted revision, it
+ * covers only the puts that were current at that revision, because each peer garbage-collects the other changes at its
+ * own pace.
  *
  * <p>A peer whose hash differs from the majority's discards its store, so only a new cluster version may change what is hashed.
  */
 public final class StateHash {
-    /** An open iterator keeps tables on the disk that compactions have replaced, so it is renewed after this many bytes. */
+    /**
+     * An open iterator keeps tables on disk that compactions have replaced, so it is reopened after this many bytes.
+     */
     private static final long PART_BYTES = 8 << 20;
 
     private final ReadSnapshot snapshot;
@@ -35,7 +38,7 @@ public final class StateHash {
         this.throttle = throttle;
     }
 
-    /** Reads everything: seconds to minutes. */
+    /** Computes the hash. Reads the whole store, which takes seconds to minutes. */
     public static int of(ReadSnapshot snapshot, Rows rows, LongConsumer throttle) {
         StateHash hash = new StateHash(snapshot, rows.compactedRevision(), throttle);
         hash.add(rows.revision());

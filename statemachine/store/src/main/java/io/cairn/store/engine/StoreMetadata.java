@@ -29,7 +29,7 @@ public record StoreMetadata(
         Versions versions,
         int checksum)
         implements ClusterState {
-    /** As etcd: an empty store is at revision 1 and was never compacted. */
+    /** The metadata of an empty store, which, as in etcd, is at revision 1 and was never compacted. */
     public static final StoreMetadata EMPTY =
             new StoreMetadata(EntryId.START, 0, 1, -1, ClusterMetadata.NONE, DedupTable.NONE, Versions.INITIAL, 0);
 
@@ -37,7 +37,7 @@ public record StoreMetadata(
         return at(next, timeMillis);
     }
 
-    /** The time never goes back. */
+    /** Returns this metadata with the ID and time of another entry, except that the time never decreases. */
     public StoreMetadata at(EntryId next, long nextMillis) {
         return new StoreMetadata(
                 next,

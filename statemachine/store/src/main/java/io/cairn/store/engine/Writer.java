@@ -18,10 +18,12 @@ import org.rocksdb.WriteOptions;
 
 /**
  * Writes all of an entry's changes as one RocksDB batch, with RocksDB's WAL disabled. The rows of a family are added in
- * their order, so that each insert finds most of its way through the memtable in the CPU's cache.
+ * key order, so that most of each insert's search path through the memtable is already in the CPU cache.
  */
 public final class Writer implements AutoCloseable {
-    /** A cleared batch keeps its native memory, so one that has grown beyond the usual entry is replaced. */
+    /**
+     * A cleared batch keeps its native memory, so a batch that has grown beyond the size of a usual entry is replaced.
+     */
     private static final long KEPT_BATCH_BYTES_MAX = 4 << 20;
 
     private final WriteOptions options = new WriteOptions().setDisableWAL(true);

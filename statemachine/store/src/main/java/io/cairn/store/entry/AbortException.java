@@ -9,7 +9,7 @@ public final class AbortException extends RuntimeException {
 
     private final transient LongFunction<Outcome> outcome;
 
-    /** @param outcome given the revision after the command was undone */
+    /** @param outcome a function that creates the outcome from the store's revision after the command was undone */
     public AbortException(LongFunction<Outcome> outcome) {
         super(null, null, false, false);
         this.outcome = outcome;

@@ -12,9 +12,9 @@ public final class EntryBudget {
     private static final long KEY_COPIES = 3;
 
     private final EntryLimit limit;
-    /** Charged by all commands so far. */
+    /** The bytes charged by all commands so far. */
     private long bytes;
-    /** Charged before the current command. */
+    /** The bytes charged before the current command. */
     private long bytesBefore;
 
     public EntryBudget(EntryLimit limit) {
@@ -34,13 +34,13 @@ public final class EntryBudget {
         bytesBefore = bytes;
     }
 
-    /** Returns what the current command took. */
+    /** Refunds the bytes that the current command was charged. */
     public void undo() {
         bytes = bytesBefore;
     }
 
     /**
-     * Call before retaining memory until the end of the entry.
+     * Charges bytes to the budget. Call before retaining memory until the end of the entry.
      *
      * @throws CommandRefusedException if too little is left
      */

@@ -13,16 +13,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The heap that applying one entry may take for what the entry's size does not bound: keys deleted by ranges and leases,
- * keys and values in outcomes, and user and role rows. Without it, every peer could crash at the same entry, and again on
- * each restart. It must be equal on all peers, so each member publishes what it can afford, and the smallest limit applies.
+ * The heap that applying one entry may use for data that the entry's size does not bound: keys deleted by ranges and
+ * leases, keys and values in outcomes, and user and role rows. Without a limit, every peer could crash at the same
+ * entry, and again on each restart. The limit must be equal on all peers, so each member publishes what it can afford,
+ * and the smallest value applies.
  *
  * <pre>
  * entry.limits     (member:fixed64 bytes:varint)*
  * </pre>
  */
 public record EntryLimit(long bytes) {
-    /** What the smallest peer can afford, and so what is assumed of a member that has not published its limit yet. */
+    /** The limit of the smallest supported peer, which is assumed for a member that has not published its limit yet. */
     public static final long BYTES_MIN = 24L << 20;
 
     /** Enough to delete a million keys of 80 bytes. A larger entry would hold up all other writes for too long. */
@@ -30,7 +31,7 @@ public record EntryLimit(long bytes) {
 
     private static final Bytes ROW = Bytes.utf8("entry.limits");
 
-    /** @param assumedBytes for a member that has not published its limit; {@link #BYTES_MIN}, except in tests */
+    /** @param assumedBytes the limit of a member that has not published one; {@link #BYTES_MIN}, except in tests */
     public static EntryLimit of(RowTable state, Configuration members, long assumedBytes) {
         Map<Long, Long> limits = byMember(state);
         return new EntryLimit(Stream.concat(members.current().stream(), members.previous().stream())
@@ -56,7 +57,7 @@ public record EntryLimit(long bytes) {
         return limits;
     }
 
-    /** Also forgets the limits of former members. */
+    /** Stores a member's limit, and removes the limits of former members. */
     public static void publish(TableOverlay state, Configuration members, PublishEntryLimit command) {
         Map<Long, Long> limits = new TreeMap<>(byMember(state));
         limits.keySet().removeIf(member -> !members.includes(member));
@@ -66,7 +67,10 @@ public record EntryLimit(long bytes) {
         state.put(ROW, out.toArray());
     }
 
-    /** The end of a lease takes all it may, so it must leave something to the commands after it in the entry. */
+    /**
+     * The part of the limit that revoking or expiring a lease may use. Deleting the lease's keys may use all of this
+     * part, so the rest is reserved for the later commands in the entry.
+     */
     public long leaseBytes() {
         return bytes - bytes / 8;
     }

@@ -27,7 +27,8 @@ public final class KeyHistory {
             boolean found = scan.seek(RowKeys.indexAt(key, revision));
             while (found && changes.size() < limit) {
                 KeyChange change = change(rows, scan);
-                // Compacted rows stay until the collector gets to them; the result must not depend on that.
+                // Compacted rows remain until they are garbage-collected, and the result must not depend on when that
+                // happens.
                 boolean compacted = change.revision() <= rows.compactedRevision();
                 if (!compacted || !change.deleted()) {
                     changes.add(change);

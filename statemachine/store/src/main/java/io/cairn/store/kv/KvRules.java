@@ -35,7 +35,8 @@ public record KvRules(Overlay state, EntryBudget budget) {
         Bytes value = put.value();
         if (previous != null && put.ignoreValue()) {
             value = previous.value();
-            // Held in the change and its row. A value carried by the command is already bounded by the entry's size.
+            // The value is held twice, in the change and in its row. A value that the command carries needs no charge,
+            // because the entry's size already bounds it.
             budget.take(2L * value.length());
         }
         if (previous != null && put.prevKv()) {

@@ -32,7 +32,7 @@ public final class Query {
         return run(state, range, kv -> {});
     }
 
-    /** @param held called for each key-value that may be retained on the heap; may throw */
+    /** @param held a callback for each key-value that may be retained on the heap; may throw */
     public static Outcome run(State state, Range range, Consumer<KeyValue> held) {
         List<KeyValue> kvs = new ArrayList<>();
         Outcome outcome = scan(state, range, kv -> {
@@ -100,7 +100,10 @@ public final class Query {
         return new Outcome.Range(current, kvs, false, kvs.size());
     }
 
-    /** Passes on the candidate, if there is one, and returns the number of keys in the range. */
+    /**
+     * Evaluates a single-key range: passes a matching key-value to the consumer, and returns the number of keys in the
+     * range.
+     */
     private long single() {
         Bytes key = range.range().start();
         boolean withValue = !range.keysOnly() && !range.countOnly();

@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In which second each revision was made, by the time of its entry.
+ * Records the second in which each revision was created, according to the time of its entry.
  *
  * <p>The first entry of each second writes a row of the meta family: "time." and the next revision with all bits flipped,
  * then the second as a varint. If no key changes, the next second overwrites that row. So the first row at or after a
@@ -40,13 +40,13 @@ public final class RevisionTimes {
     public sealed interface Lookup {
         record Found(long revision) implements Lookup {}
 
-        /** @param reason a line for the user */
+        /** @param reason a one-line explanation for the user */
         record Unknown(String reason) implements Lookup {}
     }
 
     private record Row(long revision, Instant second) {}
 
-    /** Adds an entry's changes of these rows. Reads only if the entry compacts. */
+    /** Updates the time rows for an entry. Reads rows only if the entry compacts the history. */
     public static void record(TableOverlay meta, StoreMetadata before, StoreMetadata after) {
         if (!isRecorded(after)) {
             return;
@@ -71,7 +71,10 @@ public final class RevisionTimes {
         meta.put(key(revision), new ByteWriter(Long.BYTES).writeVarint(second).toArray());
     }
 
-    /** Once for each hour of history, since every range deletion slows the family's reads until the next flush. */
+    /**
+     * Deletes the time rows of compacted revisions, but only once per hour of history, since every range deletion slows
+     * the family's reads until the next flush.
+     */
     private static void discardCompacted(TableOverlay meta, long compactedBefore, long compacted) {
         Optional<Row> oldest = covering(meta, compacted);
         Optional<Instant> hourBefore = covering(meta, compactedBefore).map(RevisionTimes::hour);
@@ -85,8 +88,8 @@ public final class RevisionTimes {
     }
 
     /**
-     * The start of the second in which a revision was made. Empty if it does not exist yet or was made before recording
-     * began, and possibly if it is compacted. Costs one seek.
+     * Returns the start of the second in which a revision was created. Empty if the revision does not exist yet or
+     * predates the recording of times, and possibly if it is compacted. Costs one seek.
      */
     public Optional<Instant> timeOf(long revision) {
         return covering(rows.meta(), revision)
@@ -95,8 +98,8 @@ public final class RevisionTimes {
     }
 
     /**
-     * The newest revision that was made before the second of this time began; the current one if that is in the future.
-     * Costs a seek for each bit of the number of uncompacted revisions.
+     * Returns the newest revision that was created before the start of the given time's second; the current revision if
+     * that second is in the future. Costs a binary search of the uncompacted revisions, with one seek per step.
      */
     public Lookup revisionAt(Instant time) {
         Instant second = time.truncatedTo(ChronoUnit.SECONDS);
@@ -114,7 +117,10 @@ public final class RevisionTimes {
         return new Lookup.Found(revision);
     }
 
-    /** Bisects. Revisions without a row are older than all others. Returns {@code oldest - 1} if none is before. */
+    /**
+     * Finds the last revision before the given second by binary search, or returns {@code oldest - 1} if there is none.
+     * Revisions without a time row count as older than all others.
+     */
     private long lastBefore(Instant second, long oldest) {
         long before = oldest - 1;
         long notBefore = rows.revision() + 1;

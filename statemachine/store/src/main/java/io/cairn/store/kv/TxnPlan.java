@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which branches a transaction takes: decided, and checked, before any of its operations runs.
+ * The branches that a transaction takes. They are chosen and validated before any of its operations runs.
  *
  * @param nested plans of the transactions inside the branch taken, in order
  */

@@ -14,7 +14,7 @@ import io.cairn.store.model.Lease;
 /**
  * Grants, revokes and expires leases. A command that is refused throws a {@link CommandRefusedException}.
  *
- * @param entryId the entry id of the entry that is being applied
+ * @param entryId the term and index of the entry that is being applied
  */
 public record LeaseRules(Overlay state, EntryId entryId, EntryBudget budget) {
     public Outcome grant(LeaseGrant grant) {
@@ -30,7 +30,10 @@ public record LeaseRules(Overlay state, EntryId entryId, EntryBudget budget) {
         return revoke(lease(revoke.id()));
     }
 
-    /** Refused unless the leader that proposed it still leads, and the lease has not been granted again since. */
+    /**
+     * Expires a lease. Refused if the entry is not from the term in which the expiry was detected, or if the lease has
+     * been granted again since.
+     */
     public Outcome expire(LeaseExpire expire) {
         if (expire.term() != entryId.term()) {
             throw new CommandRefusedException(Reason.OLD_TERM);
@@ -50,7 +53,10 @@ public record LeaseRules(Overlay state, EntryId entryId, EntryBudget budget) {
         return lease;
     }
 
-    /** Never rejected for size, since the lease could then never be removed. */
+    /**
+     * Deletes as many of the lease's keys as the budget allows, and the lease once no key is left. Never rejected for
+     * size, since the lease could then never be removed.
+     */
     private Outcome revoke(Lease lease) {
         boolean all = state.leases().keys(lease.id(), key -> {
             if (budget.used() + EntryBudget.changeOf(key) > budget.limit().leaseBytes()) {

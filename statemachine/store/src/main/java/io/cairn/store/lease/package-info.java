@@ -1,4 +1,4 @@
-/** etcd's leases, which own keys. When a lease expires is decided outside the store. */
+/** etcd's leases, which own keys. The decision to expire a lease is made outside the store. */
 @NullMarked
 package io.cairn.store.lease;
 

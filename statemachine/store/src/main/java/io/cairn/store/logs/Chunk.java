@@ -39,7 +39,7 @@ record Chunk(long first, long offset, long timeMillis, List<Bytes> records) {
         return new KeyRange(key(log, from), key(log, to));
     }
 
-    /** @param position from the log's first to its last */
+    /** @param position a position between the log's first and last positions, inclusive */
     static Chunk at(RowTable table, LogHead log, long position) {
         return table.first(range(log.name(), position, log.next()), 1).stream()
                 .map(row -> decode(row.getValue()))

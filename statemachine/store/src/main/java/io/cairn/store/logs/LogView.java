@@ -9,7 +9,7 @@ import io.cairn.store.row.UserDataRows;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** The logs of a {@link View}, usable until that is closed. Thread-safe. */
+/** The logs of a {@link View}, usable until the view is closed. Thread-safe. */
 public final class LogView {
     private final Supplier<RowTable> table;
 
@@ -17,10 +17,10 @@ public final class LogView {
         this.table = table;
     }
 
-    /** @param timeMillis the time of the entry that appended it, since the epoch */
+    /** @param timeMillis the time of the entry that appended the record, in milliseconds since the epoch */
     public record LogRecord(long position, long timeMillis, Bytes value) {}
 
-    /** Costs one lookup. */
+    /** Returns a log's positions, size and retention. Costs one lookup. */
     public LogInfo info(String name) {
         return LogHead.load(table.get(), name).info();
     }
@@ -38,8 +38,8 @@ public final class LogView {
     /**
      * Visits records in order, until the visitor returns false or the log ends. The cost depends only on what is visited.
      *
-     * @param log this view's {@link #info}
-     * @param from at least the log's first position
+     * @param log the result of {@link #info} in this view
+     * @param from the position to start at; at least the log's first position
      */
     public void read(LogInfo log, long from, Predicate<LogRecord> visitor) {
         if (from < log.first()) {

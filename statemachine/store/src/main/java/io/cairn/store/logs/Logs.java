@@ -21,15 +21,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
-/** Applies one entry's writes to logs, and their retention. */
+/** Applies one entry's writes to logs, and enforces the logs' retention. */
 public final class Logs {
-    /** From this size on, a trim is one range tombstone. Many of those would slow down reads; fewer rows are cheap to delete. */
+    /**
+     * A trim of at least this size writes one range tombstone. Smaller trims delete their rows individually, which is
+     * cheap, because many range tombstones would slow down reads.
+     */
     private static final long DISCARD_BYTES_MIN = 1 << 20;
 
-    /** What a record counts towards {@link #DISCARD_BYTES_MIN} beyond its length, since it may be a row of its own. */
+    /**
+     * The bytes that a record counts towards {@link #DISCARD_BYTES_MIN} in addition to its length, since each record
+     * may be in a separate row.
+     */
     private static final long RECORD_OVERHEAD = 256;
 
-    /** Expired records are trimmed this often, so that a busy log does not need an entry for each. */
+    /** Expired records are trimmed at most this often, so that a busy log does not need a Raft log entry per record. */
     private static final long EXPIRY_INTERVAL_MILLIS = 1000;
 
     private final Overlay state;
@@ -39,7 +45,7 @@ public final class Logs {
     private final LongConsumer budget;
     private final Set<String> appended = new HashSet<>();
 
-    /** @param budget charged with the heap bytes that a row is about to use; may throw */
+    /** @param budget a callback that is charged with the heap bytes that a row is about to use; may throw */
     public Logs(Overlay state, long nowMillis, LongConsumer budget) {
         this.state = state;
         this.table = state.userData();
@@ -135,7 +141,10 @@ public final class Logs {
         }
     }
 
-    /** An exponential search: one step after an append, and logarithmic when a long log gets a retention. */
+    /**
+     * Finds the first position that the retention keeps, by exponential search. Takes one step after an append, and a
+     * logarithmic number of steps when a retention is set on a long log.
+     */
     private long firstRetained(LogHead log) {
         long low = log.first();
         long high = log.next();
@@ -154,7 +163,10 @@ public final class Logs {
         return low;
     }
 
-    /** Returns the chunk's next position if none of its records is retained. */
+    /**
+     * Returns the first position in the chunk that the retention keeps, or the position after the chunk if it keeps
+     * none.
+     */
     private long firstRetained(LogHead log, Chunk chunk) {
         long age = log.retention().ageMillis();
         if (age > 0 && nowMillis - chunk.timeMillis() >= age) {
@@ -174,7 +186,7 @@ public final class Logs {
                 || retention.bytes() > 0 && log.nextOffset() - offset > retention.bytes();
     }
 
-    /** @param before from the log's first to its next position, inclusive */
+    /** @param before the new first position, between the log's first and next positions, inclusive */
     private LogHead trim(LogHead log, long before) {
         long offset = before == log.next()
                 ? log.nextOffset()

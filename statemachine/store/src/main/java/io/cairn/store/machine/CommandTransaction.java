@@ -24,7 +24,7 @@ public final class CommandTransaction implements Transaction {
     /** Heap copies of a shared value: the original, the row buffered here, and the entry's row. */
     private static final long VALUE_COPIES = 3;
 
-    /** A thousand due timers are listed at a time, which must take little heap. */
+    /** Up to a thousand due timers are loaded at a time, so their IDs must be small. */
     private static final int TIMER_ID_BYTES_MAX = 1024;
 
     private static final Instant NEVER = Instant.ofEpochMilli(Timers.NEVER);
@@ -32,7 +32,8 @@ public final class CommandTransaction implements Transaction {
     /**
      * What the commands of an entry have in common.
      *
-     * @param budget charged with the heap bytes that a change is about to use; may throw a {@link CommandRefusedException}
+     * @param budget a callback that is charged with the heap bytes that a change is about to use; may throw a
+     *     {@link CommandRefusedException}
      */
     public record Context(Overlay state, Logs logs, Timers timers, long nowMillis, LongConsumer budget) {}
 
@@ -187,7 +188,7 @@ public final class CommandTransaction implements Transaction {
         }
     }
 
-    /** Buffers changes until the command returns, so that it changes each key once. */
+    /** Buffers changes to shared keys until the command returns, so that the command changes each key only once. */
     private final class Shared implements MutableKeys {
         private final Overlay changes;
 

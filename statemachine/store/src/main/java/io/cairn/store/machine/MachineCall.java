@@ -16,16 +16,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One call of the state machine. Tells the store's failures from the machine's, which may catch or wrap the former. */
+/**
+ * One call of the state machine. Distinguishes failures of the store from failures of the state machine, even if the
+ * state machine catches or wraps the store's exceptions.
+ */
 final class MachineCall {
     private static final Logger LOG = LoggerFactory.getLogger(MachineCall.class);
 
-    /** Causes can form a cycle. */
+    /** Bounds the search through an exception's causes, which can form a cycle. */
     private static final int CAUSES_MAX = 32;
 
     private @Nullable CommandRefusedException rejection;
     private @Nullable FaultException fault;
-    /** What a visitor of the machine threw through the store. */
+    /** The exception that the state machine's scan visitor threw, which propagates through the store's code. */
     private @Nullable RuntimeException visitorFailure;
 
     private volatile boolean ended;
@@ -34,7 +37,7 @@ final class MachineCall {
      * Returns the machine's result.
      *
      * @throws AbortException if the machine threw
-     * @throws CommandRefusedException if it exceeded the budget
+     * @throws CommandRefusedException if the state machine exceeded the entry's memory budget
      * @throws FaultException if the store or the JVM failed, which other peers may not see
      */
     Bytes run(Supplier<Bytes> machine) {
@@ -44,7 +47,8 @@ final class MachineCall {
         } catch (Throwable thrown) {
             checkJvm(thrown);
             checkStore();
-            // The submitter gets the cause. An exception may be the fault of the command, but an error is a defect.
+            // The submitter receives the cause. An exception may be the command's fault, but an Error indicates a
+            // defect, so only an Error is logged at error level.
             BiConsumer<String, Throwable> log = thrown instanceof Error ? LOG::error : LOG::debug;
             log.accept("the state machine threw; the command changes nothing", thrown);
             throw new AbortException(revision -> new Outcome.Failed(revision, thrown));
@@ -74,8 +78,10 @@ final class MachineCall {
         }
     }
 
-    /** Wraps everything that the machine makes the store do. */
-    @SuppressWarnings("ReferenceEquality") // The very exception that the visitor threw.
+    /**
+     * Runs a store operation for the state machine and records its failure. Every such operation must use this method.
+     */
+    @SuppressWarnings("ReferenceEquality") // The check is for the same exception instance that the visitor threw.
     <T extends @Nullable Object> T get(Supplier<T> step) {
         if (ended) {
             throw new IllegalStateException("the command of this transaction has returned");

@@ -10,19 +10,21 @@ package io.cairn.store.model;
 public record BackupStatus(long verifiedMillis, long intervalMillis, boolean continuous) {
     public static final BackupStatus NONE = new BackupStatus(0, 0);
 
-    /** @throws IllegalArgumentException when either is negative */
+    /** @throws IllegalArgumentException if the time or the interval is negative */
     public BackupStatus {
         if (verifiedMillis < 0 || intervalMillis < 0) {
             throw new IllegalArgumentException("negative time");
         }
     }
 
-    /** Of a schedule that does not archive the Raft log. */
+    /** Creates the status of a schedule that does not archive the Raft log. */
     public BackupStatus(long verifiedMillis, long intervalMillis) {
         this(verifiedMillis, intervalMillis, false);
     }
 
-    /** Returns this status, inheriting the previous verified backup if it has none. */
+    /**
+     * Returns this status. If it has no verified backup, the result keeps the verified backup of the previous status.
+     */
     public BackupStatus after(BackupStatus before) {
         return verifiedMillis == 0 ? new BackupStatus(before.verifiedMillis, intervalMillis, continuous) : this;
     }

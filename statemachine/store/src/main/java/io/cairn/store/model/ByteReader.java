@@ -26,7 +26,7 @@ public final class ByteReader {
         this(ByteBuffer.wrap(array));
     }
 
-    /** 0 to 255. */
+    /** Reads an unsigned byte, 0 to 255. */
     public int readByte() {
         return buffer.get() & 0xFF;
     }

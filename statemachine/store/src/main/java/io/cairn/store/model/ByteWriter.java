@@ -80,7 +80,7 @@ public final class ByteWriter {
         return this;
     }
 
-    /** What was written; nothing may be written afterwards. */
+    /** Returns the bytes that were written. Nothing may be written afterwards. */
     public byte[] toArray() {
         return length == buffer.length ? buffer : Arrays.copyOf(buffer, length);
     }

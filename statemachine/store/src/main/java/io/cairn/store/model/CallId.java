@@ -3,8 +3,8 @@ package io.cairn.store.model;
 /**
  * One command or timer of the state machine, written {@code INDEX.N}. The same on every peer.
  *
- * @param index the index of its log entry
- * @param number among the machine's calls in that entry, from 1
+ * @param index the index of the call's Raft log entry
+ * @param number the number of the call among the state machine's calls in that entry, from 1
  */
 public record CallId(long index, int number) {
     /** @throws IllegalArgumentException if the text is not {@code INDEX.N} */

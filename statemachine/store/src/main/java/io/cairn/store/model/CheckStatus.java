@@ -7,13 +7,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The newest full check of the members' data, and the last one that was complete: every member read all of its data and
- * reported the same hash. Times are the cluster's, in epoch milliseconds.
+ * The status of the newest full check of the members' data, and of the last complete check. A check is complete when
+ * every member has read all of its data and reported the same hash. Times are by the cluster's clock, in epoch
+ * milliseconds.
  *
  * @param index the index of the entry that began the newest check, and whose state is hashed; 0 if there was none
  * @param begunMillis the time of that entry
  * @param reports the reports of that check, at most one for each member
- * @param incomplete how many checks have begun since the last complete one, including one that is running
+ * @param incomplete the number of checks begun since the last complete check, including a running check
  * @param completeMillis when the last complete check began; 0 if there was none
  */
 public record CheckStatus(long index, long begunMillis, List<Report> reports, int incomplete, long completeMillis) {
@@ -27,10 +28,10 @@ public record CheckStatus(long index, long begunMillis, List<Report> reports, in
     }
 
     /**
-     * What one member found.
+     * The result of a check on one member.
      *
-     * @param damaged whether its store has a block that cannot be read; the hash is then meaningless
-     * @param note the note for an operator; may be empty, and is cut to a line
+     * @param damaged whether the member's store has a block that cannot be read; the hash is then meaningless
+     * @param note a message for the operator; may be empty, and is truncated to 500 characters
      */
     public record Report(long member, boolean damaged, int hash, String note) {
         /** Enough for RocksDB's description of a bad block, with the file's path. */
@@ -40,7 +41,7 @@ public record CheckStatus(long index, long begunMillis, List<Report> reports, in
             note = note.substring(0, Math.min(note.length(), NOTE_LENGTH_MAX));
         }
 
-        /** Appends the encoding that the log and the store share. */
+        /** Appends this report in the encoding that both the Raft log and the store use. */
         public void write(ByteWriter out) {
             out.writeFixed64(member).writeByte(damaged ? 1 : 0);
             out.writeVarint(Integer.toUnsignedLong(hash)).writeText(note);
@@ -52,7 +53,7 @@ public record CheckStatus(long index, long begunMillis, List<Report> reports, in
         }
     }
 
-    /** The status once an entry has begun another check, which supersedes the newest. */
+    /** Returns the status after an entry has begun a new check, which supersedes the previous check. */
     public CheckStatus begin(long entry, long timeMillis) {
         return entry == index ? this : new CheckStatus(entry, timeMillis, List.of(), incomplete + 1, completeMillis);
     }
@@ -60,7 +61,7 @@ public record CheckStatus(long index, long begunMillis, List<Report> reports, in
     /**
      * The status with one more report.
      *
-     * @param members whose reports complete the check
+     * @param members the IDs of the members that must report for the check to be complete
      */
     public CheckStatus with(Report report, List<Long> members) {
         List<Report> all = new ArrayList<>(reports);
@@ -84,7 +85,7 @@ public record CheckStatus(long index, long begunMillis, List<Report> reports, in
                 .collect(Collectors.toMap(Report::member, Report::hash));
     }
 
-    /** Whether there is a check, and the newest is complete. */
+    /** Whether a check has been started and the newest check is complete. */
     public boolean isComplete() {
         return index > 0 && incomplete == 0;
     }

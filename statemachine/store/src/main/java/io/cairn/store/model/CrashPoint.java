@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
  * Without the property, a point costs only a null check on a constant. Thread-safe.
  */
 public enum CrashPoint {
-    /** The new identity is on disk under another name. */
+    /** The new identity is on disk under a temporary name. */
     IDENTITY_WRITTEN,
     IDENTITY_RENAMED,
-    /** The founding members are fixed on this peer; there is no log yet. */
+    /** The founding members are fixed on this peer; there is no Raft log yet. */
     FOUNDERS_ADOPTED,
-    /** The log exists; the identity does not record that yet. */
+    /** The Raft log exists; the identity does not record that yet. */
     LOG_FORMED,
     LOG_STARTED,
     /** The peer has joined a cluster; its identity does not record that yet. */
@@ -30,18 +30,18 @@ public enum CrashPoint {
 
     /** Clients are waiting; the batch was not sent. */
     BATCH_MADE,
-    /** On the leader, before the entry is given to the log. */
+    /** On the leader, before the entry is appended to the Raft log. */
     ENTRY_MADE,
-    /** The entry is in the leader's log; the followers' state is unknown. */
+    /** The entry is in the leader's Raft log; the followers' state is unknown. */
     ENTRY_APPENDED,
-    /** Another peer's batch is in the leader's log; no response was sent to that peer. */
+    /** Another peer's batch is in the leader's Raft log; no response was sent to that peer. */
     BATCH_TAKEN,
 
-    /** Committed, but not yet in the store. */
+    /** The entry is committed, but not yet in the store. */
     ENTRY_DELIVERED,
-    /** In the store, but not yet visible. */
+    /** The entry is in the store, but not yet visible to readers. */
     ENTRY_WRITTEN,
-    /** Visible, but no response was sent to clients. */
+    /** The entry is visible to readers, but no response was sent to clients. */
     ENTRY_PUBLISHED,
     ENTRY_ANSWERED,
     CONFIGURATION_APPLIED,
@@ -49,7 +49,7 @@ public enum CrashPoint {
     SNAPSHOT_BEGUN,
     /** All snapshot files exist; none is fsynced. */
     SNAPSHOT_LINKED,
-    /** All its files are durable; there is no manifest. */
+    /** All snapshot files are durable; there is no manifest. */
     SNAPSHOT_SYNCED,
     SNAPSHOT_LISTED,
     /** The snapshot has its final name; the directory is not fsynced. */
@@ -59,7 +59,7 @@ public enum CrashPoint {
     RETIRE_RENAMED,
     RETIRED,
 
-    /** The snapshot may be reported to the log; no purge was requested yet. */
+    /** The snapshot may be reported to the Raft log; no purge was requested yet. */
     PURGE_ALLOWED,
 
     PURGED,
@@ -70,16 +70,16 @@ public enum CrashPoint {
     /** The received directory is now a snapshot, but the rename is not durable. */
     INSTALL_RENAMED,
     INSTALL_FINISHED,
-    /** The received snapshot is among the peer's own; nothing else has changed. */
+    /** The received snapshot is among the peer's own snapshots; nothing else has changed. */
     INSTALL_ADOPTED,
     /** The store's next generation exists alongside the live one. */
     INSTALL_CLONED,
     INSTALL_OPENED,
     /** The next generation is live on disk; the old one is still live in memory. */
     INSTALL_IN_CHARGE,
-    /** The store has the snapshot's state; the log and the configuration are still the old ones. */
+    /** The store has the snapshot's state; the Raft log and the configuration are unchanged. */
     INSTALL_STORED,
-    /** The log continues from the store; the configuration is still the old one. */
+    /** The Raft log continues from the store's last entry; the configuration is unchanged. */
     INSTALL_LOG_CUT,
     /** Everything on disk continues from the snapshot; Ratis has not opened it yet. */
     INSTALL_CONTINUES,

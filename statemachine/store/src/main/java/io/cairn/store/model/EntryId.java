@@ -1,10 +1,10 @@
 package io.cairn.store.model;
 
 /**
- * A position in the Raft log, such as the last entry applied or covered by a snapshot.
+ * The term and index of a Raft log entry, such as the last entry applied or covered by a snapshot.
  *
  * @param term term of the entry at the index; 0 only at the start
- * @param index from 1; 0: before the first entry
+ * @param index the index of the entry, from 1; 0 means before the first entry
  */
 public record EntryId(long term, long index) implements Comparable<EntryId> {
     public static final EntryId START = new EntryId(0, 0);

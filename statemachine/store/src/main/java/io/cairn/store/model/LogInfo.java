@@ -3,14 +3,15 @@ package io.cairn.store.model;
 import io.cairn.common.Bytes;
 
 /**
- * The extent of a log. Positions start at 1, have no gaps, and outlast trims. A log that was never written is empty.
+ * The extent of a log. Positions start at 1, have no gaps, and are not changed by trims. A log that was never written
+ * is empty.
  *
  * @param first position of the oldest record that is not trimmed; equal to {@code next} if there is none
  * @param next position that the next record gets
  * @param bytes sum of the lengths of the records from {@code first} on
  */
 public record LogInfo(String name, long first, long next, long bytes, Retention retention) {
-    /** The name is repeated in the key of every stored row. */
+    /** The maximum length of a log's name, which is repeated in the key of each of the log's rows. */
     public static final int NAME_BYTES_MAX = 255;
 
     /**

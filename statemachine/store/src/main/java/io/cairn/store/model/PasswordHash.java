@@ -4,7 +4,7 @@ import io.cairn.common.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * A password hash. The proposing peer computes it, so the plaintext never reaches the log or the store.
+ * A password hash. The proposing peer computes it, so the plaintext never reaches the Raft log or the store.
  *
  * @param bytes bcrypt's text form; empty for users without a password. Omitted from {@link #toString}, so that printing
  *     commands or rows does not leak hashes

@@ -5,10 +5,10 @@ import io.cairn.common.Bytes;
 /**
  * The access that a role grants to a range of keys.
  *
- * @param end as etcd's range_end, kept as it was given: empty for one key, one zero byte for all keys from the first on
+ * @param end etcd's range_end, as it was given: empty for a single key, one zero byte for all keys from {@code key} on
  */
 public record Permission(Type type, Bytes key, Bytes end) {
-    /** Ordinals are persisted in the log and the store, so only append new constants. */
+    /** Ordinals are persisted in the Raft log and the store, so only append new constants. */
     public enum Type {
         READ,
         WRITE,

@@ -3,9 +3,9 @@ package io.cairn.store.model;
 /**
  * How much of a log is kept. The oldest records are trimmed while any bound is exceeded; 0 means no bound.
  *
- * @param records the number of records
- * @param bytes the sum of their lengths
- * @param ageMillis the time since a record was appended
+ * @param records the maximum number of records
+ * @param bytes the maximum total length of the records
+ * @param ageMillis the maximum time since a record was appended
  */
 public record Retention(long records, long bytes, long ageMillis) {
     /** Keeps everything. */

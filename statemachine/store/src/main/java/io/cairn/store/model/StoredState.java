@@ -1,9 +1,9 @@
 package io.cairn.store.model;
 
 /**
- * The position and revisions recorded in a store's files.
+ * The last applied entry and the revisions recorded in a store's files.
  *
- * @param lastEntry last entry in them
+ * @param lastEntry the ID of the last entry that the files include
  * @param revision 1 before the first change
  * @param compactedRevision -1 before the first compaction
  */

@@ -2,7 +2,7 @@ package io.cairn.store.model;
 
 import java.io.IOException;
 
-/** The RocksDB on the class path cannot serve. Nothing is wrong with the store's files, and none was changed. */
+/** The RocksDB version on the class path cannot be used. The store's files are intact and unchanged. */
 public final class UnsupportedRocksDbException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Converts the copy of a backup that an unreleased build made, at a cluster version below {@link ClusterVersion#OLDEST}. This is
- * the only class that knows those formats. They differ from today's in three rows of {@link MetaRows}:
+ * Converts a copy of a backup that an unreleased build made, at a cluster version below {@link ClusterVersion#OLDEST}.
+ * This is the only class that knows the old formats. They differ from the current format in three rows of
+ * {@link MetaRows}:
  *
  * <pre>
  * applied      may end before the time or before the checksum, which then are 0
@@ -82,7 +83,9 @@ public final class FormatConverter {
         }
     }
 
-    /** Reads an old machine row, which is also the end of an old header of an {@link UserDataExport}. */
+    /**
+     * Reads a "machine" row in the old format. The header of an old {@link UserDataExport} ends with the same encoding.
+     */
     static Versions readVersions(ByteReader in) {
         boolean keysWereShared = in.readByte() != 0;
         Versions.Machine machine = Versions.Machine.read(in);

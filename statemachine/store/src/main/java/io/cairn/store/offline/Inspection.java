@@ -42,10 +42,10 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
     }
 
     /**
-     * Reads a few rows.
+     * Reads the metadata from a database's files. Only a few rows are read.
      *
-     * @throws FaultException the files are corrupt
-     * @throws IOException they cannot be read
+     * @throws FaultException if the files are corrupt
+     * @throws IOException if the files cannot be read
      */
     public static Inspection of(Path files) throws IOException {
         if (!Files.isDirectory(files)) {
@@ -71,14 +71,14 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
     /**
      * Verifies the checksum of every block, which reads all files in full.
      *
-     * @throws FaultException the files are corrupt; names the file
-     * @throws IOException they cannot be read
+     * @throws FaultException if a file is corrupt; the message names the file
+     * @throws IOException if the files cannot be read
      */
     public static void verify(Path files) throws IOException {
         verify(files, bytes -> {});
     }
 
-    /** @param progress told the size of each table that was read; may throw to give up */
+    /** @param progress a callback that receives the size of each table that was read; may throw to abort */
     public static void verify(Path files, LongConsumer progress) throws IOException {
         RocksVersion.loaded().requireReadable(files);
         List<byte[]> all;
@@ -107,7 +107,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
         T read(RocksDB rocks, ColumnFamilyHandle meta) throws RocksDBException;
     }
 
-    /** @param labels the labels of the families to open; the last is that of the meta rows, if it matters */
+    /** @param labels the labels of the families to open; the meta family must be last if the reader uses it */
     private static <T> T read(Path files, List<byte[]> labels, Reader<T> reader) throws IOException {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         // Pass options to every descriptor; otherwise it allocates its own, which leak.

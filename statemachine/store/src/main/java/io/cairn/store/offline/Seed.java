@@ -27,7 +27,7 @@ import org.rocksdb.RocksDBException;
 
 /** Creates a store from another store's files, to inspect a copy or to seed a new cluster. Not thread-safe. */
 public final class Seed {
-    /** Ratis treats a peer whose entry has term 0 as empty and disregards it in elections. */
+    /** Ratis treats a peer whose last entry has term 0 as empty and disregards it in elections. */
     private static final long FIRST_TERM = 1;
 
     private Seed() {}
@@ -36,7 +36,7 @@ public final class Seed {
      * Cheaply creates a store from database files on the same file system, hard-linking where safe. Changes to the new
      * store never affect the originals.
      *
-     * @param directory must not exist, but its parent must
+     * @param directory the new store's directory; must not exist, but its parent must
      */
     public static void link(Path files, Path directory) throws IOException {
         Generations.copyFiles(files, empty(directory), true);
@@ -45,8 +45,8 @@ public final class Seed {
     /**
      * Creates a store by copying and fsyncing a database's files.
      *
-     * @param directory must not exist, but its parent must
-     * @return where the copies are
+     * @param directory the new store's directory; must not exist, but its parent must
+     * @return the directory that holds the copied files
      */
     public static Path copy(Path files, Path directory) throws IOException {
         Path live = empty(directory);
@@ -63,7 +63,7 @@ public final class Seed {
      * Parameters for starting a new cluster from existing data.
      *
      * @param members all voters, named, with their peer URLs
-     * @param restore gives the first revision, and is added to the lineage
+     * @param restore the restore, which determines the first revision and is added to the lineage
      * @param compact whether to mark all earlier revisions as compacted, so that watches on them are notified
      */
     public record NewCluster(List<Member> members, Configuration configuration, Restore restore, boolean compact) {
@@ -74,10 +74,10 @@ public final class Seed {
 
     /**
      * Converts the store for a new cluster: keeps keys, leases and users, and resets members, invitations, alarms and
-     * batch deduplication state. The index is kept and the term is reset to 1, so the new log must start after that
-     * index: a peer without this state cannot replay the log and needs a snapshot.
+     * batch deduplication state. The index is kept and the term is reset to 1, so the new Raft log must start after
+     * that index: a peer without this state cannot rebuild it from the Raft log and needs a snapshot.
      *
-     * @return the new position and revisions
+     * @return the new last entry ID and revisions
      */
     public static StoredState initialize(Path directory, NewCluster cluster) throws IOException {
         Path live = Generations.open(directory).live();

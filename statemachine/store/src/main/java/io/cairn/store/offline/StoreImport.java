@@ -46,7 +46,7 @@ public final class StoreImport implements AutoCloseable {
     /** Large enough to amortize the cost of a write, yet small relative to any heap. */
     private static final long BATCH_BYTES = 1 << 20;
 
-    /** The old cluster's log is not imported, so the state counts as the first entry of a new log. */
+    /** The old cluster's Raft log is not imported, so the state counts as the first entry of a new Raft log. */
     private static final EntryId POSITION = new EntryId(1, 1);
 
     private static final byte[] FIRST_ROW = {};
@@ -109,9 +109,10 @@ public final class StoreImport implements AutoCloseable {
     }
 
     /**
-     * Adds the next item of an {@link UserDataExport}. Propagates the exceptions of {@link ByteReader} if it is malformed.
+     * Adds the next item of a {@link UserDataExport}. Propagates the exceptions of {@link ByteReader} if the item is
+     * malformed.
      *
-     * @throws IOException if a newer build wrote it
+     * @throws IOException if a newer build wrote the export
      */
     public void userData(byte[] item) throws IOException {
         ByteReader in = new ByteReader(item);
@@ -123,7 +124,7 @@ public final class StoreImport implements AutoCloseable {
         }
     }
 
-    /** Leaves out the lease of a migration that was in progress in the old cluster. */
+    /** Adds a lease, unless it is the lease of a migration that was in progress in the old cluster. */
     public void lease(long id, long ttlSeconds) {
         if (id != Lease.MIGRATION.id()) {
             add(new Lease(id, ttlSeconds, POSITION.index()));
@@ -158,7 +159,8 @@ public final class StoreImport implements AutoCloseable {
     /**
      * Completes the import.
      *
-     * @param compactedRevision -1: never compacted. The revision is at least this one
+     * @param compactedRevision the compacted revision; -1 if never compacted. The store's revision is raised to at
+     *     least this value
      * @return the store's files, which are complete once this import is closed
      */
     public Path finish(long compactedRevision) {

@@ -15,8 +15,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over what etcd's data model has no place for, as items that {@link StoreImport#userData} takes back. There
- * are none if no log was ever written and no state machine is active. Must be closed before its view. Not thread-safe.
+ * Iterates over the data that etcd's data model cannot represent (logs and the state machine's data), as items that
+ * {@link StoreImport#userData} imports. There are no items if no log was ever written and no state machine is active.
+ * Must be closed before its view. Not thread-safe.
  *
  * <pre>
  * first item   clusterVersion:varint timeMillis:varint machine     see {@link Versions}
@@ -33,7 +34,7 @@ public final class UserDataExport implements AutoCloseable {
         this.scan = rows.scan(Family.USER_DATA, null);
     }
 
-    /** Returns null at the end, after which it must not be called again. */
+    /** Returns the next item, or null at the end, after which this method must not be called again. */
     public byte @Nullable [] next() {
         if (items++ == 0) {
             return scan.seek(new byte[0]) || metadata.versions().machine() != null ? header() : null;

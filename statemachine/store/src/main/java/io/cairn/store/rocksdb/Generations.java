@@ -59,7 +59,10 @@ public final class Generations {
         return read(directory).live();
     }
 
-    /** Without the pointer the live generation is unknown, and starting an empty one would delete the others. */
+    /**
+     * Without the GENERATION file the live generation is unknown, and starting an empty generation would delete all
+     * others.
+     */
     private static void requireNoData(Path directory) throws IOException {
         for (Path entry : DurableFiles.list(directory)) {
             if (entry.getFileName().toString().startsWith(PREFIX) && hasTables(entry)) {
@@ -125,7 +128,10 @@ public final class Generations {
         return DurableFiles.list(database).stream().anyMatch(Generations::isTable);
     }
 
-    /** Tables never change, so they can be linked; RocksDB rewrites the few small files, so those are always copied. */
+    /**
+     * Copies a database's files. Tables never change, so they can be hard-linked; the few small files that RocksDB
+     * rewrites are always copied.
+     */
     public static void copyFiles(Path from, Path to, boolean linkTables) throws IOException {
         for (Path file : DurableFiles.list(from)) {
             Path target = to.resolve(file.getFileName());

@@ -10,9 +10,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /**
- * Loads RocksDB's native library, which the distribution archives next to the jars. Otherwise RocksDB extracts the 17 MB
- * library to the temporary directory and removes it only on a normal exit, so repeated kills would fill the disk. The
- * file is therefore deleted as soon as it is mapped.
+ * Loads RocksDB's native library, which the distribution ships next to the jars. If the library is not found there,
+ * RocksDB extracts the 17 MB file to the temporary directory and removes it only on a normal exit, so repeated kills
+ * would fill the disk. The extracted file is therefore deleted as soon as it is mapped.
  */
 public final class NativeLibrary {
     static {

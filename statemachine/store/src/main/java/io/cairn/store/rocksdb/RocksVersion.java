@@ -11,19 +11,19 @@ import org.rocksdb.RocksDB;
 
 /**
  * A version of RocksDB. Its native code binds to class names, so it cannot be shaded, and a program that embeds a peer
- * may bring another version than Cairn's.
+ * may bring a different version than Cairn's.
  */
 public record RocksVersion(int major, int minor) {
     /** The version that Cairn is built with. */
     static final RocksVersion OWN = new RocksVersion(11, 8);
 
-    /** The oldest that Cairn is tested with: that of Kafka Streams 3.9. */
+    /** The oldest version that Cairn is tested with, which Kafka Streams 3.9 uses. */
     private static final RocksVersion OLDEST = new RocksVersion(7, 9);
 
-    /** The first with table format 6, whose checksums also cover the footer and the place of a block. */
+    /** The first version with table format 6, whose checksums also cover the footer and the location of a block. */
     private static final RocksVersion FORMAT_6 = new RocksVersion(8, 6);
 
-    /** RocksDB's default, which peers wrote before the format was fixed. */
+    /** RocksDB's default table format, which peers wrote before Cairn pinned the format. */
     private static final int NEWEST_FORMAT = 7;
 
     /** A table ends with its format (4 bytes, little-endian) and a magic number (8). */
@@ -36,7 +36,7 @@ public record RocksVersion(int major, int minor) {
         return new RocksVersion(version.getMajor(), version.getMinor());
     }
 
-    /** @throws UnsupportedRocksDbException if Cairn does not run on this version; says what to do */
+    /** @throws UnsupportedRocksDbException if Cairn does not run on this version; the message says what to do */
     public void requireSupported() throws UnsupportedRocksDbException {
         if (isBefore(OLDEST) || major > OWN.major) {
             throw new UnsupportedRocksDbException("Cairn needs RocksDB " + OLDEST + " to " + OWN.major
@@ -56,10 +56,10 @@ public record RocksVersion(int major, int minor) {
     }
 
     /**
-     * Checks the tables of a database before RocksDB sees them: it reports a format that it does not know as corruption,
+     * Checks the table formats of a database before RocksDB opens it. RocksDB reports an unknown format as corruption,
      * and possibly only when it first reads that table.
      *
-     * @throws UnsupportedRocksDbException if one may be too new for this version
+     * @throws UnsupportedRocksDbException if a table may be too new for this version
      */
     public void requireReadable(Path database) throws IOException {
         if (!isBefore(OWN) || !Files.isDirectory(database)) {
@@ -76,7 +76,7 @@ public record RocksVersion(int major, int minor) {
         }
     }
 
-    /** Returns 0 for a file that is too short: that is for RocksDB to judge. */
+    /** Returns a table's format, or 0 if the file is too short, which is left to RocksDB to report. */
     private static int format(Path table) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(table.toFile(), "r")) {
             if (file.length() < FORMAT_FROM_END) {

@@ -3,7 +3,8 @@ package io.cairn.store.rocksdb;
 /**
  * How much memory a store may use.
  *
- * @param cacheBytes for decoded ranges on the heap and decompressed blocks outside it; see also {@link #partitionsIndexes}
+ * @param cacheBytes the total cache size, for decoded ranges on the heap and decompressed blocks off the heap; see also
+ *     {@link #partitionsIndexes}
  * @param rangeCacheBytes the part of the cache that is on the heap; 0 for none
  * @param memtableBytes bytes written before a flush starts; up to three times as much is held during flushes
  */
@@ -25,12 +26,15 @@ public record StoreOptions(long cacheBytes, long rangeCacheBytes, long memtableB
         }
     }
 
-    /** With a quarter of the cache on the heap: by default, enough for 20,000 values of 256 bytes. */
+    /**
+     * Creates options with a quarter of the cache on the heap. At the default cache size, that is enough for 20,000
+     * values of 256 bytes.
+     */
     public StoreOptions(long cacheBytes, long memtableBytes) {
         this(cacheBytes, cacheBytes / 4, memtableBytes);
     }
 
-    /** Moves what exceeds this size from the heap to the cache of blocks. */
+    /** Returns these options with the range cache capped at the given size. The excess goes to the block cache. */
     public StoreOptions withRangeCacheUpTo(long bytes) {
         return new StoreOptions(cacheBytes, Math.min(rangeCacheBytes, bytes), memtableBytes);
     }
@@ -40,8 +44,9 @@ public record StoreOptions(long cacheBytes, long rangeCacheBytes, long memtableB
     }
 
     /**
-     * Whether new tables get indexes and filters that are read in parts, through the cache. Otherwise they stay in memory
-     * beside it, which takes about 1 % of the files' size: too much for a peer that cannot even afford the default cache.
+     * Whether new tables get partitioned indexes and filters, which are read through the block cache. Otherwise indexes
+     * and filters stay in memory outside the cache and take about 1% of the files' size, which is too much for a peer
+     * that cannot even afford the default cache.
      */
     boolean partitionsIndexes() {
         return cacheBytes < DEFAULT_CACHE_BYTES;

@@ -26,7 +26,7 @@ public final class TableScrub {
                 try {
                     verify(path(table), direct, buffered);
                 } catch (RocksDBException e) {
-                    // A compaction may have deleted it, after verifying what it kept.
+                    // A compaction may have deleted the table, after verifying the data that it kept.
                     if (isLive(rocks, table)) {
                         throw e;
                     }

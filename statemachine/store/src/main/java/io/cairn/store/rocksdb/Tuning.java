@@ -22,16 +22,24 @@ import org.rocksdb.LRUCache;
 
 /** RocksDB options for one database. Closed once the database is open, since RocksDB keeps its own references. */
 public final class Tuning implements AutoCloseable {
-    /** One flush and one compaction at a time, leaving resources for the log and for clients. */
+    /** One flush and one compaction at a time, leaving resources for the Raft log and for clients. */
     private static final int BACKGROUND_JOBS = 2;
 
-    /** Ten million keys can take 700 tables. The JVM raises its limit of descriptors to the hard one, usually 4096 or more. */
+    /**
+     * Ten million keys can take 700 tables. The JVM raises its file descriptor limit to the hard limit, usually 4096 or
+     * more.
+     */
     private static final int MAX_OPEN_FILES = 1024;
 
-    /** Each shard has its own share of the open files. With RocksDB's 64, tables are reopened long before the limit. */
+    /**
+     * Each shard of the table cache has its own share of the open files. With RocksDB's default of 64 shards, tables
+     * are reopened long before the limit is reached.
+     */
     private static final int OPEN_FILES_SHARD_BITS = 2;
 
-    /** Manifests are copied into every checkpoint, RocksDB's own logs are rarely read: both stay small. */
+    /**
+     * Manifests are copied into every checkpoint and RocksDB's info log files are rarely read, so both are kept small.
+     */
     private static final long MAX_MANIFEST_BYTES = 4L << 20;
 
     private static final long MAX_INFO_LOG_BYTES = 1L << 20;
@@ -40,21 +48,31 @@ public final class Tuning implements AutoCloseable {
     /** Gives a false positive rate of about 1%, each costing a needless block read. */
     private static final double BLOOM_BITS_PER_KEY = 10;
 
-    /** Families with lookups that can miss. The index is only scanned, and the history is asked for rows that exist. */
+    /**
+     * The families that get Bloom filters, because their lookups can miss. The index is only scanned, and lookups in
+     * the history are always for rows that exist.
+     */
     private static final Set<Family> FILTERED = EnumSet.of(Family.USER_DATA, Family.LATEST, Family.META, Family.LEASE);
 
-    /** A memtable's filter spares new keys a search. This share gives each of 50,000 rows 20 bits. */
+    /**
+     * The share of a memtable used for its Bloom filter, which saves a search for new keys. It gives 20 bits to each of
+     * 50,000 rows.
+     */
     private static final double MEMTABLE_FILTER_SHARE = 0.004;
 
     /** Memtables grow, and count against the quota, in these steps. With RocksDB's default, one key counts as 3 MiB. */
     private static final long ARENA_BLOCK_BYTES = 8L << 10;
 
-    /** A checkpoint flushes even while another flush runs. With RocksDB's default of two, writes stop until that ends. */
+    /**
+     * A checkpoint flushes even while another flush runs. With RocksDB's default of two memtables, writes would stop
+     * until the running flush ends.
+     */
     private static final int MEMTABLES = 3;
 
     /**
-     * Tables of the history do not overlap, so they move to the last level without being rewritten. There RocksDB would
-     * rewrite each at once, only to clear its sequence numbers. In this time, most are compacted or deleted anyway.
+     * History tables do not overlap, so they move to the last level without being rewritten. There RocksDB would
+     * rewrite each table immediately, only to clear its sequence numbers. Within this delay, most tables are compacted
+     * or deleted anyway.
      */
     private static final Duration LAST_LEVEL_REWRITE_DELAY = Duration.ofDays(1);
 
@@ -90,7 +108,7 @@ public final class Tuning implements AutoCloseable {
                 .setMaxWriteBufferNumber(MEMTABLES)
                 .setArenaBlockSize(ARENA_BLOCK_BYTES)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION);
-        // Indexes and filters stay with their open tables: in the cache, scans would evict them.
+        // Indexes and filters stay with their open tables, because scans would evict them from the block cache.
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setBlockCache(cache)
                 .setFormatVersion(RocksVersion.loaded().tableFormat());
@@ -106,7 +124,9 @@ public final class Tuning implements AutoCloseable {
         return tuned.setTableFormatConfig(table);
     }
 
-    /** The option has no setter in Java, and older versions of RocksDB lack it. */
+    /**
+     * Sets the rewrite delay by name, because the option has no setter in Java and older versions of RocksDB lack it.
+     */
     private static ColumnFamilyOptions appendOnly() {
         Properties named = new Properties();
         named.setProperty("bottommost_file_compaction_delay", String.valueOf(LAST_LEVEL_REWRITE_DELAY.toSeconds()));

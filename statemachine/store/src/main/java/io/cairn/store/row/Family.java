@@ -10,13 +10,13 @@ import java.util.Arrays;
 public enum Family {
     /** See {@link UserDataRows}. It is RocksDB's default family. */
     USER_DATA("default"),
-    /** Key to its newest version, live keys only; see {@link LatestRow}. */
+    /** Maps each live key to its newest version; see {@link LatestRow}. */
     LATEST("latest"),
-    /** Bucket key (main and sub revision) to the row of that change. */
+    /** Maps a revision (main and sub, as in etcd's "key" bucket) to the change that it made. */
     HISTORY("history"),
-    /** Key and inverted revision to whether that change was a delete: newest change first within a key. */
+    /** Maps a key and an inverted revision to whether that change was a delete. A key's newest change sorts first. */
     INDEX("index"),
-    /** Everything that is not keys: see {@link MetaRows}. */
+    /** The store's metadata, including users, roles and sessions; see {@link MetaRows}. */
     META("meta"),
     /** Leases and their attached keys; see {@link LeaseKeys}. */
     LEASE("lease");

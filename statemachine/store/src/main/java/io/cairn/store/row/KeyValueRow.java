@@ -5,8 +5,9 @@ import io.cairn.store.model.FaultException;
 import io.cairn.store.model.KeyValue;
 
 /**
- * The value of a row in the latest and history families: {@code mvccpb.KeyValue} in protobuf's wire format, fields in
- * order of their numbers, zero fields left out. So hashes over rows are hashes over what etcd would store.
+ * The value of a row in the history family, and of its copy in the latest family: {@code mvccpb.KeyValue} in protobuf's
+ * wire format, with fields in the order of their numbers and zero fields omitted. A hash over these rows therefore
+ * equals a hash over what etcd would store.
  */
 public final class KeyValueRow {
     private static final int KEY = 1 << 3 | 2;
@@ -40,7 +41,7 @@ public final class KeyValueRow {
         return out.row;
     }
 
-    /** A delete has only its key. */
+    /** Encodes a delete, whose row contains only the key. */
     public static byte[] encodeTombstone(Bytes key) {
         KeyValueRow out = new KeyValueRow(new byte[bytesSize(key)]);
         out.writeBytes(KEY, key);

@@ -7,9 +7,9 @@ import java.util.Arrays;
 /**
  * Row keys of the history and index families.
  *
- * <p>History: etcd's bucket key, main and sub revision as 8 bytes each, most significant first, with '_' between and
- * a 't' behind for a delete. Index: the key with each 0 byte written as 0 1, then 0 0, then both revisions with all
- * bits flipped. Bytewise order is then order by key, and within a key the newest change first.
+ * <p>A history row key is etcd's bucket key: the main and sub revision as 8 big-endian bytes each, separated by '_' and
+ * followed by 't' for a delete. An index row key is the key with each 0 byte written as 0 1, then 0 0, then both
+ * revisions with all bits flipped. Index rows therefore sort by key, and within a key from newest to oldest.
  */
 public final class RowKeys {
     private static final int REVISION_BYTES = 2 * Long.BYTES;

@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of a family that has no history: published ones, or those as of the current command. */
+/** The rows of a family that has no history, either in a published state or as the current command sees them. */
 public interface RowTable {
     byte @Nullable [] row(Bytes key);
 

@@ -16,7 +16,7 @@ public final class TableOverlay implements RowTable {
     /** Changes of completed commands. */
     private final Layer done;
 
-    /** Takes the changes: that of the current command, or of the innermost open {@link Step}. */
+    /** The layer that receives changes: the layer of the current command, or of the innermost open {@link Step}. */
     private Layer top;
 
     private final List<KeyRange> discarded = new ArrayList<>();
@@ -48,18 +48,18 @@ public final class TableOverlay implements RowTable {
         top.changes.put(key, Optional.empty());
     }
 
-    /** Deletes a bounded range of any size at the end of the entry. It must never be read or written again. */
+    /** Deletes a bounded range of any size at the end of the entry. The range must never be read or written again. */
     public void discard(KeyRange range) {
         discarded.add(range);
     }
 
-    /** The rows that the entry changed, as they are now; an empty one is deleted. */
+    /** The rows that the entry changed, with their current values. An empty value marks a deleted row. */
     public Map<Bytes, Optional<byte[]>> changes() {
         begin();
         return done.changes;
     }
 
-    /** To be deleted after the {@link #changes} are written. */
+    /** The ranges to delete after the {@link #changes} are written. */
     public List<KeyRange> discarded() {
         return discarded;
     }
@@ -76,12 +76,12 @@ public final class TableOverlay implements RowTable {
         }
     }
 
-    /** Must be closed before the command ends, and before any step that began earlier. */
+    /** Begins a step, which must be closed before the command ends, and before any step that began earlier. */
     public Step step() {
         return new Step();
     }
 
-    /** A part of the current command, whose changes are kept apart from the earlier ones until it is closed. */
+    /** A part of the current command whose changes are kept apart from earlier changes until the step is closed. */
     public final class Step implements AutoCloseable {
         private final Layer before = top;
 
@@ -89,7 +89,7 @@ public final class TableOverlay implements RowTable {
             top = new Layer(before);
         }
 
-        /** The bytes that it added, less those that it removed. Costs a lookup for each change. */
+        /** The bytes that this step added, minus the bytes that it removed. Costs one lookup per change. */
         public long growth() {
             long bytes = 0;
             for (Map.Entry<Bytes, Optional<byte[]>> change : top.changes.entrySet()) {
@@ -110,7 +110,10 @@ public final class TableOverlay implements RowTable {
         }
     }
 
-    /** Changes to the table below. They must not change during a scan, which costs only what it visits. */
+    /**
+     * A set of changes on top of another table. The changes must not be modified during a scan. The cost of a scan
+     * depends only on the rows that it visits.
+     */
     private static final class Layer implements RowTable {
         private final RowTable below;
 
@@ -164,7 +167,7 @@ public final class TableOverlay implements RowTable {
             return wanted;
         }
 
-        /** @param end null for all */
+        /** @param end the exclusive upper bound; null to visit all remaining changes */
         void visitChangesBefore(@Nullable Bytes end) {
             while (wanted && next != null && (end == null || next.getKey().compareTo(end) < 0)) {
                 Bytes key = next.getKey();

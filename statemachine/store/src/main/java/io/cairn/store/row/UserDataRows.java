@@ -10,17 +10,17 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The kinds of rows in the application family, by the first byte of their keys. These rows have no history and no
- * revision, and etcd's API cannot reach them.
+ * The kinds of rows in the user data family, distinguished by the first byte of their keys. These rows have no history
+ * and no revision, and etcd's API cannot reach them.
  */
 public enum UserDataRows {
     /** A single row; see {@link UserDataUsage}. */
     USAGE('a'),
-    /** By the name of a log; see {@link LogHead}. */
+    /** The head row of each log, keyed by the log's name; see {@link LogHead}. */
     LOG_HEAD('h'),
-    /** By the name of a log and a position; see {@code Chunk}. */
+    /** The records of the logs, keyed by log name and position; see {@code Chunk}. */
     LOG_CHUNK('r'),
-    /** When the oldest record of a log reaches its maximum age; see {@link Timers}. */
+    /** The timers that fire when the oldest record of a log reaches its maximum age; see {@link Timers}. */
     LOG_EXPIRY('e'),
     /** The state machine's own keys, with their plain values. */
     MACHINE_KEY('k'),
@@ -33,7 +33,7 @@ public enum UserDataRows {
         this.prefix = (byte) prefix;
     }
 
-    /** The key of the row whose name is these parts, one after the other. */
+    /** Returns the key of the row whose name is the concatenation of these parts. */
     public Bytes key(Bytes... parts) {
         int length = 1;
         for (Bytes part : parts) {

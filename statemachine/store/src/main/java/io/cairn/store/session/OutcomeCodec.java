@@ -30,7 +30,7 @@ final class OutcomeCodec {
 
     private OutcomeCodec() {}
 
-    /** An upper bound, without encoding. */
+    /** Returns an upper bound on an outcome's encoded size, without encoding it. */
     static long size(Outcome outcome) {
         long size = OVERHEAD + payload(outcome);
         if (outcome instanceof Outcome.Txn txn) {
@@ -93,7 +93,10 @@ final class OutcomeCodec {
         }
     }
 
-    /** No text is kept, since it may differ between peers, and so would the row; see {@link RecentRejections}. */
+    /**
+     * The failure's message is not stored, since it may differ between peers, which would make their rows differ; see
+     * {@link RecentRejections}.
+     */
     private static void write(ByteWriter out, Outcome.Failed failed) {
         if (failed.cause() instanceof Rejection) {
             out.writeByte(REJECTED).writeVarint(failed.revision());

@@ -7,14 +7,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The reasons of the state machine's latest rejections, for clients that retry. They are not replicated: a reason may differ
- * between peers, as when it names a time or an object, and a row that differs would count as damage. Apply thread only.
+ * The reasons for the state machine's latest rejections, for clients that retry. The reasons are not replicated: a
+ * reason may differ between peers, for example if it names a time or an object, and a row that differs would count as
+ * corruption. Apply thread only.
  */
 public final class RecentRejections {
-    /** A retry follows within seconds. So many reasons take at most 1 MB. */
+    /** The number of reasons kept, which take at most 1 MB. It is enough because a retry follows within seconds. */
     static final int KEPT = 1024;
 
-    /** For a retry after a restart, a snapshot, or many other rejections. */
+    /**
+     * The reason reported to a retry if the original was lost to a restart, a snapshot install or many later
+     * rejections.
+     */
     static final String FORGOTTEN = "rejected in an earlier attempt";
 
     private final Map<RequestId, Rejection> rejections = new LinkedHashMap<>();

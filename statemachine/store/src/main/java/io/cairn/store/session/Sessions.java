@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class Sessions {
-    /** A client needs one slot per in-flight write. Must be equal on all peers, so it is not configurable. */
+    /**
+     * The number of session slots. A client needs one slot per in-flight write. The number must be equal on all peers,
+     * so it is not configurable.
+     */
     static final int SLOTS = 16_384;
 
     /** Enough for a transaction that returns a few small keys; all slots together stay within 64 MiB. */
@@ -34,7 +37,7 @@ public final class Sessions {
     private final LongConsumer budget;
     private final RecentRejections rejections;
 
-    /** @param budget charged with the heap bytes that a row is about to use; may throw */
+    /** @param budget a callback that is charged with the heap bytes that a row is about to use; may throw */
     public Sessions(Overlay state, LongConsumer budget, RecentRejections rejections) {
         this.rejections = rejections;
         this.state = state;
@@ -53,7 +56,7 @@ public final class Sessions {
     /**
      * Applies a write unless the session has seen it.
      *
-     * @param apply throws if it rejects the write, which is then not remembered
+     * @param apply the function that applies the write; it throws to reject the write, which is then not recorded
      */
     public Outcome write(RequestId id, String user, Supplier<Outcome> apply) {
         Row row = load(id.slot());

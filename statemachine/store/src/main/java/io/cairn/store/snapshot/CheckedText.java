@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** A file of lines {@code name value}, the last of which is the checksum of those before. */
+/** A text file of {@code name value} lines, whose last line is the checksum of all preceding lines. */
 public final class CheckedText {
     private static final String SUM = "crc32c ";
 

@@ -40,7 +40,7 @@ final class Checksums {
     private void learn(Snapshot snapshot) throws IOException {
         Path manifestFile = snapshot.directory().resolve(Manifest.NAME);
         if (!DurableFiles.exists(manifestFile)) {
-            return; // corrupt: nothing to reuse, but a new snapshot can still be created
+            return; // The snapshot is corrupt, so nothing is reused, but a new snapshot can still be created.
         }
         BasicFileAttributes manifest = DurableFiles.attributes(manifestFile);
         for (FileSum file : snapshot.manifest().files()) {
@@ -82,7 +82,7 @@ final class Checksums {
         return crc32c(file, bytes -> {});
     }
 
-    /** @param throttle told the size of each read */
+    /** @param throttle a callback that receives the size of each read */
     static int crc32c(Path file, LongConsumer throttle) throws IOException {
         CRC32C sum = new CRC32C();
         ByteBuffer buffer = ByteBuffer.allocate(BUFFER);

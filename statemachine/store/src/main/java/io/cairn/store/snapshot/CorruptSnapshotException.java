@@ -9,7 +9,7 @@ public final class CorruptSnapshotException extends IOException {
     private final String file;
     private final String reason;
 
-    /** @param file as in the manifest, or the name of a file beside it */
+    /** @param file the file's name as listed in the manifest, or the name of a file next to the manifest */
     public CorruptSnapshotException(String file, String reason) {
         super(file + ": " + reason);
         this.file = file;

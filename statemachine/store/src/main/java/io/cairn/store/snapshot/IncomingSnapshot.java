@@ -48,7 +48,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     /** The next chunk to fetch. */
     public record Missing(String file, long offset, int length) {}
 
-    /** The position of the partial snapshot in the directory; null if none is known. */
+    /** The ID of the last entry in the directory's partial snapshot; null if it is not known. */
     public static @Nullable EntryId partialPosition(Path directory) throws IOException {
         Manifest earlier = earlier(directory);
         return earlier == null ? null : earlier.info().lastEntry();
@@ -74,8 +74,8 @@ public final class IncomingSnapshot implements AutoCloseable {
     }
 
     /**
-     * @param maxBytes at least 1
-     * @return null: nothing is missing, {@link #finish} may be called
+     * @param maxBytes the maximum length of the chunk; at least 1
+     * @return the next chunk to fetch; null if nothing is missing, so that {@link #finish} may be called
      */
     public @Nullable Missing nextMissing(int maxBytes) {
         if (maxBytes < 1) {
@@ -92,7 +92,7 @@ public final class IncomingSnapshot implements AutoCloseable {
      * Writes the next missing chunk, or a prefix of it.
      *
      * @throws IllegalArgumentException for any other data; nothing was written
-     * @throws IOException the same part is still missing
+     * @throws IOException if the write fails; the same chunk is then still missing
      */
     public void write(String file, long at, byte[] data) throws IOException {
         Missing next = data.length == 0 ? null : nextMissing(data.length);
@@ -124,9 +124,11 @@ public final class IncomingSnapshot implements AutoCloseable {
     /**
      * Makes all files durable, reads them again and compares them with the manifest.
      *
-     * @return the directory, now a snapshot: for the store, or {@link SnapshotStore#adopt}
-     * @throws CorruptSnapshotException names a bad file; all bad ones were deleted and are missing again
-     * @throws IllegalStateException something is still missing
+     * @return the directory, which is now a snapshot that can be installed in the store or passed to
+     *     {@link SnapshotStore#adopt}
+     * @throws CorruptSnapshotException if files are corrupt; it names the first, and all corrupt files were deleted and
+     *     must be fetched again
+     * @throws IllegalStateException if a chunk is still missing
      */
     public Path finish() throws IOException {
         if (current < manifest.files().size()) {
@@ -182,7 +184,10 @@ public final class IncomingSnapshot implements AutoCloseable {
         }
     }
 
-    /** Also resumes a finished transfer, which must then be verified again. */
+    /**
+     * Whether the directory holds a transfer of the same snapshot. A finished transfer is also resumed, and must then
+     * be verified again.
+     */
     private boolean resumes() throws IOException {
         Path unverified = directory.resolve(UNVERIFIED);
         if (hasSameManifest(directory.resolve(Manifest.NAME))) {
@@ -196,14 +201,14 @@ public final class IncomingSnapshot implements AutoCloseable {
         try {
             return Manifest.read(file).equals(manifest);
         } catch (CorruptSnapshotException e) {
-            return false; // missing, or torn by a crash
+            return false; // The manifest is missing, or was torn by a crash.
         }
     }
 
     /** Keeps files, even partial ones, listed with the same name, size and checksum; they are verified at the end. */
     private void startOver() throws IOException {
         Manifest earlier = earlier(directory);
-        // Delete manifests first: a crash must not leave one next to another snapshot's files.
+        // The manifests are deleted first, so that a crash cannot leave a manifest next to another snapshot's files.
         DurableFiles.delete(directory.resolve(Manifest.NAME));
         DurableFiles.delete(directory.resolve(UNVERIFIED));
         DurableFiles.sync(directory);
@@ -228,7 +233,7 @@ public final class IncomingSnapshot implements AutoCloseable {
             try {
                 return Manifest.read(directory.resolve(name));
             } catch (CorruptSnapshotException e) {
-                // Missing, or torn by a crash
+                // The manifest is missing, or was torn by a crash.
             }
         }
         return null;
@@ -260,7 +265,7 @@ public final class IncomingSnapshot implements AutoCloseable {
         try {
             Verification.file(from, file);
         } catch (CorruptSnapshotException e) {
-            return; // the local copy is corrupt, so fetch the file
+            return; // The local copy is corrupt, so the file must be fetched.
         }
         DurableFiles.delete(target);
         Files.createLink(target, from.resolve(file.name()));

@@ -13,17 +13,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a snapshot: its last included position and each file's name, size and checksum. The encoding is checksummed, canonical
- * text, so any changed byte is detected.
+ * Describes a snapshot: its last included entry and each file's name, size and checksum. The encoding is checksummed,
+ * canonical text, so any changed byte is detected.
  */
 public record Manifest(SnapshotInfo info, List<FileSum> files) {
     /** The only supported format; any other is rejected with an error that names it. */
     static final int FORMAT = 1;
 
-    /** Name of the file beside {@code files/}; errors in the manifest itself carry it. */
+    /** The name of the manifest file, next to {@code files/}. Errors in the manifest itself report this name. */
     public static final String NAME = "manifest";
 
-    /** 128 GiB in RocksDB's smallest usual files of 2 MiB; bounds what another peer can make this one hold. */
+    /**
+     * Enough for 128 GiB in RocksDB's smallest usual files of 2 MiB. Bounds the memory that another peer's manifest can
+     * take on this peer.
+     */
     static final int MAX_FILES = 65_536;
 
     /** Enough for {@link #MAX_FILES} lines with the longest name. */
@@ -52,7 +55,7 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
         return files.stream().mapToLong(FileSum::size).sum();
     }
 
-    /** @return null: no such file */
+    /** @return the file with this name; null if the manifest does not list it */
     public @Nullable FileSum file(String name) {
         for (FileSum file : files) {
             if (file.name().equals(name)) {
@@ -71,7 +74,7 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
         return ManifestText.decode(bytes);
     }
 
-    /** @throws CorruptSnapshotException if it is missing or damaged */
+    /** @throws CorruptSnapshotException if the manifest file is missing or damaged */
     public static Manifest read(Path file) throws IOException {
         try {
             long size = Files.size(file);

@@ -8,7 +8,9 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
-/** The manifest as lines of text: an operator can read it, and the last line is the CRC32C of all before it. */
+/**
+ * Encodes a manifest as lines of text that an operator can read. The last line is the CRC32C of all preceding lines.
+ */
 final class ManifestText {
     private static final String MAGIC = "cairn-checkpoint ";
     private static final HexFormat HEX = HexFormat.of();

@@ -12,7 +12,7 @@ public record Snapshot(Path directory, Manifest manifest) {
     /** Name of the directory with the store's files. */
     public static final String FILES = "files";
 
-    /** The files include every entry up to this position, and possibly later ones. */
+    /** The last entry that the files are guaranteed to include. They may also include later entries. */
     public EntryId lastIncluded() {
         return manifest.info().lastEntry();
     }
@@ -22,7 +22,7 @@ public record Snapshot(Path directory, Manifest manifest) {
         return directory.resolve(FILES);
     }
 
-    /** Sum of the files' sizes; less on disk, where hard links are shared. */
+    /** The sum of the files' sizes. The space used on disk is smaller where files are shared through hard links. */
     public long bytes() {
         return manifest.bytes();
     }
@@ -30,8 +30,8 @@ public record Snapshot(Path directory, Manifest manifest) {
     /**
      * What a snapshot is guaranteed to cover. Its files may also hold later entries, which replay skips.
      *
-     * @param lastEntry every entry up to it is in the files
-     * @param revision the store's revision at that position
+     * @param lastEntry the entry up to which the files include every entry
+     * @param revision the store's revision after that entry
      * @param createdMillis the creating peer's wall clock, in epoch milliseconds; only for display and computing ages
      * @param clusterId the owning cluster; the caller is responsible for checking it
      */

@@ -37,7 +37,9 @@ final class SnapshotDirectory {
         this.dir = dir;
     }
 
-    /** Passes on the readable snapshots, quarantines the others, and returns their errors. */
+    /**
+     * Passes the readable snapshots to the consumer, quarantines the unreadable snapshots, and returns their errors.
+     */
     List<CorruptSnapshotException> open(Consumer<Snapshot> found) throws IOException {
         DurableFiles.createDirectories(dir);
         removeTemporary();
@@ -110,7 +112,10 @@ final class SnapshotDirectory {
         }
     }
 
-    /** Renames a complete, durable directory after its position. Rolls back if the rename cannot be fsynced. */
+    /**
+     * Gives a complete, durable directory its final name, the term and index of its last entry. Rolls back if the
+     * rename cannot be fsynced.
+     */
     Snapshot publish(Path complete, Manifest manifest) throws IOException {
         Path directory = dir.resolve(name(manifest.info().lastEntry()));
         DurableFiles.rename(complete, directory);
@@ -129,7 +134,10 @@ final class SnapshotDirectory {
         return new Snapshot(directory, manifest);
     }
 
-    /** Each is renamed durably first: a crash cannot leave a snapshot that lacks files. */
+    /**
+     * Deletes snapshots. Each snapshot is first renamed durably, so that a crash cannot leave a snapshot that lacks
+     * files.
+     */
     void delete(List<Snapshot> snapshots) throws IOException {
         for (Snapshot snapshot : snapshots) {
             Path directory = snapshot.directory();
@@ -152,7 +160,7 @@ final class SnapshotDirectory {
         }
     }
 
-    /** Oldest first. */
+    /** The directories of the quarantined snapshots, oldest first. */
     List<Path> quarantined() throws IOException {
         return DurableFiles.list(dir).stream()
                 .filter(entry -> entry.toString().endsWith(CORRUPT))
@@ -167,7 +175,7 @@ final class SnapshotDirectory {
         }
     }
 
-    /** Zero-padded, so that names sort by position. */
+    /** Returns a snapshot's directory name, zero-padded so that names sort by term and index. */
     private static String name(EntryId entryId) {
         return String.format(Locale.ROOT, "%019d_%019d", entryId.term(), entryId.index());
     }

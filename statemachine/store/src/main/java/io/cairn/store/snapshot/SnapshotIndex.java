@@ -61,7 +61,7 @@ final class SnapshotIndex {
         return taken;
     }
 
-    /** Newest first; the list that callers see is made once per change. */
+    /** The snapshots, newest first. The list that callers see is built once per change. */
     private record State(List<Slot> slots, List<Snapshot> list) {
         static State of(List<Slot> slots) {
             return new State(

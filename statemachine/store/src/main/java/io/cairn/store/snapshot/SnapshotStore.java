@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * One peer's snapshots, in a dedicated directory. Snapshots appear atomically and durably.
  *
  * <p>{@link #list}, {@link #newest}, {@link #pin}, {@link #read} and {@link #verify} are thread-safe; only the
- * snapshotter thread may modify the directory. Create and adopt thus never overlap, and both reject positions below
- * the newest, so a snapshot begun before an install cannot supersede it.
+ * snapshotter thread may modify the directory. Creating and adopting a snapshot thus never overlap, and both reject a
+ * snapshot older than the newest, so a snapshot begun before an install cannot supersede the installed snapshot.
  */
 public final class SnapshotStore {
     /** Maximum bytes per {@link #read}; with its envelope, well under the 4 MiB limit of gRPC and Ratis. */
@@ -48,7 +48,7 @@ public final class SnapshotStore {
      * Opens or creates the directory, removes incomplete snapshots and quarantines unreadable ones (missing or
      * corrupt manifest, missing file, wrong size). File contents are checked only by {@link #verify}.
      *
-     * @param keep how many {@link #retire} leaves, at least 1
+     * @param keep the number of snapshots that {@link #retire} keeps, at least 1
      */
     public static SnapshotStore open(Path dir, int keep) throws IOException {
         if (keep < 1) {
@@ -79,11 +79,11 @@ public final class SnapshotStore {
     }
 
     /**
-     * Creates a snapshot. Its position must be captured before the source writes its files.
+     * Creates a snapshot. The ID of its last entry must be captured before the source writes its files.
      *
-     * @param abort checked after writing, just before the snapshot is published
-     * @return the new snapshot, or the newest if it has the same position; null if aborted, leaving no files
-     * @throws IllegalArgumentException the newest one has a later position
+     * @param abort whether to abort; checked after writing, just before the snapshot is published
+     * @return the new snapshot, or the newest snapshot if it has the same last entry; null if aborted, leaving no files
+     * @throws IllegalArgumentException if the newest snapshot has a later last entry
      * @throws IOException on failure, also leaving no files
      */
     public @Nullable Snapshot create(SnapshotInfo info, SnapshotSource source, BooleanSupplier abort)
@@ -101,10 +101,10 @@ public final class SnapshotStore {
 
     /**
      * Adopts a received and verified snapshot ({@link IncomingSnapshot#finish}). Its directory, which must be on
-     * the same file system, is renamed, or deleted if the newest snapshot has the same position.
+     * the same file system, is renamed, or deleted if the newest snapshot has the same last entry.
      *
-     * @throws IllegalArgumentException the newest one has a later position; the directory stays where it is
-     * @throws CorruptSnapshotException it was not finished; the directory stays where it is
+     * @throws IllegalArgumentException if the newest snapshot has a later last entry; the directory stays where it is
+     * @throws CorruptSnapshotException if the transfer was not finished; the directory stays where it is
      */
     public Snapshot adopt(Path finishedDirectory) throws IOException {
         Manifest manifest = Manifest.read(finishedDirectory.resolve(Manifest.NAME));
@@ -137,7 +137,7 @@ public final class SnapshotStore {
      * bypass the page cache.
      *
      * @throws CorruptSnapshotException names the first bad file
-     * @throws NoSuchFileException it is no longer listed
+     * @throws NoSuchFileException if the snapshot is no longer listed
      */
     public void verify(Snapshot snapshot) throws IOException {
         try (Pin pin = pin(snapshot)) {
@@ -151,8 +151,8 @@ public final class SnapshotStore {
     /**
      * Like {@link #verify} for all snapshots, but reads a file that they share only once. Thread-safe.
      *
-     * @param throttle told the size of each read; may block, or throw to give up
-     * @return what is wrong with each corrupt one, newest first
+     * @param throttle a callback that receives the size of each read; may block, or throw to abort
+     * @return the error of each corrupt snapshot, newest first
      */
     public Map<Snapshot, CorruptSnapshotException> verifyAll(LongConsumer throttle) throws IOException {
         Map<Snapshot, CorruptSnapshotException> corrupt = new LinkedHashMap<>();
@@ -172,8 +172,8 @@ public final class SnapshotStore {
     /**
      * Reads one file and compares it with the manifest, before it is sent. Hold a pin meanwhile.
      *
-     * @throws IllegalArgumentException no such file in the manifest
-     * @throws CorruptSnapshotException it is missing or differs
+     * @throws IllegalArgumentException if the manifest does not list the file
+     * @throws CorruptSnapshotException if the file is missing or differs from the manifest
      */
     public static void verify(Snapshot snapshot, String file) throws IOException {
         FileSum expected = snapshot.manifest().file(file);
@@ -186,7 +186,7 @@ public final class SnapshotStore {
     /**
      * Supplies a transfer with files that local snapshots already have, newest first. Thread-safe.
      *
-     * @throws IOException files linked so far are kept; the rest can be fetched
+     * @throws IOException if linking fails; the files linked so far are kept, and the rest can be fetched
      */
     public void linkExistingFiles(IncomingSnapshot incoming) throws IOException {
         for (Snapshot snapshot : list()) {
@@ -213,7 +213,7 @@ public final class SnapshotStore {
     /**
      * Keeps a snapshot from being retired, while it is sent for instance.
      *
-     * @return null if it is no longer listed; retry with the newest
+     * @return the pin; null if the snapshot is no longer listed, in which case retry with the newest snapshot
      */
     public @Nullable Pin pin(Snapshot snapshot) {
         return snapshotIndex.pin(snapshot);
@@ -233,8 +233,8 @@ public final class SnapshotStore {
     }
 
     /**
-     * Quarantines a corrupt snapshot, and all that have a hard link to its corrupt file. A new snapshot would take over the
-     * file's checksum from any of them.
+     * Quarantines a corrupt snapshot, and all snapshots that have a hard link to its corrupt file. Otherwise a new
+     * snapshot would reuse the file's checksum from one of those snapshots.
      */
     public void quarantine(Snapshot snapshot, String file) throws IOException {
         Path corrupt = snapshot.files().resolve(file);
@@ -254,9 +254,9 @@ public final class SnapshotStore {
      * Reads a part of a file for another peer, whose requests are untrusted. Hold a pin meanwhile.
      *
      * @param length 1 to {@link #MAX_CHUNK}
-     * @throws IllegalArgumentException no such file in the manifest, or not a part of it
-     * @throws CorruptSnapshotException the file on disk is missing or shorter than the manifest says
-     * @throws NoSuchFileException it is no longer listed
+     * @throws IllegalArgumentException if the manifest does not list the file, or the offset or length is out of range
+     * @throws CorruptSnapshotException if the file on disk is missing or shorter than the manifest says
+     * @throws NoSuchFileException if the snapshot is no longer listed
      */
     public byte[] read(Snapshot snapshot, String name, long offset, int length) throws IOException {
         if (!list().contains(snapshot)) {
@@ -284,7 +284,7 @@ public final class SnapshotStore {
         return bytes.array();
     }
 
-    /** @return the newest snapshot if it is at exactly this position; null if the position is newer than all */
+    /** @return the newest snapshot if it ends at exactly this entry; null if the entry is newer than all snapshots */
     private @Nullable Snapshot notBelow(EntryId entryId) {
         Snapshot newest = newest();
         if (newest == null) {
@@ -311,8 +311,8 @@ public final class SnapshotStore {
         /**
          * Writes the state as regular files, without subdirectories.
          *
-         * @param dir does not exist yet, as RocksDB wants it; its parent does, on the snapshots' file system, so that
-         *     hard links work
+         * @param dir the target directory, which does not exist yet, as RocksDB requires. Its parent exists on the
+         *     snapshots' file system, so that hard links work
          */
         void writeTo(Path dir) throws IOException;
     }

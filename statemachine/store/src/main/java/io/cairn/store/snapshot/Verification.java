@@ -47,8 +47,9 @@ public final class Verification {
     }
 
     /**
-     * @param verified identifies the files that need no reading, since snapshots share them; receives this one's
-     * @param throttle told the size of each read
+     * @param verified the identities of files that were already verified, since snapshots share files. These files are
+     *     skipped, and this snapshot's files are added
+     * @param throttle a callback that receives the size of each read
      */
     static void everything(Path directory, Manifest manifest, Set<Object> verified, LongConsumer throttle)
             throws IOException {

@@ -1,4 +1,4 @@
-/** Verified copies of the store at a log index, created concurrently with apply. */
+/** Verified copies of the store at an index of the Raft log, created while entries are being applied. */
 @NullMarked
 package io.cairn.store.snapshot;
 

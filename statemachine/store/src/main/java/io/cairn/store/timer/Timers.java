@@ -17,7 +17,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ids that are due at a time of the log, in milliseconds since the epoch. After the prefix of their kind, the rows are:
+ * Timers, each an ID that is due at a time by the clock of the Raft log, in milliseconds since the epoch. After the
+ * prefix of the timer kind, the rows are:
  *
  * <pre>
  * 'i' id                   due:fixed64
@@ -35,7 +36,7 @@ public final class Timers {
     private final UserDataRows kind;
     private final LongConsumer budget;
 
-    /** @param budget charged with the heap bytes that a row is about to use; may throw */
+    /** @param budget a callback that is charged with the heap bytes that a row is about to use; may throw */
     public Timers(TableOverlay table, UserDataRows kind, LongConsumer budget) {
         this.table = table;
         this.kind = kind;
@@ -79,7 +80,7 @@ public final class Timers {
         }
     }
 
-    /** Costs one lookup. */
+    /** Whether a timer may be due at the given time. Costs one lookup. */
     public boolean mayBeDue(long nowMillis) {
         return nextDue(table, kind) <= nowMillis;
     }
@@ -104,7 +105,7 @@ public final class Timers {
         table.put(queueKey(timer.dueMillis(), timer.id()), new byte[0]);
     }
 
-    /** Call after taking timers. */
+    /** Updates the stored time of the earliest timer. Call after taking timers. */
     public void advance() {
         List<Timer> first = first(NEVER, 1);
         putTime(kind.key(NEXT), first.isEmpty() ? NEVER : first.get(0).dueMillis());
@@ -129,7 +130,7 @@ public final class Timers {
         table.put(key, UserDataRows.sortable(millis).unsafeArray());
     }
 
-    /** Whether this is the one row that stands for a timer. */
+    /** Whether this is the key of a timer's ID row, of which each timer has exactly one. */
     public static boolean isIdKey(Bytes key) {
         return key.unsafeArray()[1] == 'i';
     }

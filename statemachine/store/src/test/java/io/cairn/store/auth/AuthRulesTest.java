@@ -95,28 +95,35 @@ class AuthRulesTest {
     }
 
     @Test
-    void shouldKeepNamesAndPermissionsInOrder() {
+    void shouldKeepNamesInOrder() {
         for (String name : List.of("b", "ä", "a", "a.b", "z")) {
             applies(new AddUser(name, true, PasswordHash.NONE));
             applies(new AddRole(name));
         }
         List.of("z", "root", "a").forEach(role -> applies(new GrantRole("b", role)));
+        try (View view = fixture.store.view()) {
+            assertEquals(List.of("a", "a.b", "b", "z", "ä"), view.auth().users());
+            assertEquals(List.of("a", "a.b", "b", "z", "ä"), view.auth().roles());
+            assertEquals(List.of("a", "root", "z"), view.auth().rolesOf("b"));
+            assertNull(view.auth().rolesOf("root"));
+            assertNull(view.auth().permissionsOf("root"));
+        }
+    }
+
+    @Test
+    void shouldKeepPermissionsInOrder() {
+        applies(new AddRole("a"));
         applies(new GrantPermission("a", new Permission(Type.WRITE, B, Bytes.EMPTY)));
         applies(new GrantPermission("a", new Permission(Type.READ, A, Bytes.EMPTY)));
         applies(new GrantPermission("a", new Permission(Type.READ, A, B)));
         applies(new GrantPermission("a", new Permission(Type.READWRITE, A, Bytes.EMPTY)));
         try (View view = fixture.store.view()) {
-            assertEquals(List.of("a", "a.b", "b", "z", "ä"), view.auth().users());
-            assertEquals(List.of("a", "a.b", "b", "z", "ä"), view.auth().roles());
-            assertEquals(List.of("a", "root", "z"), view.auth().rolesOf("b"));
             assertEquals(
                     List.of(
                             new Permission(Type.READWRITE, A, Bytes.EMPTY),
                             new Permission(Type.READ, A, B),
                             new Permission(Type.WRITE, B, Bytes.EMPTY)),
                     view.auth().permissionsOf("a"));
-            assertNull(view.auth().rolesOf("root"));
-            assertNull(view.auth().permissionsOf("root"));
         }
     }
 
@@ -151,7 +158,7 @@ class AuthRulesTest {
     }
 
     @Test
-    void shouldBeInCheckpointsAndSurviveARestart() throws IOException {
+    void shouldBeInCheckpoints() throws IOException {
         applies(new AddRole("r"));
         applies(new AddUser("u", false, HASH));
         applies(new GrantRole("u", "r"));
@@ -164,6 +171,13 @@ class AuthRulesTest {
                 assertEquals(4, view.auth().revision());
             }
         }
+    }
+
+    @Test
+    void shouldSurviveARestart() throws IOException {
+        applies(new AddRole("r"));
+        applies(new AddUser("u", false, HASH));
+        applies(new GrantRole("u", "r"));
         fixture.close();
         fixture = new Fixture(directory.resolve("store"));
         changes(new RevokeRole("u", "r"));

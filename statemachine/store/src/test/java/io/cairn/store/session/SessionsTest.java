@@ -85,7 +85,7 @@ class SessionsTest {
     }
 
     @Test
-    void shouldRememberAfterARestartAndInASnapshot() throws IOException {
+    void shouldRememberInASnapshot() throws IOException {
         Outcome first = fixture.applyOne(write(1, PUT));
         fixture.store.writeCheckpoint(directory.resolve("snapshot"));
         try (Fixture other = new Fixture(directory.resolve("other"))) {
@@ -94,17 +94,26 @@ class SessionsTest {
             other.sequence = fixture.sequence;
             assertEquals(first, other.applyOne(write(1, PUT)));
         }
+    }
+
+    @Test
+    void shouldRememberAfterARestart() throws IOException {
+        Outcome first = fixture.applyOne(write(1, PUT));
         fixture.close();
         fixture = new Fixture(directory.resolve("store"));
         assertEquals(first, fixture.applyOne(write(1, PUT)));
     }
 
     @Test
-    void shouldIgnoreLateCopiesAndMadeUpIds() {
-        assertExpired(write(0, PUT));
+    void shouldIgnoreLateCopies() {
         fixture.apply(write(1, PUT), write(3, PUT));
         assertExpired(write(1, PUT));
         assertExpired(write(2, PUT));
+    }
+
+    @Test
+    void shouldIgnoreMadeUpIds() {
+        assertExpired(write(0, PUT));
         assertExpired(new SessionWrite(new RequestId(1, NONCE, 1), PUT));
     }
 

@@ -45,15 +45,24 @@ final class ManifestTest {
     }
 
     @Test
-    void shouldRejectEveryPrefixAndAnythingAppended() {
+    void shouldRejectEveryPrefix() {
         byte[] good = MANIFEST.encode();
         for (int length = 0; length < good.length; length++) {
             assertCorrupt(Arrays.copyOf(good, length));
         }
+    }
+
+    @Test
+    void shouldRejectAnythingAppended() {
+        byte[] good = MANIFEST.encode();
         assertCorrupt(Arrays.copyOf(good, good.length + 1));
         byte[] twice = Arrays.copyOf(good, 2 * good.length);
         System.arraycopy(good, 0, twice, good.length, good.length);
         assertCorrupt(twice);
+    }
+
+    @Test
+    void shouldRejectMoreBytesThanItsBound() {
         assertCorrupt(new byte[Manifest.MAX_BYTES + 1]);
     }
 
@@ -120,12 +129,23 @@ final class ManifestTest {
     }
 
     @Test
-    void shouldWriteAndReadAFileAndNotReplaceOne(@TempDir Path dir) throws Exception {
+    void shouldReportAMissingFile(@TempDir Path dir) {
         Path file = dir.resolve(Manifest.NAME);
         CorruptSnapshotException e = assertThrows(CorruptSnapshotException.class, () -> Manifest.read(file));
         assertEquals("is missing", e.reason());
+    }
+
+    @Test
+    void shouldReadTheFileThatItWrote(@TempDir Path dir) throws Exception {
+        Path file = dir.resolve(Manifest.NAME);
         MANIFEST.write(file);
         assertEquals(MANIFEST, Manifest.read(file));
+    }
+
+    @Test
+    void shouldNotReplaceAFile(@TempDir Path dir) throws Exception {
+        Path file = dir.resolve(Manifest.NAME);
+        MANIFEST.write(file);
         assertThrows(FileAlreadyExistsException.class, () -> MANIFEST.write(file));
     }
 

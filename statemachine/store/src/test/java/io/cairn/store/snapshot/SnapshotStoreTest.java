@@ -35,7 +35,7 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void shouldListNewestFirstAndFindThemAgain() throws Exception {
+    void shouldListNewestFirst() throws Exception {
         assertNull(snapshots.newest());
         Snapshot first = Samples.create(snapshots, 3, 99);
         Snapshot second = Samples.create(snapshots, 4, 1000);
@@ -44,6 +44,12 @@ final class SnapshotStoreTest {
         assertEquals(second, snapshots.newest());
         assertEquals(new EntryId(4, 1000), second.lastIncluded());
         assertEquals(Samples.info(4, 1000), second.manifest().info());
+    }
+
+    @Test
+    void shouldFindSnapshotsAgainOnOpen() throws Exception {
+        Snapshot first = Samples.create(snapshots, 3, 99);
+        Snapshot second = Samples.create(snapshots, 4, 1000);
 
         SnapshotStore again = SnapshotStore.open(dir, 2);
         assertEquals(List.of(second, first), again.list());
@@ -209,16 +215,26 @@ final class SnapshotStoreTest {
     }
 
     @Test
-    void shouldReadPartsAndNothingElse() throws Exception {
+    void shouldReadParts() throws Exception {
         Snapshot one = Samples.create(snapshots, 3, 100);
         assertEquals("FEST", new String(snapshots.read(one, "CURRENT", 4, 4)));
         assertEquals(16, snapshots.read(one, "CURRENT", 0, 16).length);
+    }
+
+    @Test
+    void shouldReadNothingOutsideItsFiles() throws Exception {
+        Snapshot one = Samples.create(snapshots, 3, 100);
         for (String name : List.of("manifest", "../manifest", "000013.sst", "", "EMPTY")) {
             assertThrows(IllegalArgumentException.class, () -> snapshots.read(one, name, 0, 1), name);
         }
         for (long[] part : new long[][] {{0, 0}, {0, 17}, {16, 1}, {-1, 1}, {1, -1}, {Long.MAX_VALUE, 2}, {15, 2}}) {
             assertThrows(IllegalArgumentException.class, () -> snapshots.read(one, "CURRENT", part[0], (int) part[1]));
         }
+    }
+
+    @Test
+    void shouldReportACutOrMissingFileOnARead() throws Exception {
+        Snapshot one = Samples.create(snapshots, 3, 100);
         Files.write(one.files().resolve("CURRENT"), new byte[3]);
         CorruptSnapshotException e =
                 assertThrows(CorruptSnapshotException.class, () -> snapshots.read(one, "CURRENT", 2, 4));

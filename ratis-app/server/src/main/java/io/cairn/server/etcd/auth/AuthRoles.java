@@ -10,7 +10,7 @@ import io.cairn.server.rpc.EtcdError;
 import io.cairn.store.auth.AuthView;
 import java.util.List;
 
-/** Converts permissions between their wire and state machine forms. */
+/** Converts permissions between their wire form and the store's form. */
 public final class AuthRoles {
     private static final String ROOT = "root";
 
@@ -22,7 +22,7 @@ public final class AuthRoles {
 
     private AuthRoles() {}
 
-    /** @throws IllegalArgumentException if its type is unknown */
+    /** @throws IllegalArgumentException if the permission's type is unknown */
     public static io.cairn.store.model.Permission fromWirePermission(Permission permission) {
         return new io.cairn.store.model.Permission(
                 io.cairn.store.model.Permission.Type.valueOf(

@@ -148,7 +148,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         }
         AuthUserChangePasswordResponse response = AuthUserChangePasswordResponse.getDefaultInstance();
         if (request.getPassword().isEmpty()) {
-            // As in etcd: from now on this user cannot log in.
+            // As in etcd, an empty password means that this user can no longer log in.
             write(new ChangePassword(request.getName(), PasswordHash.NONE), call, response);
         } else {
             hashed(request.getPassword(), hash -> new ChangePassword(request.getName(), hash), call, response);

@@ -6,7 +6,7 @@ import io.cairn.api.etcd.Permission;
 import io.cairn.server.rpc.EtcdError;
 import org.jspecify.annotations.Nullable;
 
-/** Validates user and role changes before they reach the log. Null means the request is valid. */
+/** Validates user and role changes before they reach the Raft log. Null means the request is valid. */
 final class AuthValidation {
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[] {0});
 

@@ -11,12 +11,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passwords that wait to be hashed. A client that logs in is not known yet and can open any number of connections, so turns by
- * client are not enough. They are taken on three levels, least recently served first: between logins and new passwords,
- * then between addresses, then between the connections and the user names of one address.
+ * Passwords that wait to be hashed. A client that logs in is not authenticated yet and can open any number of
+ * connections, so fairness between clients is not enough. Turns are taken on three levels, least recently served first:
+ * between logins and new passwords, then between addresses, then between the connections and the user names of one
+ * address.
  *
- * <p>The owner bounds it, with {@link #pollLongest}. Not thread-safe. Polling takes linear time, which is little beside
- * one hash.
+ * <p>The owner bounds the queue with {@link #pollLongest}. Not thread-safe. Polling takes linear time, which is
+ * negligible compared with one hash.
  */
 final class HashQueue<T> {
     enum Kind {
@@ -42,7 +43,10 @@ final class HashQueue<T> {
         }
     }
 
-    /** An item waits if either its connection or its user name had a turn: an attacker varies the other one. */
+    /**
+     * An item is delayed if either its connection or its user name was served recently, because an attacker can vary
+     * one of the two.
+     */
     private static final Comparator<Entry<?>> BY_TURN = Comparator.<Entry<?>>comparingLong(e -> e.kind().lastTurn)
             .thenComparingLong(e -> e.address().lastTurn)
             .thenComparingLong(e -> Math.max(e.connection().lastTurn, e.user().lastTurn))
@@ -71,11 +75,11 @@ final class HashQueue<T> {
                 join(kind),
                 join(kind, address),
                 join(kind, address, client),
-                // A name can be as long as a request.
+                // Only the hash code is kept, because a name can be as long as a request.
                 join(kind, address, user.hashCode())));
     }
 
-    /** A new group is due before the one that was served last. */
+    /** Adds an item to the group with this key. A new group is scheduled just before the group that was served last. */
     private Group join(Object... key) {
         Group group = groups.computeIfAbsent(List.of(key), absent -> new Group(absent, turn - 1));
         group.size++;

@@ -92,7 +92,8 @@ final class JwtTokens implements Tokens {
                 || claims.authRevision() < auth.revision()) {
             return null;
         }
-        // This way a password change also ends open watches and rejects in-flight writes.
+        // The principal includes the password's ID, so that a password change also ends open watches and rejects
+        // in-flight writes.
         PasswordHash password = auth.passwordOf(claims.user());
         return password == null ? null : new Principal(claims.user(), password.id());
     }

@@ -21,7 +21,10 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens)
     private static final Status NO_PASSWORD_USER =
             Status.UNKNOWN.withDescription("auth: authentication failed, password was given for no password user");
 
-    /** Not final, unlike etcd's rejection: the password may be newer than this state, so clients try another peer. */
+    /**
+     * A retriable error, unlike etcd's rejection: the password may be newer than this peer's state, so clients try
+     * another peer.
+     */
     private static final Status UNCONFIRMED_REJECTION = Status.UNAVAILABLE.withDescription(
             "cairn: no leader, and the user ID or password is invalid in this peer's last state");
 
@@ -32,16 +35,17 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens)
     private record Credentials(TokenKey key, @Nullable PasswordHash password, long authRevision, long revision) {}
 
     /**
-     * Fails with the client-facing error. Sees every earlier password change, made through any peer, unless this peer has
-     * no leader: then its own state decides, so that operators can diagnose an outage. A token for a former password is
-     * accepted only against a state in which that password was current, and never to change keys, users or members.
+     * Checks the password and issues a token, or fails with the client-facing error. Sees every earlier password
+     * change, made through any peer, unless this peer has no leader: then the peer's local state is used, so that
+     * operators can diagnose an outage. A token for a former password is accepted only against a state in which that
+     * password was current, and never to change keys, users or members.
      */
     CompletableFuture<Granted> authenticate(Requester requester, String user, String password) {
         Function<View, Credentials> query = view -> credentials(view, user);
         if (context.peer().leaderId() != 0) {
             return check(context.replies().query(context.reads().linearizable(), query), requester, user, password);
         }
-        // Waits briefly for the barrier, in case this is only an election.
+        // This waits briefly for the read barrier, in case the leader is missing only because of an election.
         return check(context.replies().query(context.reads().fresh(Duration.ZERO), query), requester, user, password)
                 .exceptionallyCompose(failure -> cause(failure) instanceof TooStaleException
                         ? checkLocally(query, requester, user, password)

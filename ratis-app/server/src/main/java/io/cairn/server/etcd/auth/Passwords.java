@@ -19,14 +19,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes and checks passwords with bcrypt, which is slow on purpose, on threads of its own. A password waits its turn
- * in a {@link HashQueue} for as long as its requester does. Thread-safe; never blocks.
+ * Hashes and checks passwords with bcrypt, which is slow on purpose, on threads of its own. A password waits in a
+ * {@link HashQueue} until its turn comes or its requester cancels. Thread-safe; never blocks.
  */
 public final class Passwords implements AutoCloseable {
     /** bcrypt ignores bytes beyond this length. */
     private static final int MAX_BYTES = 72;
 
-    /** Enough for a fleet of clients that starts at once; for one thread, minutes of work at the default cost. */
+    /**
+     * Enough for a fleet of clients that start at once. At the default cost, a full queue is minutes of work for one
+     * thread.
+     */
     static final int WAITING_MAX = 4096;
 
     /** At most half the cores: guessing passwords or adding users must not slow down other clients. */
@@ -117,7 +120,7 @@ public final class Passwords implements AutoCloseable {
         }
     }
 
-    /** Drops all jobs whose requester has cancelled, so that they cost neither a hash nor a place. */
+    /** Drops all jobs whose requester has cancelled, so that they cost neither a hash nor a place in the queue. */
     private @Nullable Job<?> next() {
         List<Job<?>> cancelled;
         Job<?> next;

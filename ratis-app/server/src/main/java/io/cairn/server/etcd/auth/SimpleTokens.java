@@ -30,7 +30,7 @@ public final class SimpleTokens implements Tokens {
     /** Tokens beyond this limit are not renewed by use. Each entry costs a few hundred bytes. */
     private static final int REMEMBERED_MAX = 100_000;
 
-    /** A token that was used here. */
+    /** A token that was used on this peer. */
     private static final class Session {
         private final TokenKey key;
         private final Principal principal;
@@ -49,8 +49,8 @@ public final class SimpleTokens implements Tokens {
     private final AtomicLong sweptNanos;
 
     /**
-     * @param lifetime measured from the last use
-     * @param clock its wall time must be roughly in sync across peers
+     * @param lifetime the time for which a token stays valid after its last use
+     * @param clock a clock whose wall time must be roughly in sync across peers
      */
     public SimpleTokens(Duration lifetime, Clock clock) {
         this.lifetime = lifetime;

@@ -62,7 +62,10 @@ final class Candidacy {
         return caller.propose(context.proposals(), command).thenApply(Replies::accepted);
     }
 
-    /** Like {@link #execute}, but continues if the caller leaves: others wait for the key that the command deletes. */
+    /**
+     * Like {@link #execute}, but continues if the call is cancelled, because other clients wait for the key that the
+     * command deletes.
+     */
     CompletableFuture<Outcome> release(Command command) {
         return caller.detached().propose(context.proposals(), command).thenApply(Replies::accepted);
     }
@@ -74,7 +77,10 @@ final class Candidacy {
         });
     }
 
-    /** Deletes a departed client's key unless it was recreated. If this fails, the key expires with its lease. */
+    /**
+     * Deletes the key of a client that has gone away, unless it was recreated. If this fails, the key expires with its
+     * lease.
+     */
     void withdraw(Bytes key, long created) {
         Txn withdraw = new Txn(
                 List.of(Candidates.createdAt(key, created)),
@@ -84,9 +90,9 @@ final class Candidacy {
     }
 
     /**
-     * A candidate's position at one revision.
+     * A candidate's place in the queue at one revision.
      *
-     * @param exists whether its key still exists; the key is deleted with the lease
+     * @param exists whether the candidate's key still exists; the key is deleted with the lease
      * @param predecessor the newest older candidate, or null if it is this candidate's turn
      */
     private record QueuePosition(
@@ -98,7 +104,7 @@ final class Candidacy {
      *
      * @param created create revision of the candidate's key
      * @param expiredMessage error message to fail with if that key has been deleted
-     * @param cancelled completes when the client leaves, which fails the result
+     * @param cancelled a future that completes when the client cancels the call, which fails the result
      */
     CompletableFuture<Long> awaitTurn(
             Candidates candidates, Bytes key, long created, String expiredMessage, CompletableFuture<Void> cancelled) {

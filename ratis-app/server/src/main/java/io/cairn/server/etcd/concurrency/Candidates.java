@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The keys of the contenders for a lock or election: the name, a slash, and the lease id in hex. The oldest key wins.
  *
- * @param range covers all candidates' keys
+ * @param range the range that covers all candidates' keys
  */
 record Candidates(Bytes prefix, KeyRange range) {
     private static final byte SLASH = '/';
@@ -58,7 +58,7 @@ record Candidates(Bytes prefix, KeyRange range) {
         return new Found(view.revision(), first(view.range(range)));
     }
 
-    /** Null when nothing was found. */
+    /** Returns the first key-value of a range's outcome, or null if the range found nothing. */
     static @Nullable KeyValue first(Outcome outcome) {
         List<KeyValue> kvs = ((Outcome.Range) outcome).kvs();
         return kvs.isEmpty() ? null : kvs.get(0);

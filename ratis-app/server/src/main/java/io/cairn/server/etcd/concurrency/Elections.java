@@ -22,14 +22,17 @@ record Elections(Candidacy candidacy) {
     /**
      * A candidate's key.
      *
-     * @param created its create revision
+     * @param created the key's create revision
      */
     record Candidate(Bytes key, long lease, long created) {}
 
     /** @param revision revision of the transaction that created or found the key */
     record Elected(Candidate candidate, long revision) {}
 
-    /** Completes when the client is elected; fails if its lease ends first. Deletes the key if the client leaves. */
+    /**
+     * Completes when the client is elected; fails if its lease ends first. Deletes the key if the client cancels the
+     * call.
+     */
     CompletableFuture<Elected> campaign(Bytes name, long lease, Bytes value, CompletableFuture<Void> cancelled) {
         Candidates candidates = Candidates.of(name);
         return candidacy

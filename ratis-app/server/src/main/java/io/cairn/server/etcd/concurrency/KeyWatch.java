@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * An internal watch that runs until an awaited event. Completes on the pump thread, also if the events were compacted,
- * since the waiter re-reads the keys anyway. Fails with {@link UnavailableException}.
+ * An internal watch that runs until an awaited event arrives. Completes on the pump thread, and also completes if the
+ * events were compacted, since the waiter re-reads the keys anyway. Fails with {@link UnavailableException}.
  */
 final class KeyWatch implements WatchListener {
     private final Predicate<Event> last;

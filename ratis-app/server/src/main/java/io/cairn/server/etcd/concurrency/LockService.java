@@ -87,7 +87,7 @@ public final class LockService extends LockGrpc.LockImplBase {
             }
             return own.awaitTurn(candidates, key, created, EXPIRED, cancelled)
                     .whenComplete((revision, failure) -> {
-                        // A client that left during the read will never release the lock it now holds.
+                        // A client that cancelled its call during the read will never release the lock it now holds.
                         if (failure != null || cancelled.isDone()) {
                             own.withdraw(key, created);
                         }

@@ -32,7 +32,7 @@ public final class DeepTxns implements MethodDescriptor.PrototypeMarshaller<TxnR
 
     private DeepTxns() {}
 
-    /** Raises the limit for a service that takes transactions; returns other services unchanged. */
+    /** Raises the nesting limit for a service that takes transactions; returns other services unchanged. */
     public static ServerServiceDefinition readableIn(ServerServiceDefinition service) {
         String name = service.getServiceDescriptor().getName();
         if (!name.equals(KVGrpc.SERVICE_NAME) && !name.equals(SessionGrpc.SERVICE_NAME)) {

@@ -16,11 +16,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stable merge sort of more key-values than fit on the heap. Sorted runs go to spools, and are merged a few at a time,
- * since each needs its next value in memory. Not thread-safe.
+ * A stable merge sort of more key-values than fit on the heap. Sorted runs go to spools, and are merged a few at a
+ * time, since each run needs its next value in memory. Not thread-safe.
  */
 final class ExternalSort implements AutoCloseable {
-    /** The heap of a run. Above what a read in the first lane may have, so that small sorts need no spool. */
+    /**
+     * The heap size of one run. It exceeds the limit for a read in the first lane, so that small sorts need no spool.
+     */
     static final long RUN_BYTES = 1 << 20;
 
     /** A gigabyte takes five passes, with four values in memory. */
@@ -28,7 +30,7 @@ final class ExternalSort implements AutoCloseable {
 
     private static final int KEY_VALUE_BYTES = 128;
 
-    /** @param merges how many merges it has been through */
+    /** @param merges the number of merges that the run has been through */
     private record Run(Spool spool, int merges) {}
 
     private final Comparator<KeyValue> order;
@@ -36,7 +38,7 @@ final class ExternalSort implements AutoCloseable {
     private final ReadAttempt attempt;
     private final List<KeyValue> buffer = new ArrayList<>();
 
-    /** Oldest first, which is the order that breaks ties. */
+    /** The runs, oldest first, which is the order that breaks ties. */
     private final List<Run> runs = new ArrayList<>();
 
     private long bufferBytes;
@@ -149,7 +151,7 @@ final class ExternalSort implements AutoCloseable {
         private final Spool.Reader source;
         private final DataInputStream in;
 
-        /** Null at the end. */
+        /** The run's next key-value; null at the end of the run. */
         private @Nullable KeyValue head;
 
         RunReader(Spool.Reader source) {

@@ -47,7 +47,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     private final KvResponses responses;
     private final Replies replies;
 
-    /** @param counts counts reads; commands are counted where they are applied */
+    /** @param counts the counters for reads; commands are counted where they are applied */
     public KvService(ServiceContext context, PhysicalCompaction compaction, KvCounts counts) {
         this.context = context;
         this.compaction = compaction;

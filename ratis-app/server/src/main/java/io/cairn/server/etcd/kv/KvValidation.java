@@ -6,7 +6,7 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.server.rpc.EtcdError;
 import org.jspecify.annotations.Nullable;
 
-/** Validates requests before they reach the log, in the same order as etcd. Null means the request is valid. */
+/** Validates requests before they reach the Raft log, in the same order as etcd. Null means the request is valid. */
 final class KvValidation {
     private KvValidation() {}
 

@@ -73,7 +73,7 @@ final class RangeStream {
         return filtered ? Status.UNIMPLEMENTED.withDescription("RangeStream does not support revision filters") : null;
     }
 
-    /** Fixes the revision; the chunks are read from other views. */
+    /** Takes the stream's revision from the given view and starts sending. The chunks are read from later views. */
     void begin(CompletableFuture<View> source) {
         source.whenComplete((view, error) -> {
             if (error != null) {

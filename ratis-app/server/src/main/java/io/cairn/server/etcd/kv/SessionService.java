@@ -87,7 +87,10 @@ public final class SessionService implements SessionGrpc.AsyncService, BindableS
         keys.txn(request, call);
     }
 
-    /** For other services behind {@link RequestIds}: a write with a request id is applied once, like those of this one. */
+    /**
+     * Returns a context for other services behind {@link RequestIds}, in which a write with a request id is applied
+     * once, like the writes of this service.
+     */
     public ServiceContext optionalSessions() {
         return context.withProposals((command, requester) -> RequestIds.isPresent()
                 ? proposeOnce(command, requester)

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that one branch of a transaction changes, and etcd's rule for them: no key is put twice, and no key is put
- * that the same branch deletes. A nested transaction counts with both its branches; the same put in both of them is
- * fine, since only one is taken. Nested deletes are checked against the nested transactions after them, and the puts of
- * the branch itself, but not the nested transactions before them: that is how etcd does it, so it is kept.
+ * that the same branch deletes. A nested transaction counts with both its branches; the same put may occur in both,
+ * since only one branch is taken. Nested deletes are checked against the nested transactions after them, and the puts
+ * of the branch itself, but not the nested transactions before them. This matches etcd.
  */
 final class TxnKeys {
     /**
      * Bounds the work for unauthenticated clients: a nested put is checked once per enclosing transaction. etcd has no
-     * limit; 10,000 puts at maximum depth stay below this one.
+     * limit; 10,000 puts at maximum depth stay below this limit.
      */
     private static final int CHECKS_MAX = 2_000_000;
 
@@ -54,7 +54,10 @@ final class TxnKeys {
         return branch.isEmpty() || branch.size() == 1 && !branch.get(0).hasRequestTxn();
     }
 
-    /** Null when the branch breaks the rule, or is too expensive to check. */
+    /**
+     * Returns the keys of a branch, or null if the branch breaks the rule for duplicate keys or is too expensive to
+     * check.
+     */
     private static @Nullable TxnKeys of(List<RequestOp> branch, AtomicInteger checks) {
         TxnKeys keys = new TxnKeys(checks);
         for (RequestOp op : branch) {

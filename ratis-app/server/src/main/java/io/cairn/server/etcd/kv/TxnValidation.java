@@ -9,7 +9,7 @@ import io.cairn.store.command.BatchCodec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** etcd's checks of a transaction before it reaches the log. Null means the request is valid. */
+/** etcd's checks of a transaction before it reaches the Raft log. Null means the request is valid. */
 final class TxnValidation {
     /** Nesting that etcd's default max-txn-ops allows; {@link DeepTxns} sizes the parser's limit by it. */
     static final int MAX_DEPTH = 128;
@@ -48,7 +48,7 @@ final class TxnValidation {
     private static @Nullable EtcdError checkOps(TxnRequest request, int budget, int depth) {
         int longest =
                 Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
-        // With a raised max-txn-ops, the budget alone allows deeper nesting than the log can hold.
+        // With a raised max-txn-ops, the budget alone allows deeper nesting than a Raft log entry can hold.
         if (longest > budget || depth > BatchCodec.MAX_TXN_DEPTH) {
             return EtcdError.TOO_MANY_OPERATIONS;
         }

@@ -32,7 +32,7 @@ final class Deadlines {
             return at;
         }
 
-        /** Whether its expiry has been proposed; if so, it cannot be renewed in this term. */
+        /** Whether the lease's expiry has been proposed; if so, the lease cannot be renewed in this term. */
         boolean expiring() {
             return attempts > 0;
         }

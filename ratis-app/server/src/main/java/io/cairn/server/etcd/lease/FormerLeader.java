@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the leader of an earlier term by calling all other peers; only that one has the TTLs. If it is gone, leases keep the
- * full TTL they were given.
+ * Finds the leader of an earlier term by calling all other peers, since only that leader knows the remaining TTLs. If
+ * it is unreachable, leases keep the full TTL they were given.
  */
 record FormerLeader(long self, RaftState raft, PeerCalls calls) implements Lessor.Predecessor {
     private static final Logger LOG = LoggerFactory.getLogger(FormerLeader.class);
@@ -27,7 +27,7 @@ record FormerLeader(long self, RaftState raft, PeerCalls calls) implements Lesso
                 .forEach(id -> requestTtls(id, term, leases, results));
     }
 
-    /** Sends batches sequentially, so that a peer that does not have them is called only once. */
+    /** Sends batches sequentially, so that a peer that does not have the TTLs is called only once. */
     private void requestTtls(long peer, long term, List<Lease> leases, BiConsumer<List<Lease>, List<Long>> results) {
         List<Lease> first = leases.subList(0, Math.min(leases.size(), LeaseLimits.CALL_MAX));
         LeaseHandover.Builder handover = LeaseHandover.newBuilder().setTerm(term);

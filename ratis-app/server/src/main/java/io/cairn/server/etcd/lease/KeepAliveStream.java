@@ -83,7 +83,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         if (reads.tokenKey() == null) {
             return leases.renew(lease, caller.client());
         }
-        // Checks every key attached to the lease, so it must not run on the event loop.
+        // The permission check covers every key attached to the lease, so it must not run on the event loop.
         return replies.query(CompletableFuture.completedFuture(reads.local()), view -> {
                     caller.check(view, new RequiredPermission.WriteLease(lease));
                     return lease;

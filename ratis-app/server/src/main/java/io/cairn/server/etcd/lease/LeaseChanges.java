@@ -71,12 +71,12 @@ final class LeaseChanges {
         return next;
     }
 
-    /** A change that the lessor needs to see, in log order. */
+    /** A change that the lessor needs to see, in Raft log order. */
     sealed interface LeaseChange {
         /** The index of the entry that caused the change. */
         long index();
 
-        /** @param atMillis when this peer applied it */
+        /** @param atMillis the time at which this peer applied the grant */
         record Granted(long index, Lease lease, long atMillis) implements LeaseChange {}
 
         record Revoked(long index, long id) implements LeaseChange {}

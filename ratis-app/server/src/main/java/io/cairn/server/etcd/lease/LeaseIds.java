@@ -3,7 +3,7 @@ package io.cairn.server.etcd.lease;
 import java.security.SecureRandom;
 
 /**
- * Random lease ids for clients that supply none. Chosen before proposing, since the state machine must be
+ * Random lease ids for clients that supply none. Chosen before proposing, since applying a command must be
  * deterministic. Thread-safe.
  */
 public final class LeaseIds {

@@ -8,8 +8,9 @@ final class LeaseLimits {
     static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     /**
-     * Maximum in-flight expiries. A thousand make one log entry and a few ms of apply: 10,000 leases that expire
-     * together are gone in about ten entries, and a client's write between them waits for one entry.
+     * Maximum in-flight expiries. A thousand expiries make up one Raft log entry and take a few milliseconds to apply:
+     * 10,000 leases that expire together are gone in about ten entries, and a client's write between them waits for one
+     * entry.
      */
     static final int EXPIRING_MAX = 1000;
 
@@ -21,7 +22,9 @@ final class LeaseLimits {
     /** Maximum queued changes, beyond which the apply thread drains the queue itself. On the order of 10 MB. */
     static final int CHANGES_MAX = 200_000;
 
-    /** Maximum pending requests per peer; beyond it, the client with the most is rejected. */
+    /**
+     * Maximum pending requests per peer; beyond it, a request of the client with the most pending requests is rejected.
+     */
     static final int WAITING_MAX = 65_536;
 
     /** Maximum requests per call to the leader: about 36 KB. */

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rejects grants of more leases than this peer could hold as the leader, which keeps every deadline on its heap. Otherwise
- * each new leader would run out of memory in turn. Grants that are already in flight may exceed the limit. Thread-safe.
+ * Rejects lease grants beyond the number of leases that this peer could hold as the leader, since the leader keeps
+ * every deadline on its heap. Otherwise each new leader would run out of memory in turn. Grants that are already in
+ * flight may exceed the limit. Thread-safe.
  */
 final class LeaseQuota implements Proposals {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseQuota.class);
@@ -31,7 +32,7 @@ final class LeaseQuota implements Proposals {
     /** Written by the apply thread. */
     private final AtomicLong leases = new AtomicLong();
 
-    /** The last entry that {@link #leases} includes; -1 before the first count. Apply thread only. */
+    /** The index of the last entry that {@link #leases} includes; -1 before the first count. Apply thread only. */
     private long counted = -1;
 
     LeaseQuota(long leasesMax, Supplier<View> views, Proposals proposals) {

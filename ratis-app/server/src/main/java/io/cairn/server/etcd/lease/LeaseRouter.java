@@ -257,7 +257,7 @@ final class LeaseRouter implements LeaseTimes, AutoCloseable {
         }
     }
 
-    /** Fails queued requests. Those in a call fail if the call does. */
+    /** Fails queued requests. Requests that are already in a call to the leader fail if that call fails. */
     @Override
     public void close() {
         closed = true;

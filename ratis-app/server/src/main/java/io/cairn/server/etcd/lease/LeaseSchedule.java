@@ -30,20 +30,23 @@ final class LeaseSchedule {
     private final LongSupplier currentTerm;
     private final LongSupplier millis;
     private final LeaseChanges changes;
-    /** Guarded by this, as are the next two. */
+    /** Guarded by this, as are the next two fields. */
     private Deadlines deadlines = new Deadlines();
-    /** 0 while this peer is not tracking leases. */
+    /** The term being tracked; 0 while this peer is not tracking leases. */
     private long term;
     /** Changes up to this index were included in the initial view. */
     private long readAt;
     /** The last term that ended, kept for handover to the next leader. */
     private Ended ended = new Ended(0, new Deadlines(), 0);
 
-    /** @param atMillis when this peer noticed: no other peer could renew until then, so later time is not counted */
+    /**
+     * @param atMillis the time at which this peer noticed that the term had ended. No other peer could renew leases
+     *     until then, so later time is not counted
+     */
     private record Ended(long term, Deadlines deadlines, long atMillis) {}
 
     /**
-     * @param currentTerm the log's current term
+     * @param currentTerm a supplier of the current Raft term
      * @param millis a monotonic clock
      */
     LeaseSchedule(LongSupplier currentTerm, LongSupplier millis) {
@@ -52,7 +55,7 @@ final class LeaseSchedule {
         this.changes = new LeaseChanges(millis);
     }
 
-    /** An entry was applied. Apply thread only. */
+    /** Queues the lease changes of an applied entry. Apply thread only. */
     void applied(long index, List<BatchResult> applied) {
         if (changes.isFull()) {
             // The lessor thread is starved, so drain the queue here.
@@ -196,7 +199,8 @@ final class LeaseSchedule {
      *
      * @param left remaining milliseconds, in the same order; negative if unknown
      * @param minMillis minimum remaining time, so that a client that got no response during the leader change can
-     *     renew. Not added to the remaining TTL, or repeated leader changes would keep a lease alive forever
+     *     renew. It is not added to the remaining TTL, because otherwise repeated leader changes would keep a lease
+     *     alive forever
      */
     synchronized void takeOver(long leading, List<Lease> leases, List<Long> left, long minMillis) {
         drain();
@@ -216,8 +220,8 @@ final class LeaseSchedule {
     }
 
     /**
-     * For {@link #takeOver} by the next leader. Includes every renewal acknowledged in that term: nothing is
-     * acknowledged once a majority knows of a later term.
+     * Returns the remaining times of leases in the given term, for {@link #takeOver} by the next leader. Includes every
+     * renewal acknowledged in that term: nothing is acknowledged once a majority knows of a later term.
      *
      * @param grants indexes of the grants, in the order of the ids
      * @return milliseconds left, negative where unknown; null if this peer tracked no leases in that term, or did so
@@ -259,8 +263,8 @@ final class LeaseSchedule {
     }
 
     /**
-     * The results of {@link #restart}, with {@link #UNKNOWN} for leases that have been revoked since: another peer may have
-     * acknowledged that before the renewal began. Fails like {@link #restart}.
+     * The results of {@link #restart}, with {@link #UNKNOWN} for leases that have been revoked since: another peer may
+     * have acknowledged the revocation before the renewal began. Fails like {@link #restart}.
      */
     synchronized List<Long> confirmed(List<Long> ids, List<Long> results, long expected) {
         drain();

@@ -42,7 +42,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private final Budget renewals;
     private final Replies replies;
 
-    /** @param renewals for the renewals that streams have in progress */
+    /** @param renewals the budget for the renewals that streams have in progress */
     public LeaseService(ServiceContext context, LeaseTimes leases, Budget renewals) {
         this.context = context;
         this.leases = leases;
@@ -71,7 +71,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> call) {
         replies.write(
-                // A revocation may take several steps, and others may wait for the locks that it frees.
+                // A revocation may take several steps, and other clients may wait for the locks that it frees.
                 revoke(Caller.ofCall().detached(), request.getID()),
                 call,
                 outcome -> LeaseRevokeResponse.newBuilder()
@@ -86,7 +86,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                         : CompletableFuture.completedFuture(outcome));
     }
 
-    /** A lease with very many keys is revoked in steps, and another caller may have run the last one. */
+    /** A lease with very many keys is revoked in steps, and another caller may have run the last step. */
     private static boolean isGone(Outcome outcome) {
         return outcome instanceof Outcome.Rejected rejected && rejected.reason() == Outcome.Reason.LEASE_NOT_FOUND;
     }

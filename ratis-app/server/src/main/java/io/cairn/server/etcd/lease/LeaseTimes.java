@@ -6,8 +6,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Lease timers, which only the leader tracks, accessible from any peer. Futures fail with {@link UnavailableException} and may
- * complete on a thread that must not block, so callbacks need their own executor. Clients take turns. Thread-safe; never blocks.
+ * Lease timers, which only the leader tracks, accessible from any peer. Futures fail with {@link UnavailableException}
+ * and may complete on a thread that must not block, so callbacks need their own executor. Requests are queued fairly
+ * between clients. Thread-safe; never blocks.
  */
 public interface LeaseTimes {
     /** The minimum TTL granted, in seconds; it must outlast a leader change. */

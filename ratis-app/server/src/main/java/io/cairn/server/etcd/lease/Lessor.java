@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks lease deadlines while this peer is leader, and revokes expired leases. Starts once this peer has applied an
- * entry of its own term, and gives every lease its full TTL, because renewals are not in the log. If the previous
+ * entry of its own term, and gives every lease its full TTL, because renewals are not in the Raft log. If the previous
  * leader is reachable, its remaining TTLs are adopted. A renewal is acknowledged only after a majority has subsequently
- * confirmed this peer's leadership: any successor unaware of it started later and also gave the full TTL.
+ * confirmed this peer's leadership: any later leader that does not know of the renewal started later and also gave the
+ * full TTL.
  */
 final class Lessor implements AutoCloseable {
     /** Confirms this peer's leadership: completes with an index that covers every write acknowledged before. */
@@ -44,7 +45,7 @@ final class Lessor implements AutoCloseable {
         /**
          * Requests the remaining TTLs in batches.
          *
-         * @param term the term in which it must have been leader
+         * @param term the term in which the peer that responds must have been leader
          * @param results receives each batch of leases with their remaining milliseconds; negative if unknown
          */
         void requestTtls(long term, List<Lease> leases, BiConsumer<List<Lease>, List<Long>> results);
@@ -53,11 +54,12 @@ final class Lessor implements AutoCloseable {
     /**
      * What the lessor needs to know about this peer's leadership.
      *
-     * @param termBefore maps a term in which this peer leads to the latest earlier term with a log entry, or 0 if not known yet. Any leader in between never led a majority, and renewed nothing
+     * @param termBefore a function from a term in which this peer leads to the latest earlier term with a Raft log
+     *     entry, or to 0 if that term is not known yet. Any leader in between never led a majority, and renewed nothing
      */
     record Leadership(RaftState raft, Barrier barrier, LongUnaryOperator termBefore, Predecessor predecessor) {}
 
-    /** @param index the log index of the state that was queried */
+    /** @param index the Raft log index of the state that was queried */
     record TimesToLive(long index, List<LeaseSchedule.Left> left) {}
 
     private final RaftState raft;
@@ -109,7 +111,7 @@ final class Lessor implements AutoCloseable {
         wake();
     }
 
-    /** Leadership may have changed. Thread-safe. */
+    /** Wakes the lessor thread, for example because leadership may have changed. Thread-safe. */
     void wake() {
         wakeup.wake();
     }
@@ -207,8 +209,8 @@ final class Lessor implements AutoCloseable {
     }
 
     /**
-     * Usually runs on the apply thread. A full revocation arrives as a change; anything else, including a partial one,
-     * is retried.
+     * Handles the outcome of a proposed expiry, usually on the apply thread. A full revocation reaches the schedule as
+     * a lease change; after any other outcome, including a partial revocation, the expiry is retried.
      */
     private void settled(Lease lease, boolean revoked) {
         if (!revoked) {

@@ -16,7 +16,10 @@ import io.cairn.store.command.BatchResult;
 import java.time.Duration;
 import java.util.List;
 
-/** A peer's leases: their deadlines while it leads, the route to the leader while it does not, and their quota. */
+/**
+ * A peer's lease handling: it tracks deadlines while the peer is leader, forwards requests to the leader otherwise, and
+ * enforces the lease quota.
+ */
 public final class PeerLeases implements Consensus.Listener, AutoCloseable {
     private final Lessor lessor;
     private final LeaseRouter router;
@@ -55,7 +58,10 @@ public final class PeerLeases implements Consensus.Listener, AutoCloseable {
         return router;
     }
 
-    /** The way into the log that rejects grants above the quota. */
+    /**
+     * Returns the {@code Proposals} that rejects lease grants above the quota and passes all other commands on to the
+     * Raft log.
+     */
     public Proposals proposals() {
         return quota;
     }

@@ -2,15 +2,18 @@ package io.cairn.server.etcd.lease;
 
 import io.cairn.server.budget.Budget;
 
-/** How many renewals one stream may have in progress. It doubles when the stream uses it up and the budget allows. Thread-safe. */
+/**
+ * How many renewals one stream may have in progress. The window doubles when the stream fills it and the budget allows.
+ * Thread-safe.
+ */
 final class RenewalWindow {
-    /** Part of what every call is charged. */
+    /** The initial window, whose memory is part of the fixed charge for every call. */
     static final int INITIAL = 4;
 
     /** Enough to renew thousands of leases a second through a distant leader. */
     private static final int MAX = 512;
 
-    /** A renewal's future, its response header and its place in the queue. */
+    /** The size of a renewal's future, its response header and its place in the queue. */
     private static final int RENEWAL_BYTES = 160;
 
     private final Budget budget;
@@ -22,7 +25,7 @@ final class RenewalWindow {
         this.budget = budget;
     }
 
-    /** Counts a request, and returns by how many the window has grown. */
+    /** Counts a request, and returns the number of renewals by which the window has grown. */
     synchronized int received() {
         if (++inProgress < size || size == MAX || closed || !budget.tryAcquire((long) size * RENEWAL_BYTES)) {
             return 0;

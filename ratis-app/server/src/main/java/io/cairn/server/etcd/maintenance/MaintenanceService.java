@@ -142,7 +142,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     /**
      * Reads the whole state on a thread of its own, so that other reads do not wait behind it.
      *
-     * @param revision the one that the call names, or 0
+     * @param revision the revision that the call names, or 0
      */
     private <R> void scan(long revision, StreamObserver<R> call, Function<View, R> response) {
         Executor lane = replies.lane(Lane.SCAN, Caller.ofCall().client());
@@ -151,7 +151,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 replies.fail(call, failure);
                 return;
             }
-            // A scan may be queued for long, and must not hold a view meanwhile.
+            // A scan may be queued for a long time, and must not hold a view meanwhile.
             view.close();
             replies.respond(context.reads()::local, lane, call, response);
         });

@@ -26,7 +26,7 @@ final class SnapshotSender implements Streaming {
     /** Same as etcd. */
     private static final int CHUNK_BYTES = 32 << 10;
 
-    /** Each pins a snapshot; operators take one backup at a time. */
+    /** Each stream pins a snapshot; operators take one backup at a time. */
     private static final int STREAMS_MAX = 4;
 
     private static final BackupStreams.Errors ERRORS = new BackupStreams.Errors(

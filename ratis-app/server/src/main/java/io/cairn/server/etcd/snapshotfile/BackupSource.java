@@ -15,23 +15,31 @@ public interface BackupSource {
     /** A copy of the state as of now, in one file; the caller closes it. Fails with {@link UnavailableException}. */
     CompletableFuture<Backup> open();
 
-    /** The files of the state as of now or a moment later; the caller closes it. Fails with {@link UnavailableException}. */
+    /**
+     * Pins the files of the state as of now or a moment later; the caller closes the result. Fails with
+     * {@link UnavailableException}.
+     */
     CompletableFuture<PinnedFiles> pinFiles();
 
     /** Files that stay unchanged until closed, and the state they hold. Not thread-safe. */
     interface PinnedFiles extends AutoCloseable {
         Manifest manifest();
 
-        /** The state in the files, which may be newer than the last included position of the manifest. */
+        /** The state in the files, which may be newer than the last included entry of the manifest. */
         StoredState state();
 
-        /** Reads all of the state, seconds to minutes: etcd's HashKV at the revision of the files. */
+        /**
+         * Returns etcd's HashKV at the revision of the files. Reads the whole state, which takes seconds to minutes.
+         */
         int hash();
 
         /** The restores that led to this cluster, newest first. */
         List<Restore> lineage();
 
-        /** A time of the log that no entry in the files is later than, in milliseconds since the epoch. */
+        /**
+         * An upper bound on the timestamps of the Raft log entries that the files include, in milliseconds since the
+         * epoch.
+         */
         long timeMillis();
 
         /**

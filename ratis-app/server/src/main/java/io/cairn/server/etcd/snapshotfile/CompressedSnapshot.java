@@ -23,7 +23,7 @@ record CompressedSnapshot(Path file) {
     private static final byte[] GZIP = {0x1f, (byte) 0x8b};
     private static final int BUFFER_BYTES = 1 << 16;
 
-    /** Whether the file begins as one of these formats does. */
+    /** Whether the file begins with the magic number of zip or gzip. */
     boolean exists() throws IOException {
         return beginsWith(ZIP) || beginsWith(GZIP);
     }
@@ -34,7 +34,7 @@ record CompressedSnapshot(Path file) {
         }
     }
 
-    /** @param bytesMax the most that is written, whatever size the file claims to have */
+    /** @param bytesMax the maximum number of bytes to write, whatever size the file claims to have */
     void unpack(Path target, long bytesMax) throws IOException {
         try {
             if (beginsWith(ZIP)) {
@@ -47,7 +47,7 @@ record CompressedSnapshot(Path file) {
         }
     }
 
-    /** RKE adds the state of its cluster to the archive. */
+    /** Extracts the only etcd snapshot in the zip file, to which RKE also adds the state of its cluster. */
     private void unzip(Path target, long bytesMax) throws IOException {
         try (ZipFile zip = new ZipFile(file.toFile())) {
             List<ZipEntry> snapshots = new ArrayList<>();

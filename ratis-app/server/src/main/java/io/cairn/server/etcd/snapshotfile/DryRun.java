@@ -25,7 +25,7 @@ final class DryRun {
     private final Set<Range> ranges = new HashSet<>();
     private final Map<ByteString, KeyValue> single = new TreeMap<>(ORDER);
 
-    /** Without their values, since a range may cover everything. */
+    /** The key-values in the requests' ranges, without their values, since a range may cover everything. */
     private final Map<ByteString, KeyValue> inRanges = new TreeMap<>(ORDER);
 
     private record Range(ByteString key, ByteString end) {
@@ -39,9 +39,9 @@ final class DryRun {
     }
 
     /**
-     * True also if that cannot be ruled out.
+     * Returns true if the requests would change a key, or if that cannot be ruled out.
      *
-     * @param leases all that may have existed when one of the requests was applied
+     * @param leases the IDs of all leases that may have existed when one of the requests was applied
      */
     static boolean changesKeys(List<RequestOp> requests, BoltFile database, Set<Long> leases) throws IOException {
         DryRun run = new DryRun(leases);
@@ -121,7 +121,9 @@ final class DryRun {
         return compare.getTarget() == Compare.CompareTarget.VALUE;
     }
 
-    /** As in etcd, a missing key has zeros for its numbers, and a value that nothing holds for. */
+    /**
+     * As in etcd, the version, revisions and lease of a missing key are 0, and every comparison of its value is false.
+     */
     private boolean holds(Compare compare) {
         Collection<KeyValue> found = read(compare.getKey(), compare.getRangeEnd());
         return found.isEmpty()

@@ -19,14 +19,14 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The data directory of a member of etcd. Its database can stand in for a snapshot only if the member has stopped cleanly:
- * etcd acknowledges a write once it is in the write-ahead log, and saves the database later. The format of that log is the one
- * of {@code server/storage/wal} in etcd 3.7. Nothing is changed in the directory.
+ * The data directory of a member of etcd. Its database can stand in for a snapshot only if the member has stopped
+ * cleanly: etcd acknowledges a write once it is in the write-ahead log, and saves the database later. The format of the
+ * write-ahead log is that of {@code server/storage/wal} in etcd 3.7. Nothing is changed in the directory.
  */
 public record EtcdDataDirectory(Path root) {
     private static final long ENTRY_RECORD = 2;
 
-    /** As opposed to a membership change, which is irrelevant to a new cluster. */
+    /** The type of an ordinary entry, as opposed to a membership change, which is irrelevant to a new cluster. */
     private static final int NORMAL_ENTRY = 0;
 
     /** Extracts the length from a record's header word. The top byte encodes the padding, which the length implies. */
@@ -40,11 +40,11 @@ public record EtcdDataDirectory(Path root) {
     /**
      * The database, which has no SHA-256 at its end.
      *
-     * @param warnings notified of data that the database never holds
-     * @throws IOException with one line for the operator, when it may lack writes
+     * @param warnings the receiver of warnings about data that the database never holds, such as v2 keys
+     * @throws IOException with a one-line message for the operator, if the database may lack writes
      */
     public Path completeDatabase(Consumer<String> warnings) throws IOException {
-        // First, since the files of a running etcd may look damaged.
+        // The segments are listed first, which detects a running etcd, whose files may look damaged.
         List<Path> segments = segments();
         try (BoltFile database = BoltFile.open(database())) {
             Log log = new Log(consistentIndex(database));
@@ -62,7 +62,10 @@ public record EtcdDataDirectory(Path root) {
         return database();
     }
 
-    /** What matters of the log's entries. */
+    /**
+     * The parts of etcd's write-ahead log that the import needs: the entries after the database's index, and a v2 key,
+     * if any.
+     */
     private static final class Log {
         private final long saved;
         private final NavigableMap<Long, ByteString> after = new TreeMap<>();
@@ -134,7 +137,7 @@ public record EtcdDataDirectory(Path root) {
         }
     }
 
-    /** Zeros follow the last record. */
+    /** Reads the records of one segment, up to the zeros that follow the last record. */
     private static void read(ByteBuffer segment, Log log) throws InvalidProtocolBufferException {
         int at = 0;
         while (at < segment.limit() && segment.getLong(at) != 0) {

@@ -4,7 +4,7 @@ package io.cairn.server.etcd.snapshotfile;
 public interface ImportListener {
     ImportListener NONE = new ImportListener() {};
 
-    /** Reports something that the operator should know, but that is no failure. */
+    /** Reports something that the operator should know, but that is not a failure. */
     default void warn(String text) {}
 
     /** Reports how much of a step is done, in any unit. */

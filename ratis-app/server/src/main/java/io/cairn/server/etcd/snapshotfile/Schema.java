@@ -9,7 +9,7 @@ final class Schema {
     static final String ROLES = "authRoles";
     static final String USERS = "authUsers";
 
-    /** Not etcd's, which ignores it: logs, timers and the state machine. */
+    /** Cairn's own bucket, which etcd ignores. It holds logs, timers and the state machine. */
     static final String CAIRN = "cairn";
 
     static final String CLUSTER = "cluster";

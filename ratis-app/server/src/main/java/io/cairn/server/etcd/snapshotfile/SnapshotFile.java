@@ -39,7 +39,7 @@ final class SnapshotFile implements Backup {
     private final View view;
     private @Nullable BoltStream content;
 
-    /** @param view closed when this object is closed */
+    /** @param view the state to stream, which is closed when this object is closed */
     SnapshotFile(View view) {
         this.view = view;
     }
@@ -134,7 +134,8 @@ final class SnapshotFile implements Backup {
                 .with(Schema.TERM, Schema.number(view.lastEntry().term()))
                 .with(Schema.STORAGE_VERSION, Bytes.utf8(STORAGE_VERSION).unsafeArray());
         if (view.compactedRevision() > 0) {
-            // Also mark it finished: etcd before 3.7 relies on that when the last change is older.
+            // The compaction is also marked as finished, because etcd before 3.7 relies on that when the last change is
+            // older.
             meta.with(Schema.SCHEDULED_COMPACTION, Schema.revision(view.compactedRevision()))
                     .with(Schema.FINISHED_COMPACTION, Schema.revision(view.compactedRevision()));
         }

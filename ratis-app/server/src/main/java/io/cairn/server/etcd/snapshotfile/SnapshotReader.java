@@ -30,7 +30,7 @@ public final class SnapshotReader {
     /** Size of the hash that {@code snapshot save} appends; a plain copy of etcd's database has none. */
     private static final int SHA_BYTES = 32;
 
-    /** The database's size is a multiple of it. */
+    /** The database's size is a multiple of this unit. */
     private static final int UNIT_BYTES = 512;
 
     private static final int BUFFER_BYTES = 1 << 20;
@@ -64,7 +64,7 @@ public final class SnapshotReader {
     /**
      * Reads a file, which may be compressed, into a new store.
      *
-     * @param directory the store directory; must not exist, but its parent must, and takes temporary files
+     * @param directory the store directory; must not exist, but its parent must, and receives temporary files
      * @return the store's files
      * @throws IOException if the file is corrupt or not an etcd database
      */
@@ -103,7 +103,7 @@ public final class SnapshotReader {
     private static void checkHash(Path file) throws IOException {
         long left = Files.size(file) - SHA_BYTES;
         if (left < 0 || left % UNIT_BYTES != 0) {
-            // Throws a more precise error for a file that is truncated or not a database.
+            // Opening the file throws a more precise error for a file that is truncated or not a database.
             BoltFile.open(file).close();
             throw new IOException(file + " has no SHA-256 at its end, so it is cut short or a copy of etcd's"
                     + " member/snap/db, which may lack the last writes. Import the whole data directory, or a new"

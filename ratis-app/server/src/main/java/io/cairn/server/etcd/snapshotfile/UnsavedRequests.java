@@ -19,12 +19,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The requests in etcd's log after the index that its database has recorded. etcd 3.4 records the index only when keys or users
- * change, so there are such requests also after a clean stop. The database is complete if none of them changes a key, and its
- * leases are as they leave them. In doubt it counts as incomplete.
+ * The requests in etcd's write-ahead log after the index that its database has recorded. etcd 3.4 records the index
+ * only when keys or users change, so unsaved requests exist even after a clean stop. The database is complete if none
+ * of the requests changes a key, and its leases match the result of the requests. In case of doubt, the database counts
+ * as incomplete.
  */
 final class UnsavedRequests {
-    /** Fields of etcd's {@code InternalRaftRequest}, as are the following. */
+    /** This constant and the following constants are field numbers of etcd's {@code InternalRaftRequest}. */
     static final int V2 = 2;
 
     private static final int PUT = 4;
@@ -33,7 +34,10 @@ final class UnsavedRequests {
     private static final int LEASE_GRANT = 8;
     private static final int LEASE_REVOKE = 9;
 
-    /** The ID and header; a range, compaction, alarm or lease checkpoint; logins and reads of users; members and versions. */
+    /**
+     * The fields that an import can safely lose: the ID and header; a range, compaction, alarm or lease checkpoint;
+     * logins and reads of users; members and versions.
+     */
     private static final Set<Integer> LOSE_NOTHING =
             Set.of(1, 100, 3, 7, 10, 11, 1012, 1013, 1102, 1106, 1107, 1202, 1300, 1301, 1302);
 
@@ -45,7 +49,7 @@ final class UnsavedRequests {
     private final Set<Long> granted = new HashSet<>();
     private boolean undecidable;
 
-    /** Call in the order of the log. */
+    /** Adds the request of one entry. Call it in the order of the write-ahead log. */
     void add(ByteString entry) throws InvalidProtocolBufferException {
         UnknownFieldSet request = UnknownFieldSet.parseFrom(entry);
         if (!request.hasField(V2)) {
@@ -75,13 +79,13 @@ final class UnsavedRequests {
         }
     }
 
-    /** If a lease ended and its ID was used again, the database does not show which of the two it has. */
+    /** If a lease ended and its ID was used again, the database does not show which of the two leases it has. */
     private void grant(long id) {
         undecidable |= Boolean.FALSE.equals(leases.put(id, true));
         granted.add(id);
     }
 
-    /** Whether the database may lack the effect of one of them. */
+    /** Whether the database may lack the effect of one of the requests. */
     boolean mayBeMissingFrom(BoltFile database) throws IOException {
         Set<Long> saved = new HashSet<>();
         database.forEach(Schema.LEASE, (id, lease) -> saved.add(Schema.number(id)));

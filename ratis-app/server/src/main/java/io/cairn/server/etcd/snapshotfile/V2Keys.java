@@ -14,21 +14,27 @@ import java.util.Scanner;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Finds a key of etcd's v2 API. These are not in its database, but in its log and, as JSON, in its Raft snapshots. */
+/**
+ * Finds a key of etcd's v2 API. Such keys are not in etcd's database, but in its write-ahead log and, as JSON, in its
+ * Raft snapshots.
+ */
 final class V2Keys {
-    /** Members are below {@code /0}, and users below {@code /2}. */
+    /** The path prefix of v2 keys. Members are below {@code /0}, and users below {@code /2}. */
     private static final String ROOT = "/1";
 
     private static final Pattern IN_JSON = Pattern.compile("\"Path\":\"" + ROOT + "(/[^\"]*)\"");
 
-    /** The field of a v2 request with its key. That with its method has the number of {@link UnsavedRequests#V2}. */
+    /**
+     * The number of the field that holds a v2 request's key. The field that holds its method has the number
+     * {@link UnsavedRequests#V2}.
+     */
     private static final int PATH = 3;
 
     private static final Set<String> WRITES = Set.of("PUT", "POST");
 
     private V2Keys() {}
 
-    /** The key that a log entry writes. */
+    /** The v2 key that an entry of etcd's write-ahead log writes, if any. */
     static Optional<String> in(ByteString entry) throws InvalidProtocolBufferException {
         UnknownFieldSet request = UnknownFieldSet.parseFrom(entry);
         if (!WRITES.contains(text(request, UnsavedRequests.V2))) {

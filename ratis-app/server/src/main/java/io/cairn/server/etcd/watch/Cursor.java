@@ -6,7 +6,7 @@ import java.util.List;
 
 /** The position and state of one watch. Pump thread only. */
 final class Cursor {
-    /** The furthest behind first, so that none starves; then the oldest. */
+    /** Orders the cursor that is furthest behind first, so that no cursor starves; ties go to the oldest cursor. */
     static final Comparator<Cursor> FURTHEST_BEHIND =
             Comparator.<Cursor>comparingLong(Cursor::next).thenComparingLong(cursor -> cursor.number);
 
@@ -14,9 +14,11 @@ final class Cursor {
 
     /** Where a cursor gets its events from. */
     enum State {
-        /** From the broadcaster; it is caught up to its head. */
+        /** The cursor has caught up with the broadcaster's head, and gets its events from the broadcaster. */
         SYNCED,
-        /** From the window or the history, in turns. */
+        /**
+         * The cursor is behind, and takes turns with other cursors to get events from the event window or the history.
+         */
         UNSYNCED,
         /** Paused until its stream accepts events again. */
         STALLED,
@@ -63,7 +65,10 @@ final class Cursor {
         state = now;
     }
 
-    /** The lowest revision it still wants. While it is synced, its position is the broadcaster's head. */
+    /**
+     * The lowest revision that the cursor still needs. While the cursor is synced, its position is the broadcaster's
+     * head.
+     */
     long next() {
         return next;
     }
@@ -86,7 +91,7 @@ final class Cursor {
         }
     }
 
-    /** Whether it is in the current catch-up turn. */
+    /** Whether the cursor is in the current catch-up turn. */
     boolean inTurn() {
         return inTurn;
     }
@@ -95,7 +100,7 @@ final class Cursor {
         inTurn = now;
     }
 
-    /** Whether it was sent anything since the last call. */
+    /** Whether the watch was sent any events since the last call. */
     boolean pollNotified() {
         boolean was = notified;
         notified = false;

@@ -145,7 +145,7 @@ final class Cursors {
         unsynced.remove(cursor);
     }
 
-    /** Every cursor whose range contains the key; none may change its state meanwhile. */
+    /** Visits every cursor whose range contains the key; no cursor may change its state meanwhile. */
     void forEachContaining(Bytes key, Consumer<Cursor> found) {
         index.forEachContaining(key, found);
     }

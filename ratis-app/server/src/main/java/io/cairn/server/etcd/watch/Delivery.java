@@ -17,7 +17,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers events and responses to listeners. A listener that throws loses its stream; others are unaffected. */
+/**
+ * Delivers events and responses to listeners. A listener that throws loses its stream; other streams are unaffected.
+ */
 final class Delivery {
     private final Cursors cursors;
     private final PreviousValues previousValues = new PreviousValues();
@@ -56,8 +58,8 @@ final class Delivery {
      * Delivers a cursor's batch and clears it. Ends early, between two revisions, if the previous values are large.
      *
      * @param revision the revision for the response's header
-     * @param previousAfter events up to this revision have no previous value
-     * @return the first revision that was not delivered, if it ended early
+     * @param previousAfter the revision up to which events have no previous value
+     * @return the first revision that was not delivered, if the delivery ended early
      */
     OptionalLong batch(Cursor cursor, View view, long revision, long previousAfter) {
         List<SharedEvent> batch = cursor.batch();
@@ -78,8 +80,9 @@ final class Delivery {
     /**
      * Delivers a {@linkplain Events.Large large} revision straight from the history, in one pass for many cursors.
      *
-     * @param wants called once for each cursor that an event matches; must not change the cursor's state
-     * @return the cursors that wanted it and were left for another pass, for lack of memory
+     * @param wants whether a cursor needs the revision; called once for each cursor that an event matches, and must not
+     *     change the cursor's state
+     * @return the cursors that need the revision but were deferred to another pass for lack of memory
      */
     Set<Cursor> large(View view, long large, long revision, long previousAfter, Predicate<Cursor> wants) {
         try (Pass pass = new Pass(cursor -> new OpenResponse(cursor, view, revision, previousAfter), wants)) {
@@ -137,7 +140,10 @@ final class Delivery {
         }
     }
 
-    /** A failure of the listener is kept until {@link #send}, since cursors must not end while they are iterated. */
+    /**
+     * A response under construction. A failure of the listener is kept until {@link #send}, since cursors must not end
+     * while they are iterated.
+     */
     private final class OpenResponse implements AutoCloseable {
         private final Cursor cursor;
         private final View view;
@@ -160,7 +166,7 @@ final class Delivery {
             }
         }
 
-        /** What the listener cannot move to disk, roughly. */
+        /** The approximate number of bytes of this response that the listener cannot move to disk. */
         long heapBytes() {
             return Math.min(
                     WatchLimits.RESPONSE_BUFFER_BYTES, count * WatchLimits.EVENT_BYTES + eventBytes + previousBytes);

@@ -71,7 +71,7 @@ final class EventBroadcaster {
         return head < view.revision();
     }
 
-    /** The window cannot hold it, so it restarts after it. */
+    /** Delivers a large revision. The event window cannot hold the revision, so the window restarts after it. */
     private void deliverLarge(View view, long revision) {
         List<Cursor> notReady = new ArrayList<>();
         Set<Cursor> deferred = delivery.large(view, revision, revision, 0, cursor -> {

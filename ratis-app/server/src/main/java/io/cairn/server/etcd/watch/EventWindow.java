@@ -41,7 +41,7 @@ final class EventWindow {
         }
     }
 
-    /** Whether it has all events from this revision on, up to its end. */
+    /** Whether the window has all events from this revision on, up to its end. */
     boolean covers(long revision) {
         return revision >= from && revision < next;
     }

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a watch's events into one message, or into several if they are many and the client accepts fragments. */
+/**
+ * Encodes a watch's events into one message, or into several if the events are too large for one message and the client
+ * accepts fragments.
+ */
 final class EventsResponse implements WatchListener.Response {
     private static final byte[] FRAGMENT =
             WatchResponse.newBuilder().setFragment(true).build().toByteArray();
@@ -24,7 +27,7 @@ final class EventsResponse implements WatchListener.Response {
     private final long fragmentBytes;
     private final Consumer<Spool> sink;
 
-    /** They are sent together, since clients cannot tell the fragments of two watches apart. */
+    /** The fragments are sent together, since clients cannot tell the fragments of two watches apart. */
     private final List<Spool> fragments = new ArrayList<>(1);
 
     /**
@@ -47,7 +50,7 @@ final class EventsResponse implements WatchListener.Response {
             beginFragment();
         } else if (last().size() + FRAGMENT.length + encoded.length >= fragmentBytes) {
             last().write(FRAGMENT);
-            // Frees the buffer of a fragment that is in a file.
+            // Opening and closing a reader frees the buffer of a fragment that is in a file.
             last().open().close();
             beginFragment();
         }

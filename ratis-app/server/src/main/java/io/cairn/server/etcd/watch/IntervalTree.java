@@ -42,7 +42,7 @@ final class IntervalTree<V> {
     private final SplittableRandom random = new SplittableRandom();
     private @Nullable Node<V> root;
 
-    /** The range must not be there yet. */
+    /** Adds a range, which must not be in the tree yet. */
     void add(KeyRange range, V value) {
         root = add(root, new Node<>(range, value, random.nextInt()));
     }

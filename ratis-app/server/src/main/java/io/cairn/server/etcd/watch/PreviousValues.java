@@ -15,7 +15,7 @@ final class PreviousValues {
     private final List<SharedEvent> loaded = new ArrayList<>();
     private long bytes;
 
-    /** @param after events up to this revision have no previous value */
+    /** @param after the revision up to which events have no previous value */
     void load(SharedEvent shared, View view, long after) {
         if (!shared.lacksPrevious()) {
             return;

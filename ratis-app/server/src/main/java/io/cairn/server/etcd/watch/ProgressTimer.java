@@ -21,7 +21,7 @@ final class ProgressTimer {
         this.origin = clock.nanoTime();
     }
 
-    /** Counts from zero, so that times can be sorted. */
+    /** Nanoseconds since this timer was created. Counting from zero ensures that times can be sorted. */
     private long now() {
         return clock.nanoTime() - origin;
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * the responses, so a client that never reads costs one request.
  */
 final class WatchCall implements WatchListener, StreamObserver<WatchRequest> {
-    /** What an empty key stands for. */
+    /** The smallest possible key, which an empty key in a request stands for. */
     private static final Bytes FIRST_KEY = Bytes.unsafeWrap(new byte[1]);
 
     /** The watch id of responses that concern all watches of a stream, or none. */
@@ -152,7 +152,7 @@ final class WatchCall implements WatchListener, StreamObserver<WatchRequest> {
         call.onNext(response(id, revision).setCanceled(true).build());
     }
 
-    /** As in etcd, has no header revision and no cancel reason. */
+    /** As in etcd, this response has no header revision and no cancel reason. */
     @Override
     public void compacted(long id, long compactedRevision) {
         call.onNext(response(id, 0)

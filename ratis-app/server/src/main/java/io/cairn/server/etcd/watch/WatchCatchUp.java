@@ -11,9 +11,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Catches lagging cursors up to the broadcaster's head. Each turn serves one page to the cursor furthest behind and all near
- * it. Many watches resuming from the same revision thus share one pass over the history, and a long backlog delays the
- * others by at most a page.
+ * Catches lagging cursors up to the broadcaster's head. Each turn serves one page to the cursor furthest behind and to
+ * other cursors that the page covers. Many watches resuming from the same revision thus share one pass over the
+ * history, and a long backlog delays other watches by at most a page.
  */
 final class WatchCatchUp {
     private final Cursors cursors;
@@ -29,7 +29,7 @@ final class WatchCatchUp {
         this.broadcaster = broadcaster;
     }
 
-    /** One turn; returns whether another could do more. */
+    /** Runs one catch-up turn; returns whether another turn could make further progress. */
     boolean turn(View view) {
         Cursor first = nextReady();
         if (first == null) {

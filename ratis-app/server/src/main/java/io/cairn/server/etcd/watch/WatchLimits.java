@@ -2,7 +2,7 @@ package io.cairn.server.etcd.watch;
 
 import io.cairn.store.model.Events;
 
-/** Limits on how long one watch can delay the others. Those on their memory are in the memory plan. */
+/** Limits on how long one watch can delay the others. The limits on the memory of watches are in the memory plan. */
 final class WatchLimits {
     /** Same as etcd's batch size. */
     static final int PAGE_REVISIONS = 1000;
@@ -15,13 +15,13 @@ final class WatchLimits {
     /** New events are sent once this much is collected for all watches together; far below what clients accept. */
     static final long COLLECTED_BYTES_GOAL = 256 << 10;
 
-    /** The heap of the responses that one pass over a large revision may have open. */
+    /** The maximum heap size of the responses that one pass over a large revision may have open. */
     static final long PASS_BYTES = 2 << 20;
 
-    /** What a response keeps on the heap even if the rest is on disk. */
+    /** The bytes that a response keeps on the heap even if the rest is on disk. */
     static final long RESPONSE_BUFFER_BYTES = 32 << 10;
 
-    /** The objects around an event's key and value. */
+    /** The approximate heap size of the objects around an event's key and value. */
     static final int EVENT_BYTES = 256;
 
     /** Maximum cursors per catch-up turn, as in etcd; serving all lagging cursors at once would delay new events. */

@@ -5,7 +5,10 @@ package io.cairn.server.etcd.watch;
  * listener must buffer or send what it is given immediately.
  */
 public interface WatchListener {
-    /** Whether it accepts events now. After returning false, it must call {@link WatchStream#ready} once it does. */
+    /**
+     * Whether the listener accepts events now. After returning false, it must call {@link WatchStream#ready} once it
+     * accepts events again.
+     */
     boolean ready();
 
     /** The watch was created; precedes all other calls for that id. */
@@ -15,13 +18,14 @@ public interface WatchListener {
     void rejected(Rejection why, long revision);
 
     /**
-     * Begins a response with a watch's matching events from one or more whole revisions. Several may be open at once.
+     * Begins a response with a watch's matching events from one or more whole revisions. Several responses may be open
+     * at once.
      *
-     * @param revision the store's revision when they were collected
+     * @param revision the revision for the response's header
      */
     Response events(long id, long revision, WatchSpec spec);
 
-    /** Takes at least one event, and is closed whether or not it was sent. */
+    /** A response under construction. It receives at least one event, and is closed whether or not it was sent. */
     interface Response extends AutoCloseable {
         /** The event must not be retained after the call. */
         void add(SharedEvent event);

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread that serves all watches of a peer. It never waits for a client: one that does not read falls behind, and
- * is served again, from the window or the history, when its stream is writable.
+ * The thread that serves all watches of a peer. It never waits for a client: a client that does not read falls behind,
+ * and is served again, from the event window or the history, when its stream is writable.
  */
 public final class WatchPump implements PublishListener, AutoCloseable {
     private static final long CLOSE_TIMEOUT_MILLIS = TimeUnit.SECONDS.toMillis(5);
@@ -29,7 +29,10 @@ public final class WatchPump implements PublishListener, AutoCloseable {
 
     private final WatchDispatcher dispatcher;
     private final FailStop failStop;
-    /** A few for each stream at most: its caller sends the next request when the last is done. */
+    /**
+     * Holds at most a few requests for each stream, because a stream's caller sends the next request only when the
+     * previous request is done.
+     */
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
 
     private final AtomicLong streams = new AtomicLong();
@@ -38,7 +41,7 @@ public final class WatchPump implements PublishListener, AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param views newest published states, to be closed by the pump
+     * @param views a supplier of views of the newest published state; the pump closes them
      * @param progressEvery the interval of progress notifications for idle watches that request them
      */
     public WatchPump(Supplier<View> views, Duration progressEvery, MemoryPlan memory, FailStop failStop) {

@@ -55,7 +55,7 @@ public final class WatchStream {
         pump.submit(this, dispatcher -> dispatcher.requestProgress(this), done);
     }
 
-    /** The listener is ready again. */
+    /** Signals that the listener accepts events again. */
     public void ready(Runnable done) {
         if (readySignalled.compareAndSet(false, true)) {
             pump.submit(

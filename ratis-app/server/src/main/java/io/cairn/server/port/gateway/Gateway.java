@@ -40,13 +40,19 @@ public final class Gateway implements HttpHandler, AutoCloseable {
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(TASKS_MAX),
             DaemonThreads.named("cairn-gateway"));
-    /** One at a time, since the parser's objects can take a hundred times the size of a body for a moment. */
+    /**
+     * Parses large requests one at a time, since the parser's objects can briefly take a hundred times the size of the
+     * body.
+     */
     private final FairPool largeRequests = new FairPool("cairn-gateway-parse", 1, TASKS_MAX);
 
     private final FairPool largeResponses = new FairPool("cairn-gateway-print", 1, TASKS_MAX);
     private final ManagedChannel services;
 
-    /** @param services makes the channel to this peer's own services, whose callbacks run on the given threads */
+    /**
+     * @param services a function that creates the channel to this peer's own services, whose callbacks run on the given
+     *     threads
+     */
     public Gateway(Function<Executor, ManagedChannel> services) {
         this.services = services.apply(threads);
     }
@@ -69,7 +75,7 @@ public final class Gateway implements HttpHandler, AutoCloseable {
             reject(exchange, 429, Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests"));
             return;
         }
-        // The charge for the body ends with the connection, so the queue must not keep it any longer.
+        // The charge for the body ends with the connection, so the queue must not retain the body after that.
         AtomicReference<@Nullable GatewayCall> queued = new AtomicReference<>(call);
         exchange.whenDisconnected(() -> {
             call.cancel("the client disconnected");

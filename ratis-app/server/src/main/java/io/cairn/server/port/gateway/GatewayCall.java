@@ -66,8 +66,8 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     private boolean begun;
 
     /**
-     * @param large prints large responses
-     * @param ended called exactly once, when the call has finished
+     * @param large the executor that prints large responses
+     * @param ended a callback that is called exactly once, when the call has finished
      */
     GatewayCall(Exchange exchange, Route route, Executor large, Consumer<GatewayCall> ended) {
         this.large = large;
@@ -213,7 +213,7 @@ final class GatewayCall extends ClientCall.Listener<Response> {
                 : Status.fromThrowable(cause);
     }
 
-    /** Nothing is sent unless all of it could be printed. */
+    /** Nothing is sent unless the whole text could be printed. */
     private void write(Status status, Printer printer) throws IOException {
         try (Spool spool = exchange.spool()) {
             Writer out = new BufferedWriter(
@@ -229,7 +229,7 @@ final class GatewayCall extends ClientCall.Listener<Response> {
         }
     }
 
-    /** Gives up a long response whose client has left. */
+    /** Wraps the spool so that printing a long response is aborted once its client has disconnected. */
     private OutputStream untilCancelled(Spool spool) {
         return new FilterOutputStream(spool) {
             @Override

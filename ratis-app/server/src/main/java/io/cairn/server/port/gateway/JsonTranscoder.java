@@ -12,9 +12,9 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints an encoded message exactly as {@link ProtoJson} would, without holding it on the heap. Only the path to the
- * current field is followed by hand; whatever is small is parsed and left to the printer. The elements of a repeated
- * field must be adjacent, as every encoder writes them.
+ * Prints an encoded message exactly as {@link ProtoJson} would, without holding it on the heap. This class walks only
+ * the enclosing messages of the current field itself; small parts are parsed and passed to protobuf's printer. The
+ * elements of a repeated field must be adjacent, as every encoder writes them.
  */
 final class JsonTranscoder {
     private static final int SMALL_BYTES = 16 << 10;

@@ -66,8 +66,9 @@ final class ProtoJson {
     }
 
     /**
-     * Like etcd, skips unknown fields; the lenient parser alone would also skip unknown names of enum constants. Cairn's
-     * own requests have no such tradition, and a misspelled condition must not be dropped.
+     * Like etcd, skips unknown fields; the lenient parser alone would also skip unknown names of enum constants.
+     * Cairn's own requests are parsed strictly: they need no such compatibility, and a misspelled condition must not be
+     * dropped.
      */
     private static Message parse(String json, Message prototype) throws InvalidProtocolBufferException {
         Message.Builder strict = prototype.newBuilderForType();

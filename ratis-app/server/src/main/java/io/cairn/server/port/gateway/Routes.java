@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** etcd's paths, and Cairn's own. RangeStream has none in etcd either. */
+/** Maps etcd's HTTP paths, and Cairn's own, to gRPC methods. As in etcd, RangeStream has no path. */
 final class Routes {
     private static final String OLD_PREFIX = "/v3beta/";
     private static final String PREFIX = "/v3/";
@@ -104,7 +104,7 @@ final class Routes {
         add("auth/enable", AuthGrpc.getAuthEnableMethod());
         add("auth/disable", AuthGrpc.getAuthDisableMethod());
         add("auth/status", AuthGrpc.getAuthStatusMethod());
-        // Logins that wait their turn must not take the places of reads and writes.
+        // Logins that wait their turn must not use up the call limit of reads and writes.
         routes.put(
                 PREFIX + "auth/authenticate",
                 Route.to(AuthGrpc.getAuthenticateMethod()).waiting());

@@ -5,7 +5,10 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 
-/** Limits the number of a request's headers. Netty limits only their bytes, and six of those can cost 140 of heap. */
+/**
+ * Limits the number of a request's headers. Netty limits only their bytes, and a header of six bytes can take 140 bytes
+ * of heap.
+ */
 final class BoundedHeaders implements HttpHeadersFactory {
     /** As in Apache httpd and Tomcat. */
     private static final int HEADERS_MAX = 100;

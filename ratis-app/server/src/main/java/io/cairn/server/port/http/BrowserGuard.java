@@ -24,7 +24,10 @@ public final class BrowserGuard {
     private final Set<String> whitelist;
     private final Set<String> ownHosts;
 
-    /** No client has a reason to call such a peer by a foreign name, whether it is a browser or not. */
+    /**
+     * Whether the peer listens only on loopback addresses. If so, no client, browser or not, has a reason to use a
+     * foreign host name.
+     */
     private final boolean loopbackOnly;
 
     public BrowserGuard(HttpOptions http, ClientAddresses clients) {
@@ -82,7 +85,7 @@ public final class BrowserGuard {
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
 
-    /** @param origin empty if the response is not meant for another origin */
+    /** @param origin the origin to allow; empty if the response is not meant for another origin */
     private void setCorsHeaders(Exchange exchange, String origin) {
         String allowed = origins.contains(ANY) ? ANY : origin;
         if (!allowed.isEmpty()) {

@@ -34,7 +34,10 @@ public final class Exchange {
     private ChannelFuture written;
     private Runnable disconnected = () -> {};
 
-    /** @param ended called on the event loop when the client has consumed the whole response, or never will */
+    /**
+     * @param ended a callback that runs on the event loop when the client has consumed the whole response, or never
+     *     will
+     */
     Exchange(ChannelHandlerContext connection, Request request, Spools spools, Runnable ended) {
         this.spools = spools;
         this.connection = connection;
@@ -137,7 +140,7 @@ public final class Exchange {
      * A complete request.
      *
      * @param parameters the query parameters; a missing value is the empty string
-     * @param body empty if it was too large
+     * @param body the request body; empty if it was too large
      * @param tooLarge whether the body exceeded the limit of its port
      */
     public record Request(

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /**
  * Named checks as etcd's /livez and /readyz show them.
  *
- * @param checks by name, in the order to show; each gives the reason why it failed, or an empty string
+ * @param checks the checks by name, in display order; each returns the reason why it failed, or an empty string
  */
 record HealthChecks(Map<String, Supplier<String>> checks) implements Page.Source {
     private static final int OK = 200;

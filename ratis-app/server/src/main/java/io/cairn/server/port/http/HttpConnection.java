@@ -44,10 +44,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
      */
     static final long REQUEST_SECONDS = 120;
 
-    /** A request's objects, and those of the call that the JSON API makes for it. */
+    /** The heap size of a request's objects, and of the call that the JSON API makes for it. */
     private static final long CALL_BYTES = 8 << 10;
 
-    /** The decoder's line buffer, which doubles as it grows, and the strings. */
+    /**
+     * The copies of a request's head on the heap: the decoder's line buffer, which doubles as it grows, and the parsed
+     * strings.
+     */
     private static final int HEAD_COPIES = 3;
 
     private static final int SLICE_BYTES = 2 << 10;
@@ -75,7 +78,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private boolean used;
     private @Nullable Future<?> idleCheck;
 
-    /** Bytes read since the last request ended, except for a body that has had its turn. */
+    /** Bytes read since the last request ended, except for a body that the request budget has admitted. */
     private long headBytes;
 
     /** The decoder keeps buffers for the longest head that it has seen. */
@@ -93,7 +96,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             @Override
             public void channelRead(ChannelHandlerContext ctx, Object read) {
                 ByteBuf bytes = (ByteBuf) read;
-                // In copied slices, so that the decoder keeps little, and where a request ends is known closely enough.
+                // Pass on small copied slices, so that the decoder retains little memory and the end of a request is
+                // known precisely enough.
                 while (bytes.isReadable() && !stopping) {
                     int length = Math.min(bytes.readableBytes(), SLICE_BYTES);
                     headBytes += length;

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A peer's HTTP endpoints: /livez, /readyz, /health, /status, /version, /metrics, and the web UI at / with its data at
  * /cluster. Listens on the metrics port from the start, and serves connections that the client port hands over. Only
- * those get the API below /v3/: the metrics port is often open to more callers.
+ * client port connections get the API below /v3/: the metrics port is often open to more callers.
  */
 public final class HttpEndpoints {
     /** Enough for a few blocked probes and a scraper; these endpoints are not meant for heavy load. */
@@ -90,16 +90,17 @@ public final class HttpEndpoints {
     /**
      * May be called for several addresses.
      *
-     * @throws IOException when it cannot be bound
+     * @throws IOException if the address cannot be bound
      */
     public void listen(InetSocketAddress address) throws IOException {
         server.listen(address);
     }
 
     /**
-     * Returns what serves a connection of the client port. Call that on the connection's event loop, before the first request is read.
+     * Returns the callback that serves a connection of the client port. Call it on the connection's event loop, before
+     * the first request is read.
      *
-     * @param api serves /v3/ and /v3beta/; null if the JSON API is disabled
+     * @param api the handler for /v3/ and /v3beta/; null if the JSON API is disabled
      */
     public Consumer<ChannelPipeline> forClientPort(@Nullable HttpHandler api, BrowserGuard guard, int bodyBytesMax) {
         HttpHandler handler = exchange ->
@@ -137,7 +138,7 @@ public final class HttpEndpoints {
         }
     }
 
-    /** Most informative first, starting with Cairn's own readiness reason. */
+    /** The readiness checks, most informative first, starting with Cairn's own readiness reason. */
     private static Map<String, Supplier<String>> ready(PeerInfo peer, Health health) {
         Map<String, Supplier<String>> checks = new LinkedHashMap<>();
         checks.put("peer", () -> peer.status().getReason());

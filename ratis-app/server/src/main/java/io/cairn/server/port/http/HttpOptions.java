@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Where HTTP is served, and who may use it on the client port. In both sets, {@code *} allows all.
+ * Where HTTP is served, and who may use it on the client port. In {@code origins} and {@code hosts}, {@code *} allows
+ * all.
  *
  * @param listen where metrics and health are served, if anywhere
  * @param explicit whether those addresses were set explicitly; if not, another port may be used

@@ -47,10 +47,10 @@ final class HttpServer {
     private final ServerBootstrap bootstrap;
 
     /**
-     * @param handler handles requests on this port
+     * @param handler the handler for requests on this port
      * @param budgets the budgets of this port
      * @param bodyBytesMax the longest request body on this port
-     * */
+     */
     HttpServer(HttpHandler handler, PortBudgets budgets, int bodyBytesMax) {
         bootstrap = new ServerBootstrap()
                 .group(loop)

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The body of one request, from its first byte until the response is sent. Beyond a small size, the connection is not
- * read until the body has had its turn at the request budget. Event loop only.
+ * read until the request budget has admitted the body. Event loop only.
  */
 final class RequestBody {
     /** Up to this size a body never waits; it is charged with its call. */

@@ -27,7 +27,7 @@ final class SharedPage implements HttpHandler {
     private @Nullable CompletableFuture<String> latest;
     private long requestedNanos;
 
-    /** @param source never blocks */
+    /** @param source the supplier of the JSON; must not block */
     SharedPage(Supplier<CompletableFuture<String>> source) {
         this(source, System::nanoTime);
     }

@@ -8,8 +8,9 @@ import io.netty.channel.ChannelPromise;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Charges what waits for the socket, and closes the connection of a client that stops reading its response. Netty's handler times each write from when it is
- * queued, which would fail a long response to a slow client; this one only requires progress.
+ * Charges the bytes that wait to be written to the socket, and closes the connection of a client that stops reading its
+ * response. Netty's handler times each write from when it is queued, which would fail a long response to a slow client;
+ * this one only requires progress.
  */
 final class WriteTimeout extends ChannelOutboundHandlerAdapter {
     /** Responses are written in pieces of at most this size, and a client must read one every {@link #SECONDS}. */

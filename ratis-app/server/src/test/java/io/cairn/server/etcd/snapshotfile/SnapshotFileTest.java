@@ -236,7 +236,7 @@ class SnapshotFileTest {
     }
 
     @Test
-    void shouldDetectTruncationAndTrailingBytes() throws Exception {
+    void shouldDetectTruncation() throws Exception {
         fill();
         Path file = save();
         byte[] good = Files.readAllBytes(file);
@@ -244,6 +244,13 @@ class SnapshotFileTest {
             Files.write(file, Arrays.copyOf(good, length));
             assertThrows(IOException.class, () -> read(file, "restored"), "cut to " + length);
         }
+    }
+
+    @Test
+    void shouldDetectTrailingBytes() throws Exception {
+        fill();
+        Path file = save();
+        byte[] good = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(good, good.length + 1));
         assertThrows(IOException.class, () -> read(file, "restored"));
     }

@@ -108,10 +108,14 @@ class ProtoJsonTest {
     }
 
     @Test
-    void shouldKnowAllPathsAndTheirOldName() {
+    void shouldKnowAllPaths() {
         assertEquals(59, routes.all().size());
-        assertEquals(route("/v3/kv/range"), route("/v3beta/kv/range"));
         routes.all().forEach((path, route) -> assertNotNull(route.request(), path));
+    }
+
+    @Test
+    void shouldKnowTheOldNameOfAPath() {
+        assertEquals(route("/v3/kv/range"), route("/v3beta/kv/range"));
     }
 
     private static void assertMalformed(String body, Executable parse) {

@@ -119,11 +119,15 @@ class WatchCheckerTest {
     }
 
     @Test
-    void shouldFindDuplicateAndReorderedEvents() {
+    void shouldFindDuplicateEvents() {
         assertFound("unique", responses -> {
             responses.add(2, responses.get(1));
             return responses;
         });
+    }
+
+    @Test
+    void shouldFindReorderedEvents() {
         assertFound("ordered", replace(0, r -> {
             Event first = r.getEvents(0);
             return r.removeEvents(0).addEvents(first);

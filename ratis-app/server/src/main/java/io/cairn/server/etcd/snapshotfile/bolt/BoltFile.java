@@ -60,7 +60,10 @@ public final class BoltFile implements AutoCloseable {
         }
     }
 
-    /** Whether a stream begins with the magic number of a database. It must support {@code mark}, and stays where it is. */
+    /**
+     * Whether a stream begins with the magic number of a database. The stream must support {@code mark}, and its
+     * position does not change.
+     */
     public static boolean hasMagic(InputStream in) throws IOException {
         int bytes = PageFormat.HEADER_BYTES + Integer.BYTES;
         in.mark(bytes);

@@ -16,7 +16,7 @@ final class Node {
 
     /**
      * @param value the value of a leaf; empty in a branch
-     * @param child page in a branch; the element's flags in a leaf
+     * @param child the child's page number in a branch; the element's flags in a leaf
      */
     record Element(byte[] key, byte[] value, long child) {
         private static final byte[] NOTHING = new byte[0];

@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class Tree {
     private final Pages pages;
-    /** Leaves first. */
+    /** The unfinished page of each level, starting with the leaf level. */
     private final List<Node> levels = new ArrayList<>(List.of(new Node(true)));
 
     /** Receives finished pages. */
