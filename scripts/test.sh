@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Runs the tests: test.sh [--quick | --all | PART...]
-# Without an argument, what CI runs for each push: static checks, build, unit and integration tests, the README's tour, and a
-# run of chaos. Needs root.
+# Without an argument, what CI runs for each push: static checks, build, unit and integration tests, and the README's tour.
+# Needs root.
 #   --quick   the unit tests and one cluster of three peers: needs only a JDK and Maven, and runs beside a local cluster
 #   --all     the tests for a push, then each part of the long tier
 # The parts of the long tier, which need root:
-#   peers         the slow tests with peer processes: crashes, damaged disks, partitions, membership
+#   peers         the slow tests with peer processes: partitions, membership, clocks, leases, TLS
+#   storage       those of them that are tagged storage: crashes, full and damaged disks, snapshots, restores
 #   libraries     the slow tests of the other modules, among them 100,000 seeds of the simulation
 #   conformance   the comparisons with etcd, and its clients against both
 #   scripts       the scripts, TLS, a full disk, Maven projects that use Cairn, the docs' sessions, the page in Chromium
@@ -29,7 +30,7 @@ source "$CAIRN_HOME/scripts/dev/test/maven.sh"
 
 readonly USAGE="usage: test.sh [--quick | --all | PART...]; --help lists the parts"
 readonly DEV=$CAIRN_HOME/scripts/dev
-readonly PARTS=(peers libraries conformance scripts recovery migration packages kubernetes races scenarios chaos disasters coverage)
+readonly PARTS=(peers storage libraries conformance scripts recovery migration packages kubernetes races scenarios chaos disasters coverage)
 # A part must end within 25 minutes, and the last scenario or run of chaos begins before these have passed.
 readonly CAMPAIGN_MINUTES=20
 
@@ -67,9 +68,9 @@ chaos() { "$DEV/chaos.sh" --rate 30 "$@"; }
 
 quick() {
   say "building and testing with JDK $JAVA_MAJOR (the first run downloads dependencies) ..."
-  # The fuzzers, and the tests of the test tools, are left to CI.
-  maven_tests -T2 test -DexcludedGroups=slow -Denforcer.skip \
-    -Dsurefire.excludes='**/*$*,**/Fuzzed*,**/chaos/**,**/GuardRemovalTest*' \
+  # The thorough tests, most seeds of the simulation and the tests of the test tools are left to CI.
+  maven_tests -T4 test -DexcludedGroups=slow,thorough -Denforcer.skip -Dcairn.simulation.seeds=100 \
+    -Dsurefire.excludes='**/*$*,**/chaos/**' \
     --projects '!ratis-app/spring,!ratis-app/testing/explorer,!ratis-app/testing/conformance'
 }
 
@@ -81,16 +82,15 @@ push() {
   slowest_classes
   section "the rest of the static checks, which ran beside the build"
   await_beside
-  section "the README's tour and chaos"
-  start_beside script_tests readme
-  chaos --runs 1
-  await_beside
+  section "the README's tour"
+  script_tests readme
 }
 
-# slow_tests MODULES: in the syntax of mvn --projects.
-slow_tests() { maven_tests verify -Dgroups=slow -DskipPackages --projects "$1"; }
+# slow_tests MODULES [TAGS]: in the syntax of mvn --projects, and of JUnit's tag expressions.
+slow_tests() { maven_tests verify -Dgroups="slow${2:+ & $2}" -DskipPackages --projects "$1"; }
 
-part_peers() { slow_tests ratis-app/testing/system; }
+part_peers() { slow_tests ratis-app/testing/system '!storage'; }
+part_storage() { slow_tests ratis-app/testing/system storage; }
 part_libraries() { slow_tests '!ratis-app/testing/system,!ratis-app/testing/conformance'; }
 # Not only the slow ones: without an etcd, the others ran against Cairn alone.
 part_conformance() { maven_tests verify -DskipPackages --projects ratis-app/testing/conformance; }

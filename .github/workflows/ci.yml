@@ -18,3 +18,5 @@ jobs:
           persist-credentials: false
       # As root, for network namespaces and loop devices. PATH keeps the runner's Go and Maven.
       - run: sudo env PATH="$PATH" .ci/run
+      # The comparisons with a real etcd, which has to be compiled first.
+      - run: sudo env PATH="$PATH" .ci/run conformance

@@ -1,7 +1,7 @@
 # Alert rules for Prometheus. The peers of a cluster share the label job, and on Kubernetes also namespace.
 # "and cairn_ready" keeps a rule with etcd's metric names away from an etcd that the same Prometheus scrapes.
 # Each peer judges its own health, as `cairn doctor` and the page show it, and exports the result as cairn_finding. What is overdue
-# counts only if all ready peers find so: a peer that is not ready may know neither the schedule nor the latest backup or check.
+# counts only if all peers find so, because one that lags may not know of the latest backup or check. A peer that abstains exports NaN.
 groups:
   - name: cairn
     rules:
@@ -79,7 +79,7 @@ groups:
           runbook: docs/operations.md#cairnquotaalmostused
 
       - alert: CairnBackupOverdue
-        expr: min by (namespace, job) (cairn_finding{rule="backup_overdue"} and ignoring (rule) cairn_ready == 1) == 1
+        expr: min by (namespace, job) (cairn_finding{rule="backup_overdue"}) == 1
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -87,7 +87,7 @@ groups:
           runbook: docs/operations.md#cairnbackupoverdue
 
       - alert: CairnArchiveBehind
-        expr: min by (namespace, job) (cairn_finding{rule="archive_behind"} and ignoring (rule) cairn_ready == 1) == 1
+        expr: min by (namespace, job) (cairn_finding{rule="archive_behind"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -111,7 +111,7 @@ groups:
           runbook: docs/operations.md#cairnstoredamaged
 
       - alert: CairnCheckOverdue
-        expr: min by (namespace, job) (cairn_finding{rule="check_overdue"} and ignoring (rule) cairn_ready == 1) == 1
+        expr: min by (namespace, job) (cairn_finding{rule="check_overdue"}) == 1
         for: 3h
         labels: {severity: warning}
         annotations:

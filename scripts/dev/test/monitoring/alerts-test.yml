@@ -126,11 +126,7 @@ tests:
       - {series: 'cairn_finding{rule="backup_overdue",job="bad",instance="a"}', values: 1+0x200}
       - {series: 'cairn_finding{rule="backup_overdue",job="good",instance="a"}', values: 0+0x200}
       - {series: 'cairn_finding{rule="backup_overdue",job="good",instance="lagging"}', values: 1+0x200}
-      - {series: 'cairn_finding{rule="backup_overdue",job="bad",instance="stuck"}', values: 0+0x200}
-      - {series: 'cairn_ready{job="bad",instance="stuck"}', values: 0+0x200}
-      - {series: 'cairn_ready{job="bad",instance="a"}', values: 1+0x200}
-      - {series: 'cairn_ready{job="good",instance="a"}', values: 1+0x200}
-      - {series: 'cairn_ready{job="good",instance="lagging"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="backup_overdue",job="bad",instance="stuck"}', values: NaN+0x200}
     alert_rule_test:
       - {alertname: CairnBackupOverdue, eval_time: 9m, exp_alerts: []}
       - alertname: CairnBackupOverdue
@@ -146,11 +142,7 @@ tests:
       - {series: 'cairn_finding{rule="archive_behind",job="bad",instance="a"}', values: 1+0x200}
       - {series: 'cairn_finding{rule="archive_behind",job="good",instance="a"}', values: 0+0x200}
       - {series: 'cairn_finding{rule="archive_behind",job="good",instance="lagging"}', values: 1+0x200}
-      - {series: 'cairn_finding{rule="archive_behind",job="bad",instance="stuck"}', values: 0+0x200}
-      - {series: 'cairn_ready{job="bad",instance="stuck"}', values: 0+0x200}
-      - {series: 'cairn_ready{job="bad",instance="a"}', values: 1+0x200}
-      - {series: 'cairn_ready{job="good",instance="a"}', values: 1+0x200}
-      - {series: 'cairn_ready{job="good",instance="lagging"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="archive_behind",job="bad",instance="stuck"}', values: NaN+0x200}
     alert_rule_test:
       - {alertname: CairnArchiveBehind, eval_time: 4m, exp_alerts: []}
       - alertname: CairnArchiveBehind
@@ -166,11 +158,7 @@ tests:
       - {series: 'cairn_finding{rule="check_overdue",job="bad",instance="a"}', values: 1+0x200}
       - {series: 'cairn_finding{rule="check_overdue",job="good",instance="a"}', values: 0+0x200}
       - {series: 'cairn_finding{rule="check_overdue",job="good",instance="lagging"}', values: 1+0x200}
-      - {series: 'cairn_finding{rule="check_overdue",job="bad",instance="stuck"}', values: 0+0x200}
-      - {series: 'cairn_ready{job="bad",instance="stuck"}', values: 0+0x200}
-      - {series: 'cairn_ready{job="bad",instance="a"}', values: 1+0x200}
-      - {series: 'cairn_ready{job="good",instance="a"}', values: 1+0x200}
-      - {series: 'cairn_ready{job="good",instance="lagging"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="check_overdue",job="bad",instance="stuck"}', values: NaN+0x200}
     alert_rule_test:
       - {alertname: CairnCheckOverdue, eval_time: 179m, exp_alerts: []}
       - alertname: CairnCheckOverdue

@@ -54,7 +54,7 @@ async function showsWhatNeedsAttention(chrome) {
     const archive = { rule: "archive_behind", problem: "the archive is 2m behind", overdue_age_ms: "120000" };
     one.overview.status.findings = [{ rule: "disk_low", problem: "has 1 GB left on its disk (level: low)" }, backup(20), archive];
     two.overview.status.findings = [backup(9), archive];
-    three.overview.status.findings = [backup(20)];
+    three.overview.status.abstentions = ["backup_overdue"];
     two.overview.status.transfers = [{ sending: false, peer_id: three.id, peer_name: "n3", bytes: "37000000", total_bytes: "100000000", bytes_per_second: "7000000", eta_ms: "9000" }];
     three.overview.status.transfers = [{ ...two.overview.status.transfers[0], sending: true, peer_id: two.id, peer_name: "n2", bytes: "36000000" }];
     await route.fulfill({ response, json });

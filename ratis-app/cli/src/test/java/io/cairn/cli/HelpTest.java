@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -17,6 +18,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
+@Tag("thorough")
 class HelpTest {
     private static final CommandSpec ROOT = new CommandLine(new Cairn(Console.ofProcess())).getCommandSpec();
     private static final Pattern OPTION_LINE = Pattern.compile("(?m)^  (?:-\\w, |    )--(?:\\[no-])?([a-z-]+)");

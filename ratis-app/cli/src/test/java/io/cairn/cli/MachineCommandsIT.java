@@ -76,6 +76,11 @@ class MachineCommandsIT {
     }
 
     @Test
+    void shouldPrintTheResultAsAJsonObject() {
+        assertEquals("{\"result\":\"YWRk\"}\n", run("-w json submit add").out());
+    }
+
+    @Test
     void shouldTellARejectionFromOtherFailures() {
         failures.add(Status.FAILED_PRECONDITION.withDescription("cairn: rejected: ana has only 6"));
         failures.add(Status.INTERNAL.withDescription("who knows"));

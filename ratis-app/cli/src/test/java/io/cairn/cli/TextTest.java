@@ -63,6 +63,17 @@ class TextTest {
         assertEquals(4, GoQuoted.read("(\"a\") > 1", 1).end());
     }
 
+    @Test
+    void shouldReadHexadecimalEscapesAsBytes() {
+        assertEquals("\u00e9", read("\"\\xc3\\xa9\""));
+    }
+
+    @Test
+    void shouldRejectEscapesThatAreNotTextInsteadOfChangingThem() {
+        assertThrows(IllegalArgumentException.class, () -> read("\"\\xff\""));
+        assertThrows(IllegalArgumentException.class, () -> read("\"\\ud83d\""));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "a", "\"a", "\"\\q\"", "\"\\x4\"", "\"\\xzz\""})
     void shouldRejectWhatIsNotQuoted(String text) {

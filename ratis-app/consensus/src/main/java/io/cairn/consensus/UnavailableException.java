@@ -20,10 +20,7 @@ public final class UnavailableException extends RuntimeException {
         NO_SPACE,
         /** The encoded command is over the limit; nothing was done. */
         TOO_LARGE,
-        /**
-         * The write was applied, but this peer missed its outcome because a snapshot install skipped the entry. Also
-         * reported for a membership change whose call to the leader failed; that change may or may not have been made.
-         */
+        /** The write was applied, but this peer missed its outcome because a snapshot install skipped the entry. */
         OUTCOME_LOST,
         /** The peer is still catching up; nothing was done. */
         NOT_READY,

@@ -19,9 +19,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class CairnClusterIT {
     private static String value(CairnClient client, String key) {
         return client.kv().get(key).map(KeyValue::value).orElseThrow().text();

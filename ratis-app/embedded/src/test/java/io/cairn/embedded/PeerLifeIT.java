@@ -21,10 +21,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A peer from its start to after its end, as the program around it sees it. */
+@Tag("slow")
 class PeerLifeIT {
     private static final Bytes ONE = Bytes.utf8("1");
 

@@ -46,7 +46,10 @@ class PemTest {
     /** The format that kubeadm writes. */
     @Test
     void shouldReadKeysInPkcs1() throws Exception {
-        KeyPair pair = KeyPairGenerator.getInstance("RSA").generateKeyPair();
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+        // A key of the default size takes seconds to generate.
+        generator.initialize(1024);
+        KeyPair pair = generator.generateKeyPair();
         StringWriter text = new StringWriter();
         try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
             writer.writeObject(pair.getPrivate());

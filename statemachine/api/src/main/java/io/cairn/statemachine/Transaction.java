@@ -41,6 +41,8 @@ public interface Transaction extends MutableKeys {
      * Schedules one call of {@link StateMachine#onTimer}, in the first later Raft log entry whose time is not before
      * {@code at}. Replaces any timer with the same id. Timers are replicated, and are delayed while the cluster is down
      * or has an alarm.
+     *
+     * @throws IllegalArgumentException if the id has more than 1,024 bytes
      */
     void schedule(Bytes id, Instant at);
 

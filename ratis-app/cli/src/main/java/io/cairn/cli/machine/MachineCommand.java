@@ -3,6 +3,7 @@ package io.cairn.cli.machine;
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
+import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Machine;
 import io.cairn.common.Bytes;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Parameters;
 
 /** A command that sends one message to the state machine and prints its result. */
@@ -37,7 +37,7 @@ abstract class MachineCommand extends ClientCommand {
                 words.isEmpty() ? Bytes.unsafeWrap(console().in().readAllBytes()) : Bytes.utf8(String.join(" ", words));
         Bytes result = send(client.machine(), message);
         output(
-                () -> Map.of("result", Base64.getEncoder().encodeToString(result.unsafeArray())),
+                () -> new Json().put("result", Base64.getEncoder().encodeToString(result.unsafeArray())),
                 () -> text().value(result));
         return ExitCode.OK;
     }

@@ -283,25 +283,25 @@ record ClusterDiagnosis(
                 .forEach(finding -> findings.add(new Finding(status.name(), finding.problem(), finding.advice())));
     }
 
-    /**
-     * Returns the findings about tasks that all ready members report as overdue, each as worded by the member that
-     * reports the lowest age. Members that are not ready are ignored, because they may not even know that there is a
-     * schedule.
-     */
+    /** Returns what the members agree to be overdue, each as worded by the member that reports the lowest age. */
     private List<Finding> overdue() {
-        List<PeerStatus> all =
-                reportedStatuses().stream().filter(PeerStatus::ready).toList();
-        return all.stream()
+        return reportedStatuses().stream()
                 .flatMap(status -> status.findings().stream())
                 .filter(finding -> finding.overdue().isPresent())
                 .collect(Collectors.groupingBy(PeerStatus.Finding::rule, LinkedHashMap::new, Collectors.toList()))
                 .values()
                 .stream()
-                .filter(same -> same.size() == all.size())
+                .filter(same -> same.size() == membersJudging(same.get(0).rule()))
                 .map(same -> Collections.min(
                         same, Comparator.comparing(finding -> finding.overdue().orElseThrow())))
                 .map(finding -> new Finding("", finding.problem(), finding.advice()))
                 .toList();
+    }
+
+    private long membersJudging(String rule) {
+        return reportedStatuses().stream()
+                .filter(status -> !status.abstentions().contains(rule))
+                .count();
     }
 
     /** Describes the last complete check of all data, according to the member with the highest applied index. */

@@ -1,5 +1,10 @@
 package io.cairn.cli.text;
 
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+
 /** Go string literals, in double quotes with escapes or in back quotes without. etcdctl uses them in transactions. */
 public final class GoQuoted {
     private static final int HEX = 16;
@@ -8,7 +13,7 @@ public final class GoQuoted {
 
     private final String text;
     private int at;
-    private final StringBuilder value = new StringBuilder();
+    private final ByteArrayOutputStream value = new ByteArrayOutputStream();
 
     private GoQuoted(String text, int start) {
         this.text = text;
@@ -18,7 +23,11 @@ public final class GoQuoted {
     /** The value of a literal, and the position after its closing quote. */
     public record Part(String value, int end) {}
 
-    /** Reads the literal at {@code start}. Throws {@link IllegalArgumentException} if there is none. */
+    /**
+     * Reads the literal at {@code start}. As in Go, hexadecimal and octal escapes stand for bytes.
+     *
+     * @throws IllegalArgumentException if there is no literal, or its bytes are not UTF-8
+     */
     public static Part read(String text, int start) {
         return new GoQuoted(text, start).read();
     }
@@ -29,49 +38,74 @@ public final class GoQuoted {
     }
 
     private Part read() {
-        char quote = next();
+        int quote = next();
         if (quote != '"' && quote != '`') {
             throw new IllegalArgumentException("expected quoted string");
         }
-        for (char c = next(); c != quote; c = next()) {
+        for (int c = next(); c != quote; c = next()) {
             if (c == '\\' && quote == '"') {
                 escape();
             } else {
-                value.append(c);
+                append(c);
             }
         }
-        return new Part(value.toString(), at);
+        return new Part(decode(), at);
     }
 
     private void escape() {
-        char c = next();
+        int c = next();
         switch (c) {
-            case 'n' -> value.append('\n');
-            case 't' -> value.append('\t');
-            case 'r' -> value.append('\r');
-            case 'x' -> number(2, HEX);
-            case 'u' -> number(4, HEX);
+            case 'n' -> append('\n');
+            case 't' -> append('\t');
+            case 'r' -> append('\r');
+            case 'x' -> value.write(number(2, HEX));
+            case 'u' -> append(character());
             case '0', '1', '2', '3' -> {
                 at--;
-                number(OCTAL_DIGITS, OCTAL);
+                value.write(number(OCTAL_DIGITS, OCTAL));
             }
-            case '\\', '"' -> value.append(c);
+            case '\\', '"' -> append(c);
             default -> throw new IllegalArgumentException("invalid syntax");
         }
     }
 
-    private void number(int digits, int radix) {
+    private void append(int codePoint) {
+        value.writeBytes(Character.toString(codePoint).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private String decode() {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(value.toByteArray()))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("not UTF-8", e);
+        }
+    }
+
+    private char character() {
+        char c = (char) number(4, HEX);
+        if (Character.isSurrogate(c)) {
+            throw new IllegalArgumentException("invalid syntax");
+        }
+        return c;
+    }
+
+    private int number(int digits, int radix) {
         if (at + digits > text.length()) {
             throw new IllegalArgumentException("unexpected EOF");
         }
-        value.appendCodePoint(Integer.parseInt(text, at, at + digits, radix));
         at += digits;
+        return Integer.parseInt(text, at - digits, at, radix);
     }
 
-    private char next() {
+    private int next() {
         if (at >= text.length()) {
             throw new IllegalArgumentException("unexpected EOF");
         }
-        return text.charAt(at++);
+        int codePoint = text.codePointAt(at);
+        at += Character.charCount(codePoint);
+        return codePoint;
     }
 }

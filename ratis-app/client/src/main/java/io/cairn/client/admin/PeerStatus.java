@@ -42,6 +42,7 @@ import java.util.OptionalInt;
  * @param repairAge time since the peer repaired its store; present only while the evidence kept from that repair
  *     prevents another repair
  * @param findings the health rules that the peer violates
+ * @param abstentions the rules about the cluster that the peer cannot judge, because it may have missed their schedule
  */
 public record PeerStatus(
         String name,
@@ -78,9 +79,11 @@ public record PeerStatus(
         Duration clockSkew,
         Optional<Checks> checks,
         Optional<Duration> repairAge,
-        List<Finding> findings) {
+        List<Finding> findings,
+        List<String> abstentions) {
     public PeerStatus {
         findings = List.copyOf(findings);
+        abstentions = List.copyOf(abstentions);
         transfers = List.copyOf(transfers);
     }
 
@@ -172,8 +175,8 @@ public record PeerStatus(
      * @param problem a description of the problem, phrased to follow the peer's name unless the finding concerns the
      *     cluster
      * @param overdue the age of whatever is overdue; present only if the finding concerns the cluster. A lagging peer
-     *     may have outdated information, so such a finding counts only if all ready peers report it, and the lowest age
-     *     is the correct one
+     *     may have outdated information, so such a finding counts only if every peer that responds reports it or
+     *     abstains, and the lowest age is the correct one
      */
     public record Finding(String rule, String problem, String advice, Optional<Duration> overdue) {
         private static Finding of(io.cairn.api.admin.Finding wire) {
@@ -221,7 +224,8 @@ public record PeerStatus(
                 Duration.ofMillis(wire.getClockSkewMs()),
                 wire.hasChecks() ? Optional.of(Checks.of(wire.getChecks())) : Optional.empty(),
                 wire.hasRepairAgeMs() ? duration(wire.getRepairAgeMs()) : Optional.empty(),
-                wire.getFindingsList().stream().map(Finding::of).toList());
+                wire.getFindingsList().stream().map(Finding::of).toList(),
+                wire.getAbstentionsList());
     }
 
     private static Role role(io.cairn.api.admin.Role wire) {

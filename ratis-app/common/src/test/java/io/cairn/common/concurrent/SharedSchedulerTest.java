@@ -3,9 +3,10 @@ package io.cairn.common.concurrent;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.testkit.Await;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -19,22 +20,23 @@ class SharedSchedulerTest {
         closed.execute(runs::incrementAndGet);
 
         try (Scheduler open = SharedScheduler.newScheduler()) {
-            Await.result(open.schedule(Duration.ZERO, () -> runs.addAndGet(10)));
+            open.schedule(Duration.ZERO, () -> runs.addAndGet(10)).get(1, TimeUnit.MINUTES);
         }
         assertEquals(10, runs.get());
         assertTrue(periodic.isCancelled());
     }
 
     @Test
-    void shouldRunATaskAgainAfterItFailed() {
-        AtomicInteger runs = new AtomicInteger();
+    void shouldRunATaskAgainAfterItFailed() throws InterruptedException {
+        CountDownLatch runs = new CountDownLatch(2);
         Future<?> schedule = SharedScheduler.every(Duration.ofMillis(1), () -> {
-            if (runs.incrementAndGet() == 1) {
+            runs.countDown();
+            if (runs.getCount() == 1) {
                 throw new IllegalStateException("as the test wants");
             }
         });
         try {
-            Await.until("a second run", () -> runs.get() > 1);
+            assertTrue(runs.await(1, TimeUnit.MINUTES), "there was no second run");
         } finally {
             schedule.cancel(false);
         }

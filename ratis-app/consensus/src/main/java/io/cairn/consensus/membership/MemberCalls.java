@@ -117,11 +117,9 @@ public record MemberCalls(
             return cause;
         }
         boolean leaderless = cause instanceof PeerRefusalException && raft.leader() == 0;
-        boolean timedOut = cause instanceof TimeoutException || cause instanceof PeerRefusalException;
-        return leaderless
-                ? new UnavailableException(UnavailableException.Reason.NO_LEADER)
-                : new UnavailableException(
-                        timedOut ? UnavailableException.Reason.TIMED_OUT : UnavailableException.Reason.OUTCOME_LOST);
+        // Whatever else has failed, the leader may have made the change, as after a timeout.
+        return new UnavailableException(
+                leaderless ? UnavailableException.Reason.NO_LEADER : UnavailableException.Reason.TIMED_OUT);
     }
 
     private static Throwable cause(Throwable failure) {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +65,7 @@ class IdentityFileTest {
 
     /** A flipped bit is either rejected or falls in a comment and changes nothing. */
     @Test
+    @Tag("thorough")
     void shouldNeverBecomeSomebodyElseByADamagedByte() throws IOException {
         byte[] whole = Files.readAllBytes(path);
         for (int at = 0; at < whole.length; at++) {

@@ -155,7 +155,7 @@ class MemberCallsTest {
         reject(Refusal.Reason.UNSPECIFIED);
         respond(0, MemberChangeException.Reason.NOT_FOUND.name());
         assertEquals(
-                UnavailableException.Reason.OUTCOME_LOST,
+                UnavailableException.Reason.TIMED_OUT,
                 ((UnavailableException) failure(members.change(REMOVE))).reason());
         assertEquals(1, requests.size());
     }

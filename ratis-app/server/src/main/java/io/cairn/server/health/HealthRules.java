@@ -11,6 +11,7 @@ import io.cairn.common.GoDuration;
 import io.cairn.consensus.metrics.MetricName;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -61,20 +62,28 @@ public final class HealthRules {
         this.gauges = new GaugeReader(metrics);
     }
 
-    /** Adds the gauge {@code cairn_finding} for each rule, which is 1 while the status has a finding for that rule. */
+    /**
+     * Adds the gauge {@code cairn_finding} for each rule. It is 1 while the status has a finding for the rule, and NaN
+     * while the peer abstains from it, which Prometheus ignores in a minimum.
+     */
     public void register(Supplier<PeerStatusResponse> status) {
-        Gauge<List<String>> broken = new CachedGauge<>(SCRAPE_CACHE_TIME.toMillis(), TimeUnit.MILLISECONDS) {
+        Gauge<PeerStatusResponse> cached = new CachedGauge<>(SCRAPE_CACHE_TIME.toMillis(), TimeUnit.MILLISECONDS) {
             @Override
-            protected List<String> loadValue() {
-                return status.get().getFindingsList().stream()
-                        .map(Finding::getRule)
-                        .toList();
+            protected PeerStatusResponse loadValue() {
+                return status.get();
             }
         };
         for (Rule rule : Rule.values()) {
-            Gauge<Integer> found = () -> broken.getValue().contains(rule.label()) ? 1 : 0;
+            Gauge<Double> found = () -> value(rule.label(), cached.getValue());
             metrics.register(MetricName.of("cairn_finding", "rule", rule.label()), found);
         }
+    }
+
+    private static double value(String rule, PeerStatusResponse status) {
+        if (status.getAbstentionsList().contains(rule)) {
+            return Double.NaN;
+        }
+        return status.getFindingsList().stream().map(Finding::getRule).anyMatch(rule::equals) ? 1 : 0;
     }
 
     /** Returns the status with its findings added. */
@@ -94,7 +103,31 @@ public final class HealthRules {
                         archive(status))
                 .flatMap(Optional::stream)
                 .toList();
-        return status.toBuilder().addAllFindings(findings).build();
+        return status.toBuilder()
+                .addAllFindings(findings)
+                .addAllAbstentions(abstentions(status))
+                .build();
+    }
+
+    /**
+     * A peer that is not ready may have been cut off before a schedule began or the first check ended. Its ignorance
+     * must not hide what the other peers find overdue.
+     */
+    private static List<String> abstentions(PeerStatusResponse status) {
+        if (status.getReady()) {
+            return List.of();
+        }
+        List<String> rules = new ArrayList<>();
+        if (status.getBackupIntervalMs() == 0) {
+            rules.add(Rule.BACKUP_OVERDUE.label());
+        }
+        if (!status.getBackupContinuous()) {
+            rules.add(Rule.ARCHIVE_BEHIND.label());
+        }
+        if (status.getChecks().getAgeMs() <= 0 && check(status.getChecks()).isEmpty()) {
+            rules.add(Rule.CHECK_OVERDUE.label());
+        }
+        return rules;
     }
 
     private static Optional<Finding> when(boolean broken, Supplier<Finding> finding) {

@@ -30,7 +30,7 @@ final class TopTable implements Recording<TopResponse> {
                 .setErrors(row.getErrors() + (sample.failed() ? 1 : 0))
                 .setReceivedBytes(row.getReceivedBytes() + sample.receivedBytes())
                 .setSentBytes(row.getSentBytes() + sample.sentBytes())
-                .setTimed(row.getTimed() + (sample.kind() == Sample.Kind.CALL ? 1 : 0))
+                .setTimed(row.getTimed() + (sample.nanos() > 0 ? 1 : 0))
                 .setTotalNanos(row.getTotalNanos() + sample.nanos())
                 .setMaxNanos(Math.max(row.getMaxNanos(), sample.nanos()));
     }

@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Any input yields either a configuration or a {@link ConfigException} that says what is wrong. */
+@Tag("thorough")
 final class FuzzedConfigTest {
     private static final int TRIES = 3_000;
     private static final long SEED = Long.getLong("cairn.seed", 20_261_122);

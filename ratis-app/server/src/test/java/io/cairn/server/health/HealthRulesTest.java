@@ -67,11 +67,31 @@ class HealthRulesTest {
 
     @Test
     void shouldExportEachFindingAsAMetric() {
-        rules.register(() -> rules.judge(status.setLag(1001).build()));
+        rules.register(() -> rules.judge(status.setReady(true).setLag(1001).build()));
 
         assertThat(metrics.getGauges(
-                        (name, metric) -> ((Gauge<?>) metric).getValue().equals(1)))
+                        (name, metric) -> ((Gauge<?>) metric).getValue().equals(1.0)))
                 .containsOnlyKeys("cairn_finding{rule=\"lagging\"}");
+    }
+
+    @Test
+    void shouldAbstainWhileItIsNotReadyAndKnowsOfNoSchedule() {
+        rules.register(() -> rules.judge(status.build()));
+
+        assertThat(metrics.getGauges(
+                        (name, metric) -> ((Gauge<?>) metric).getValue().equals(Double.NaN)))
+                .containsOnlyKeys(
+                        "cairn_finding{rule=\"backup_overdue\"}",
+                        "cairn_finding{rule=\"archive_behind\"}",
+                        "cairn_finding{rule=\"check_overdue\"}");
+    }
+
+    @Test
+    void shouldJudgeAScheduleThatItKnowsEvenWhileItIsNotReady() {
+        status.setBackupIntervalMs(1000).setBackupAgeMs(3000);
+
+        assertThat(rules.judge(status.build()).getAbstentionsList()).doesNotContain("backup_overdue");
+        assertThat(problems()).containsExactly("the last good backup is 3s old, and one is scheduled every 1s");
     }
 
     @Test

@@ -33,10 +33,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Any bytes sent to the real client port over a real store yield a response or an error the client can handle. */
+@Tag("slow")
 class FuzzedRequestsIT {
     private static final int CALLS = 2_000;
     private static final long SEED = Long.getLong("cairn.seed", 20_261_122);

@@ -65,6 +65,14 @@ class TrafficMonitorTest {
     }
 
     @Test
+    void shouldLeaveLongPollsOutOfTheAverageLatency() {
+        top();
+        traffic.add(new Sample(Sample.Kind.CALL, "LogRead", ANA, List.of(), "OK", 1, 2, 0));
+
+        assertEquals(0, traffic.poll(BY_PREFIX).getRows(0).getTimed());
+    }
+
+    @Test
     void shouldLogOnlyWhatMatches() {
         assertEquals(
                 List.of("b/1", "a", "a2"),

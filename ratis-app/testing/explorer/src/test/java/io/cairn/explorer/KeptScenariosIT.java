@@ -1,4 +1,6 @@
 package io.cairn.explorer;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.Execution;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,10 +12,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the scenarios that once exposed a fault. */
+/** Runs the scenarios that once exposed a fault, several at a time because each spends most of its time waiting. */
+@Execution(ExecutionMode.CONCURRENT)
 class KeptScenariosIT {
-    private static final PortBlock PORTS = new PortBlock();
-
     static Stream<Path> files() {
         return Directories.files(Checkout.ROOT.resolve("ratis-app/testing/explorer/src/test/resources/scenarios"))
                 .stream()
@@ -23,7 +24,7 @@ class KeptScenariosIT {
     @ParameterizedTest
     @MethodSource("files")
     void shouldKeepEveryGuarantee(Path file) throws IOException {
-        ScenarioRun run = ScenarioRun.of(Scenario.read(file), PORTS);
+        ScenarioRun run = ScenarioRun.of(Scenario.read(file), new PortBlock());
         assertTrue(run.passed(), () -> run.text() + run.log());
     }
 }

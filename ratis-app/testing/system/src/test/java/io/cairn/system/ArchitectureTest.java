@@ -26,9 +26,11 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.AccessibleObject;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Dependency rules within and between the modules of a peer; Maven enforces the coarse ones. */
+@Tag("thorough")
 class ArchitectureTest {
     private static final String[] SERVICES = {
         "io.cairn.server.etcd..", "io.cairn.server.logs..", "io.cairn.server.machine..", "io.cairn.server.admin.."

@@ -11,9 +11,11 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** Chaos mutates peer methods by name; this test fails if one of them is renamed. */
+@Tag("thorough")
 class MutantsTest {
     @TestFactory
     List<DynamicTest> shouldFindTheMethodsOfEveryMutant() {

@@ -236,7 +236,7 @@ public final class TlsEndpoint {
         return supported ? SslProvider.OPENSSL : SslProvider.JDK;
     }
 
-    /** Whether BoringSSL accepts signatures by such a key: RSA, P-256 or P-384. */
+    /** Whether BoringSSL accepts signatures by such a key: RSA, or a curve of at most 384 bits. */
     private static boolean isSupported(PublicKey key) {
         return key instanceof RSAPublicKey
                 || key instanceof ECPublicKey curve

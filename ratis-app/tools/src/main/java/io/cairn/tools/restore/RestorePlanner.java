@@ -36,7 +36,7 @@ final class RestorePlanner {
      * The end of the archive, by cluster ID, for each cluster that archived entries after its newest backup. The
      * entries need not be restorable.
      */
-    private final Map<Long, Point> raftLogEnds = new HashMap<>();
+    private final Map<Long, Point> archiveEnds = new HashMap<>();
 
     private RestorePlanner(BackupStore store, BackupAddress address, List<StoredBackup> backups) {
         this.store = store;
@@ -47,7 +47,7 @@ final class RestorePlanner {
     static RestorePlanner of(BackupStore store, BackupAddress address) throws IOException {
         try {
             RestorePlanner planner = new RestorePlanner(store, address, store.list());
-            planner.findRaftLogEnds();
+            planner.findArchiveEnds();
             return planner;
         } catch (AccessDeniedException e) {
             if (address.backup().isEmpty()) {
@@ -58,11 +58,11 @@ final class RestorePlanner {
         }
     }
 
-    private void findRaftLogEnds() throws IOException {
+    private void findArchiveEnds() throws IOException {
         for (Map.Entry<Long, List<StoredBackup>> cluster :
                 byCluster(backup -> true).entrySet()) {
             store.archive(cluster.getKey()).scan(last(cluster.getValue()).index() + 1, (file, damaged) -> {
-                raftLogEnds.merge(cluster.getKey(), Point.after(file), Point::max);
+                archiveEnds.merge(cluster.getKey(), Point.after(file), Point::max);
                 return true;
             });
         }
@@ -87,14 +87,14 @@ final class RestorePlanner {
      * count too, because clients may have seen them.
      */
     long highestArchivedRevision() {
-        return raftLogEnds.values().stream().mapToLong(Point::revision).max().orElse(0);
+        return archiveEnds.values().stream().mapToLong(Point::revision).max().orElse(0);
     }
 
     /** Plans a restore of the newest backup and the whole archive after it. */
     RestorePlan latest() throws IOException {
         RestorePlan plan =
-                withRaftLog(new BackupChoice(address.location(), backups).newest(raftLogEnds), file -> false);
-        Point end = raftLogEnds.get(plan.clusterId());
+                withArchive(new BackupChoice(address.location(), backups).newest(archiveEnds), file -> false);
+        Point end = archiveEnds.get(plan.clusterId());
         if (end != null && end.index() > plan.end().index()) {
             throw new IOException("the archive goes on to " + describe(end) + ", but its file with entry "
                     + (plan.end().index() + 1) + " is missing or damaged. To do without the rest: " + plan.advice());
@@ -106,14 +106,14 @@ final class RestorePlanner {
      * Returns a warning that says how far the archive continues the backup that the address names; empty if the archive
      * does not continue it.
      */
-    Optional<String> raftLogLeftOut() throws IOException {
+    Optional<String> archiveLeftOut() throws IOException {
         Optional<StoredBackup> named = address.backup()
                 .flatMap(name -> BackupStore.named(backups, name))
                 .filter(backup -> backup.problem().isEmpty());
         if (named.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(withRaftLog(named.get(), file -> false))
+        return Optional.of(withArchive(named.get(), file -> false))
                 .filter(plan -> !plan.files().isEmpty())
                 .map(plan -> "restoring this backup without the archive after it; " + plan.advice());
     }
@@ -167,14 +167,14 @@ final class RestorePlanner {
      */
     private RestorePlan upTo(StoredBackup base, Moment moment) throws IOException {
         if (moment instanceof Moment.Revision) {
-            return withRaftLog(base, file -> compare(Point.after(file), moment) >= 0);
+            return withArchive(base, file -> compare(Point.after(file), moment) >= 0);
         }
-        RestorePlan plan = withRaftLog(base, file -> compare(Point.after(file), moment) > 0);
+        RestorePlan plan = withArchive(base, file -> compare(Point.after(file), moment) > 0);
         RestorePlan shorter = plan.limit(Math.max(0, plan.files().size() - 1));
         return compare(plan.end(), moment) > 0 && compare(shorter.end(), moment) == 0 ? shorter : plan;
     }
 
-    private RestorePlan withRaftLog(StoredBackup base, Predicate<ArchiveFile> isLast) throws IOException {
+    private RestorePlan withArchive(StoredBackup base, Predicate<ArchiveFile> isLast) throws IOException {
         Archive archive = store.archive(base.clusterId().orElseThrow());
         return new RestorePlan(base, archive.after(base.index(), isLast));
     }
@@ -203,7 +203,7 @@ final class RestorePlanner {
 
     private boolean spans(List<StoredBackup> oldestFirst, Moment moment) {
         Point newest = Point.of(last(oldestFirst));
-        Point end = raftLogEnds.getOrDefault(last(oldestFirst).clusterId().orElseThrow(), newest);
+        Point end = archiveEnds.getOrDefault(last(oldestFirst).clusterId().orElseThrow(), newest);
         return compare(Point.of(oldestFirst.get(0)), moment) <= 0 && compare(end.max(newest), moment) >= 0;
     }
 
@@ -219,7 +219,7 @@ final class RestorePlanner {
 
     private String reason(Moment moment, List<RestorableRange> ranges) {
         boolean afterAll = ranges.stream().allMatch(range -> compare(range.to(), moment) < 0);
-        if (afterAll && raftLogEnds.values().stream().anyMatch(end -> compare(end, moment) >= 0)) {
+        if (afterAll && archiveEnds.values().stream().anyMatch(end -> compare(end, moment) >= 0)) {
             return "a file of the archive before it is missing or damaged. These can:";
         }
         if (ranges.stream().allMatch(range -> range.from().equals(range.to()))) {

@@ -58,7 +58,7 @@ public final class Restorer {
             RestorePlanner planner = RestorePlanner.of(store, address.get());
             Run run = new Run(cluster, options, planner.highestArchivedRevision());
             if (options.at().isEmpty() && address.get().backup().isPresent()) {
-                planner.raftLogLeftOut().ifPresent(listener::warn);
+                planner.archiveLeftOut().ifPresent(listener::warn);
                 return run.copy(source);
             }
             RestorePlan plan = options.at().isEmpty()

@@ -35,10 +35,10 @@ public final class BackupChoice {
     }
 
     /**
-     * @param raftLogEnds the end of each archive, by cluster ID, which shows how long a cluster ran after its last
+     * @param archiveEnds the end of each archive, by cluster ID, which shows how long a cluster ran after its last
      *     backup
      */
-    public StoredBackup newest(Map<Long, RestorableRange.Point> raftLogEnds) throws IOException {
+    public StoredBackup newest(Map<Long, RestorableRange.Point> archiveEnds) throws IOException {
         if (backups.isEmpty()) {
             throw new IOException("there is no backup in " + location);
         }
@@ -50,7 +50,7 @@ public final class BackupChoice {
         }
         if (!backups.stream()
                 .filter(other -> other.problem().isEmpty())
-                .allMatch(other -> supersedes(newest, other, raftLogEnds))) {
+                .allMatch(other -> supersedes(newest, other, archiveEnds))) {
             throw unrelated();
         }
         return newest;
@@ -99,10 +99,10 @@ public final class BackupChoice {
     }
 
     private static boolean supersedes(
-            StoredBackup newest, StoredBackup other, Map<Long, RestorableRange.Point> raftLogEnds) {
+            StoredBackup newest, StoredBackup other, Map<Long, RestorableRange.Point> archiveEnds) {
         Lineage lineage = Lineage.of(newest);
         Instant archived = other.clusterId()
-                .map(raftLogEnds::get)
+                .map(archiveEnds::get)
                 .map(RestorableRange.Point::time)
                 .orElse(Instant.EPOCH);
         return newest.clusterId().equals(other.clusterId())

@@ -23,7 +23,7 @@ public final class Scrub {
      * The number of bytes that one archive file counts for in the read budget. Most files are small, but each takes a
      * request.
      */
-    private static final long LOG_FILE_BYTES = 64 << 10;
+    private static final long ARCHIVE_FILE_BYTES = 64 << 10;
 
     private final BackupStore store;
     private final List<StoredBackup> backups;
@@ -91,7 +91,7 @@ public final class Scrub {
     }
 
     /** Verifies the archive between a backup and the next backup. */
-    public interface RaftLogAfter {
+    public interface ArchiveAfter {
         /** Returns the number of archive files that were read. */
         long verify(StoredBackup backup) throws IOException;
     }
@@ -100,7 +100,7 @@ public final class Scrub {
      * Reads the least recently checked backups, each with the archive after it. Starts no further backup once
      * {@code bytes} have been read.
      */
-    public void rotate(List<StoredBackup> candidates, long bytes, RaftLogAfter raftLog) throws IOException {
+    public void rotate(List<StoredBackup> candidates, long bytes, ArchiveAfter archive) throws IOException {
         List<StoredBackup> queue = candidates.stream()
                 .filter(backup -> backup.scrubRecord().checked().isPresent())
                 .sorted(Comparator.comparing(this::lastChecked))
@@ -108,7 +108,7 @@ public final class Scrub {
         for (StoredBackup backup : queue) {
             if (bytesRead < bytes) {
                 check(backup);
-                bytesRead += raftLog.verify(backup) * LOG_FILE_BYTES;
+                bytesRead += archive.verify(backup) * ARCHIVE_FILE_BYTES;
             }
         }
         recheckDamaged(bytesRead + bytes);

@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Any corruption in a backup is detected and reported, and nothing is restored from it. */
+@Tag("thorough")
 class CorruptBackupTest {
     /** Positions flipped per file: all of a small file, a sample of a large one. */
     private static final int PLACES = 64;

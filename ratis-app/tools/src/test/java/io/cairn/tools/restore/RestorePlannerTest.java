@@ -200,11 +200,11 @@ class RestorePlannerTest {
     @Test
     void shouldSayWhatANamedBackupLeavesOut() throws IOException {
         Path named = backup(10);
-        assertEquals(Optional.empty(), planner(named).raftLogLeftOut());
+        assertEquals(Optional.empty(), planner(named).archiveLeftOut());
         backup(25);
         archive(11, 30);
 
-        assertTrue(planner(named).raftLogLeftOut().orElseThrow().contains("--at=" + second(30)));
+        assertTrue(planner(named).archiveLeftOut().orElseThrow().contains("--at=" + second(30)));
     }
 
     @Test

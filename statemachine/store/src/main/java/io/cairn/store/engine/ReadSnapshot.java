@@ -11,8 +11,8 @@ public final class ReadSnapshot {
     private final Database database;
     private final Snapshot snapshot;
     private final ReadOptions options;
-    private final ScanHintsCache layout;
-    private final ScanHintsCache.Chain layouts;
+    private final ScanHintsCache hints;
+    private final ScanHintsCache.Chain chain;
     private final DeletedRuns deletedRuns;
     private final References references = new References();
 
@@ -22,15 +22,15 @@ public final class ReadSnapshot {
     }
 
     private ReadSnapshot(
-            Database database, ScanHintsCache layout, ScanHintsCache.@Nullable Chain layouts, DeletedRuns deletedRuns) {
+            Database database, ScanHintsCache hints, ScanHintsCache.@Nullable Chain chain, DeletedRuns deletedRuns) {
         if (!database.retain()) {
             throw new IllegalStateException("the database is closed");
         }
         this.database = database;
         this.snapshot = database.rocks().getSnapshot();
         this.options = new ReadOptions().setSnapshot(snapshot);
-        this.layout = layout;
-        this.layouts = layouts == null ? new ScanHintsCache.Chain(layout) : layouts;
+        this.hints = hints;
+        this.chain = chain == null ? new ScanHintsCache.Chain(hints) : chain;
         this.deletedRuns = deletedRuns;
     }
 
@@ -41,19 +41,19 @@ public final class ReadSnapshot {
      */
     public ReadSnapshot next(@Nullable Overlay entry) {
         RowChanges changes = new RowChanges(entry);
-        ReadSnapshot next = new ReadSnapshot(database, new ScanHintsCache(), layouts, deletedRuns);
-        layouts.append(changes, next.layout, next);
+        ReadSnapshot next = new ReadSnapshot(database, new ScanHintsCache(), chain, deletedRuns);
+        chain.append(changes, next.hints, next);
         deletedRuns.follow(changes, next);
         return next;
     }
 
     ScanHints hints() {
-        return layout.get();
+        return hints.get();
     }
 
     /** Adds to the scan hints of this snapshot and of the newest snapshot. */
     void learn(ScanHints found) {
-        layout.learn(found, this);
+        hints.learn(found, this);
     }
 
     /** See {@link RowIterator#RowIterator}. */
@@ -84,7 +84,7 @@ public final class ReadSnapshot {
 
     public void release() {
         if (references.release()) {
-            layout.close();
+            hints.close();
             options.close();
             database.rocks().releaseSnapshot(snapshot);
             database.release();

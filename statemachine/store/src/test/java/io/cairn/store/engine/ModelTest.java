@@ -28,10 +28,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Random commands checked against {@link Model}, interleaved with restarts and garbage collection. */
+@Tag("thorough")
 class ModelTest {
     private static final int STEPS = 2000;
 

@@ -33,6 +33,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Scans and counts against a set of numbers, with runs of keys that are long enough for a {@link ScanHints}. Each number is
  * a key with a lease, and a key of the state machine. Old views are read too, while later entries are applied.
  */
+@Tag("thorough")
 class ScanHintsModelTest {
     private static final int STEPS = Integer.getInteger("cairn.steps", 100);
     private static final int NUMBERS = 3000;

@@ -20,10 +20,12 @@ import io.cairn.store.row.KeyValueRow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Events of a store against the plain list of {@link Model}, with compactions, garbage collection and installs. */
+@Tag("thorough")
 class EventsModelTest {
     private static final int STEPS = 1500;
     private static final StoreOptions SMALL = new StoreOptions(1 << 20, 1 << 20);

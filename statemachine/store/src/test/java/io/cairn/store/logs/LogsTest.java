@@ -1,4 +1,5 @@
 package io.cairn.store.logs;
+import io.cairn.store.entry.EntryLimit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -121,13 +122,15 @@ class LogsTest {
 
     @Test
     @Tag("slow")
-    void shouldApplyTheRetentionOfManyAppendsInOneEntryInLinearTime() {
-        fixture.apply(new Retain("a", new Retention(20_000, 0, 0)));
-        Txn appends = new Txn(List.of(), Collections.nCopies(40_000, Fixture.append("a", 0, "x")), List.of());
+    void shouldApplyTheRetentionOfManyAppendsInOneEntryInLinearTime(@TempDir Path other) throws IOException {
+        try (Fixture large = new Fixture(other, EntryLimit.BYTES_MAX)) {
+            large.apply(new Retain("a", new Retention(20_000, 0, 0)));
+            Txn appends = new Txn(List.of(), Collections.nCopies(40_000, Fixture.append("a", 0, "x")), List.of());
 
-        assertTimeout(Duration.ofSeconds(10), () -> fixture.apply(appends));
+            assertTimeout(Duration.ofSeconds(10), () -> large.apply(appends));
 
-        assertEquals(20_001, fixture.log("a").first());
+            assertEquals(20_001, large.log("a").first());
+        }
     }
 
     @Test

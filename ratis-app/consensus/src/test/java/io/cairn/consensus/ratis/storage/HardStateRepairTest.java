@@ -17,6 +17,7 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,7 @@ class HardStateRepairTest {
     }
 
     @Test
+    @Tag("thorough")
     void shouldRestoreTermAndVoteAfterAnyFlippedBit() throws IOException {
         for (String name : new String[] {HardStateFile.RATIS, HardStateFile.COPY}) {
             Path file = raftLog.directory().resolve(name);

@@ -26,11 +26,13 @@ import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.keys.HmacKey;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class JwtTokensIT {
     private static final TokenKey KEY = new TokenKey(Bytes.utf8("not used"));
     private static final PasswordHash HASH = new PasswordHash(Bytes.utf8("$2a$10$the-hash-of-eve"));

@@ -19,8 +19,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class KeepAliveStreamIT implements StreamObserver<LeaseKeepAliveResponse> {
     private static final long SOON_SECONDS = 60;
     private static final long NOT_SOON_MILLIS = 100;

@@ -28,12 +28,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random watches over a store that is also compacted, garbage-collected and replaced by another peer's snapshot, with
  * listeners that pause and resume. The checker verifies every watch against the actual history.
  */
+@Tag("thorough")
 class WatchModelTest {
     private static final int STEPS = 1200;
     private static final Events.Limits ALL = new Events.Limits(Integer.MAX_VALUE, Long.MAX_VALUE);

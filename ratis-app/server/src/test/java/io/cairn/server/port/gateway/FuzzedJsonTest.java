@@ -14,11 +14,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Any request body promptly yields either a parsed request or INVALID_ARGUMENT. */
+@Tag("thorough")
 class FuzzedJsonTest {
     private static final int TRIES = 10_000;
     private static final long SEED = Long.getLong("cairn.seed", 20_261_122);

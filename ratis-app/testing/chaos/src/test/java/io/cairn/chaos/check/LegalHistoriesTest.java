@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every legal history passes, however odd its timing. */
+@Tag("slow")
 class LegalHistoriesTest {
     static final Bounds BOUNDS = new Bounds(1 << 20, Duration.ofSeconds(30), Duration.ofSeconds(10), ByteString.EMPTY);
 

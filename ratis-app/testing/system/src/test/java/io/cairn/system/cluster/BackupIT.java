@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster is backed up twice, lost entirely, and restored as a new cluster at the same addresses. */
 @Tag("slow")
+@Tag("storage")
 class BackupIT {
     private static final Duration SAVE_TIMEOUT = Duration.ofMinutes(5);
     private static final long BUMP = 1_000_000;

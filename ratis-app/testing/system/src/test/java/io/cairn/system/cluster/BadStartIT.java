@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * reason. The other peers are unaffected and no data is lost.
  */
 @Tag("slow")
+@Tag("storage")
 class BadStartIT {
     private static final int REFUSED = 2;
 

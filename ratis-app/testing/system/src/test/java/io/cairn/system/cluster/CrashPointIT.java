@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dcairn.crash.seed=} repeats a run; {@code -Dcairn.crash.points=} selects points by name, or {@code all}.
  */
 @Tag("slow")
+@Tag("storage")
 class CrashPointIT {
     private static final int SAMPLE = 4;
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Flips a byte in one table of the live store and of each snapshot; usually these are the same file. */
 @Tag("slow")
+@Tag("storage")
 class DamagedStoreIT {
     @RegisterExtension
     final Clusters clusters = new Clusters();

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("root")
 @Tag("slow")
+@Tag("storage")
 class DiskFullIT {
     private static final long RESERVE = 16L << 20;
     /** Below the threshold for rejecting writes, but enough for a snapshot: one that does not fit stops the peer. */

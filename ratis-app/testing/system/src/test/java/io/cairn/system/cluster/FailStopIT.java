@@ -24,6 +24,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A peer that can no longer write its log exits with a one-line message; the others carry on. */
+@Tag("slow")
+@Tag("storage")
 class FailStopIT {
     private static final int FAULT = 3;
 
@@ -68,7 +70,6 @@ class FailStopIT {
     /** With the safeguards that normally prevent this turned off. */
     @Test
     @Tag("root")
-    @Tag("slow")
     void shouldExitWhenTheDiskIsFull() throws IOException {
         Cluster cluster = clusters.of(3, directory, "--disk-refuse-bytes=0", "--disk-reserve-bytes=0");
         PeerProcess broken = cluster.peer(2);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dcairn.flip.seed=} repeats a run; {@code -Dcairn.flip.kinds=} selects kinds by name, or {@code all}.
  */
 @Tag("slow")
+@Tag("storage")
 class FlippedBitIT {
     private static final int SAMPLE = 4;
     private static final int REFUSED = 2;

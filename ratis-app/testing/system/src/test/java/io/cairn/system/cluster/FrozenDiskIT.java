@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One peer's disk hangs, as a remote volume can: the others carry on, and no request waits forever. */
 @Tag("root")
 @Tag("slow")
+@Tag("storage")
 class FrozenDiskIT {
     /** The peer's request timeout plus slack for a busy machine. */
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(20);

@@ -53,6 +53,7 @@ import org.rocksdb.RocksDBException;
 /** Three real peers in this process, which restarts them. scripts/dev/test/outage.sh has processes that repair themselves. */
 @Timeout(300)
 @Tag("slow")
+@Tag("storage")
 class FullCheckIT {
     private final List<ServerAddress> addresses =
             Stream.generate(ServerAddress::onLoopback).limit(3).toList();

@@ -7,12 +7,14 @@ import io.cairn.testkit.PeerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The peers' JVMs are set to cache lookups for ever, so that a peer which leaves it at that fails without any timing. */
+@Tag("slow")
 class HostNameIT {
     @RegisterExtension
     final Clusters clusters = new Clusters();

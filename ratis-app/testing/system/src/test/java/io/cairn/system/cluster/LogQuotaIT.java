@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The quota and the disk, with logs that are written, trimmed and compared while real peers serve them. */
 @Tag("slow")
+@Tag("storage")
 class LogQuotaIT {
     private static final int QUOTA = 32 << 20;
     private static final int RECORD_BYTES = 256 << 10;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When no snapshot can be taken the log cannot shrink: writes are refused before it outgrows its bound. */
+@Tag("storage")
 class NoSpaceIT {
     private static final long BOUND = 64L << 20;
     private static final int VALUE_BYTES = 256 << 10;

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("root")
 @Tag("slow")
+@Tag("storage")
 class PowerLossIT {
     /** A round lasts as long as a client waits for dead peers; raise this for manual runs. */
     private static final int ROUNDS = Integer.getInteger("cairn.powerloss.rounds", 1);

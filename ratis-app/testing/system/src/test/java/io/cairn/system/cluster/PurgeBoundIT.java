@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The log on disk stays within its bound under any load, even while a peer that needs the entries is down. */
 @Tag("slow")
+@Tag("storage")
 class PurgeBoundIT {
     private static final long BOUND = 64L << 20;
     private static final int VALUE_BYTES = 64 << 10;

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster permanently loses its majority and is recovered as a new cluster from what is left. */
+@Tag("storage")
 class RecoverIT {
     private static final Duration EXCLUDED_FOR = Duration.ofSeconds(5);
     private static final long BUMP = 1_000_000;

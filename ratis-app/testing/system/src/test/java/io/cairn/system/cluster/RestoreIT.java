@@ -3,7 +3,6 @@ package io.cairn.system.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.client.CairnClient;
@@ -19,12 +18,8 @@ import io.cairn.testkit.Clusters;
 import io.cairn.testkit.EtcdClient;
 import io.cairn.testkit.PeerJvm;
 import io.cairn.testkit.PeerProcess;
-import io.cairn.tools.ToolListener;
-import io.cairn.tools.backup.BackupSaver;
 import io.cairn.tools.restore.NewCluster;
 import io.cairn.tools.restore.SampleBackup;
-import io.cairn.tools.restore.Staging;
-import io.cairn.tools.storage.BackupStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +33,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members that were restored one by one, as on separate machines, found their cluster. */
+@Tag("storage")
 class RestoreIT {
     private static final int EXIT_REFUSED = 2;
 
@@ -90,30 +86,6 @@ class RestoreIT {
 
         cluster.start();
         assertEquals(SampleBackup.KEYS, peer.client().all("key").size());
-    }
-
-    @Test
-    void shouldDeleteANewBackupWhoseVerificationFailsUnexpectedly() throws Exception {
-        PeerProcess peer = clusters.of(1, folder).start().peer(1);
-        String endpoint = "127.0.0.1:" + peer.address().clientPort();
-        String location = folder.resolve("saved").toString();
-        ToolListener failing = new ToolListener() {
-            @Override
-            public void progress(String step, long doneBytes, long totalBytes) {
-                if (!step.startsWith("saving from")) {
-                    throw new IllegalStateException("unexpected");
-                }
-            }
-        };
-
-        try (CairnClient client = CairnClient.connect(endpoint);
-                BackupStore store = BackupStore.open(location)) {
-            BackupSaver saver = new BackupSaver(client, Await.LONG, new Staging(folder.resolve("staging")), failing);
-
-            // A schedule retries after an IOException, and would end at any other.
-            assertThrows(IOException.class, () -> saver.save(endpoint, location));
-            assertEquals(List.of(), store.list());
-        }
     }
 
     @Test

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The command line archives the Raft log of a cluster under load, and restores it to moments whose state is known. */
 @Tag("slow")
+@Tag("storage")
 class RestoreToMomentIT {
     private static final long SEED = Long.getLong("cairn.seed", System.nanoTime());
     private static final String ONE_MEMBER = "--initial-cluster=n1=http://127.0.0.1:2380";

@@ -33,6 +33,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
 /** A peer has silently lost a key: its files have valid checksums, and it applies the next put of that key differently. */
+@Tag("storage")
 class SelfRepairIT {
     private static final int REFUSED = 2;
     private static final int FAULT = 3;

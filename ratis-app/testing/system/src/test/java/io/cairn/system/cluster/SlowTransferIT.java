@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * entries after it have been purged. A second snapshot is sent with writers throttled, and that transfer succeeds.
  */
 @Tag("slow")
+@Tag("storage")
 class SlowTransferIT {
     private static final long MIB = 1 << 20;
     private static final long BOUND = 64 * MIB;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A peer that has fallen behind the start of the log receives a slow snapshot transfer. */
 @Tag("slow")
+@Tag("storage")
 class TransferIT {
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(10);
     private static final String[] FLAGS = {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A peer that lost its data directory has lost its term and vote: it rejoins under a new identity, or waits. */
 @Tag("slow")
+@Tag("storage")
 class WipedPeerIT {
     /** Many election timeouts, so any wrongful election would have happened by then. */
     private static final Duration NOTHING_HAPPENS_FOR = Duration.ofSeconds(4);

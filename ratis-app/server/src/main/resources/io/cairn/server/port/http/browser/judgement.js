@@ -71,17 +71,17 @@ export function findings(cluster) {
     alarm === "CORRUPT" ? "Writes are refused because peers had different data and no majority agreed (alarm CORRUPT): start every peer, then see cairn doctor" : `Writes are refused for lack of space (alarm ${alarm}): see cairn doctor`,
   );
   const versions = new Set(members.map(statusOf).filter(Boolean).map((status) => status.cairn_version));
-  return [...alarms, ...found, ...overdue(members.map(statusOf).filter((status) => status?.ready)), ...(versions.size > 1 ? [`Not all peers run the same version: ${[...versions].join(", ")}`] : [])];
+  return [...alarms, ...found, ...overdue(members.map(statusOf).filter(Boolean)), ...(versions.size > 1 ? [`Not all peers run the same version: ${[...versions].join(", ")}`] : [])];
 }
 
 const concernsCluster = (finding) => finding.overdue_age_ms !== undefined;
 
-/** What all of these peers find overdue, in the words of the one that knows of the most recent. */
+/** What all responding peers that do not abstain find overdue, in the words of the one that knows of the most recent. */
 function overdue(statuses) {
   const all = statuses.flatMap((status) => status.findings.filter(concernsCluster)).sort((a, b) => a.overdue_age_ms - b.overdue_age_ms);
   return [...new Set(all.map((finding) => finding.rule))]
     .map((rule) => all.filter((finding) => finding.rule === rule))
-    .filter((same) => same.length === statuses.length)
+    .filter((same) => same.length === statuses.filter((status) => !status.abstentions.includes(same[0].rule)).length)
     .map(([{ problem }]) => `${problem[0].toUpperCase()}${problem.slice(1)}: see cairn doctor`);
 }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -118,6 +119,7 @@ class BoltFileTest {
 
     /** Reading always terminates and reports the corruption, unless the corrupted byte did not matter. */
     @Test
+    @Tag("thorough")
     void shouldNeitherHangNorCrashOnDamage() throws IOException {
         Sample sample = Sample.of("a", 2000, 30, 60, new Random(4));
         byte[] good = Files.readAllBytes(write(List.of(sample)));

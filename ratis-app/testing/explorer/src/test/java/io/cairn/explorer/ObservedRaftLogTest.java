@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-class ObservedLogTest {
+class ObservedRaftLogTest {
     private static final Configuration THREE = voters(1, 2, 3);
     private static final Configuration FOUR = voters(1, 2, 3, 4);
     private static final Configuration JOINT = new Configuration(FOUR.current(), THREE.current());
