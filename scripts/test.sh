@@ -7,7 +7,8 @@
 # The parts of the long tier, which need root:
 #   peers         the slow tests with peer processes: partitions, membership, clocks, leases, TLS
 #   storage       those of them that are tagged storage: crashes, full and damaged disks, snapshots, restores
-#   libraries     the slow tests of the other modules, among them 100,000 seeds of the simulation
+#   simulation    100,000 seeds of the simulation, and each of its guards removed
+#   libraries     the slow tests of the other modules
 #   conformance   the comparisons with etcd, and its clients against both
 #   scripts       the scripts, TLS, a full disk, Maven projects that use Cairn, the docs' sessions, the page in Chromium
 #   recovery      the advice for outages, backups in S3, continuous backups, undo, peers with 256 MiB
@@ -30,7 +31,7 @@ source "$CAIRN_HOME/scripts/dev/test/maven.sh"
 
 readonly USAGE="usage: test.sh [--quick | --all | PART...]; --help lists the parts"
 readonly DEV=$CAIRN_HOME/scripts/dev
-readonly PARTS=(peers storage libraries conformance scripts recovery migration packages kubernetes races scenarios chaos disasters coverage)
+readonly PARTS=(peers storage simulation libraries conformance scripts recovery migration packages kubernetes races scenarios chaos disasters coverage)
 # A part must end within 25 minutes, and the last scenario or run of chaos begins before these have passed.
 readonly CAMPAIGN_MINUTES=20
 
@@ -91,7 +92,8 @@ slow_tests() { maven_tests verify -Dgroups="slow${2:+ & $2}" -DskipPackages --pr
 
 part_peers() { slow_tests ratis-app/testing/system '!storage'; }
 part_storage() { slow_tests ratis-app/testing/system storage; }
-part_libraries() { slow_tests '!ratis-app/testing/system,!ratis-app/testing/conformance'; }
+part_simulation() { slow_tests ratis-app/consensus simulation; }
+part_libraries() { slow_tests '!ratis-app/testing/system,!ratis-app/testing/conformance' '!simulation'; }
 # Not only the slow ones: without an etcd, the others ran against Cairn alone.
 part_conformance() { maven_tests verify -DskipPackages --projects ratis-app/testing/conformance; }
 

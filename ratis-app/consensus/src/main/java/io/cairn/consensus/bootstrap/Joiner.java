@@ -104,6 +104,13 @@ record Joiner(
                 .build();
         long nextLog = clock.nanoTime();
         while (true) {
+            if (server.raft().leadsReady()) {
+                // This peer was elected after it became a voter, so nothing is left to do and no other member would
+                // respond.
+                return JoinResponse.newBuilder()
+                        .setCommit(server.raft().commit())
+                        .build();
+            }
             String lastFailure = "no member is known";
             for (Participant member : candidates(self)) {
                 try {

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Shows that the simulation can fail: without any one of these guards, it finds a violation. */
 @ExtendWith(QuietLog.class)
 @Tag("thorough")
+@Tag("simulation")
 class GuardRemovalTest {
     private static final int SEEDS_MAX = 1000;
     private static final String MAIN_GUARDS =

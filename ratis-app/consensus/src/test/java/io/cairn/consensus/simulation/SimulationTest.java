@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs the deterministic simulation; see docs/simulation.md. */
 @ExtendWith(QuietLog.class)
+@Tag("simulation")
 class SimulationTest {
     private static final String SEED = "cairn.simulation.seed";
     private static final String SEEDS = "cairn.simulation.seeds";

@@ -1,5 +1,4 @@
 package io.cairn.store.logs;
-import io.cairn.store.entry.EntryLimit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -22,6 +21,7 @@ import io.cairn.store.command.Operation.Txn;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Outcome.Reason;
 import io.cairn.store.command.Records;
+import io.cairn.store.entry.EntryLimit;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.Retention;

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A peer recovers from a crash at any point without losing acknowledged writes. Each run picks different crash points:
@@ -90,9 +92,14 @@ class CrashPointIT {
         assertEquals(3, cluster.peer(2).client().members().size());
     }
 
-    /** From then on the others cannot commit without the joiner, so its restart must not depend on them. */
-    @Test
-    void shouldGrowWhenAJoinerCrashesRightAfterBecomingAVoter() {
+    /**
+     * From then on the others cannot commit without the joiner, so its restart must not depend on them.
+     *
+     * @param timeout the other peer's election timeout; with the longer one, the joiner is elected before it has finished its join
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {LONG_ELECTION_TIMEOUT, "--election-timeout=20s"})
+    void shouldGrowWhenAJoinerCrashesRightAfterBecomingAVoter(String timeout) {
         Cluster cluster = clusters.of(1, directory, LONG_ELECTION_TIMEOUT).start();
         PeerProcess first = cluster.awaitLeader();
         PeerProcess joiner = cluster.joiner(directory);
@@ -101,6 +108,7 @@ class CrashPointIT {
         run.arm(joiner);
         run.assertCrashed(joiner);
         first.kill();
+        first.start(timeout);
         joiner.jvm();
         cluster.start();
         joiner.client().put("k", "v");
