@@ -101,7 +101,7 @@ is_current() {
 # ---- Building ----
 
 # Builds are too short for the optimizing compiler to pay off.
-readonly MAVEN_FLAGS=(-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseParallelGC)
+readonly MAVEN_FLAGS=(-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m)
 
 require_build() {
   compgen -G "$CAIRN_DIST/lib/cairn-server-*.jar" >/dev/null \
