@@ -64,7 +64,7 @@
 
     <!-- Test classes that run at once. Unit tests (*Test) compute; those with servers (*IT) also wait for timeouts. -->
     <test.forks.unit>2</test.forks.unit>
-    <test.forks.integration>6</test.forks.integration>
+    <test.forks.integration>4</test.forks.integration>
     <!-- Tests end before the optimizing compiler has paid for the CPU that it takes from them. -->
     <test.jvm.small>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</test.jvm.small>
     <!-- JVM flags for tests; the jdk24 profile adds some. -->

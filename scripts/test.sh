@@ -75,16 +75,26 @@ quick() {
     --projects '!ratis-app/spring,!ratis-app/testing/explorer,!ratis-app/testing/conformance'
 }
 
-push() {
-  section "build and tests with JDK $JAVA_MAJOR"
-  # At the lowest priority, so they use the core that is idle while Maven compiles or tests wait.
-  start_beside nice -n 19 "$DEV/lint.sh"
-  install_cairn maven_tests -DexcludedGroups=slow
-  slowest_classes
-  section "the rest of the static checks, which ran beside the build"
-  await_beside
-  section "the README's tour"
+build() {
+  section "build with JDK $JAVA_MAJOR"
+  install_cairn
+}
+
+# The static checks have the lowest priority, so they use the core that is idle while tests wait.
+tour_and_lint() {
   script_tests readme
+  nice -n 19 "$DEV/lint.sh"
+}
+
+push() {
+  section "unit and integration tests"
+  start_beside tour_and_lint
+  # Only the goals that test: another build would replace the archive that the tour unpacks.
+  maven_tests surefire:test failsafe:integration-test failsafe:verify -DexcludedGroups=slow \
+    --projects '!ratis-app/testing/conformance'
+  slowest_classes
+  section "the README's tour and the static checks, which ran beside the tests"
+  await_beside
 }
 
 # slow_tests MODULES [TAGS]: in the syntax of mvn --projects, and of JUnit's tag expressions.
@@ -94,7 +104,6 @@ part_peers() { slow_tests ratis-app/testing/system '!storage'; }
 part_storage() { slow_tests ratis-app/testing/system storage; }
 part_simulation() { slow_tests ratis-app/consensus simulation; }
 part_libraries() { slow_tests '!ratis-app/testing/system,!ratis-app/testing/conformance' '!simulation'; }
-# Not only the slow ones: without an etcd, the others ran against Cairn alone.
 part_conformance() { maven_tests verify -DskipPackages --projects ratis-app/testing/conformance; }
 
 part_scripts() {
@@ -161,14 +170,17 @@ require_maven
 
 case "$*" in
   --quick) quick; exit 0 ;;
-  '') push ;;
+  '')
+    build
+    push
+    ;;
   --all)
+    build
     push
     long_tier "${PARTS[@]}"
     ;;
   *)
-    section "build with JDK $JAVA_MAJOR"
-    install_cairn maven -q -T2 -DskipTests
+    build
     long_tier "$@"
     ;;
 esac

@@ -15,11 +15,11 @@ readonly OUTPUT_LINES=200
 # maven ARGUMENT...: formatting is left to lint.sh.
 maven() { (cd "$CAIRN_HOME" && mvn -B -ntp -Dstyle.color=never -Dspotless.check.skip "$@"); }
 
-# install_cairn COMMAND...: runs maven or maven_tests with the goal install, and marks the build as current.
+# install_cairn: builds without tests, installs the artifacts in the local repository, and marks the build as current.
 install_cairn() {
   local began
   began=$(date +%s)
-  "$@" install
+  maven -q -T2 -DskipTests install
   # Use the start time: changes made during the build are not included in it.
   touch -d "@$began" "$CAIRN_DIST/.built"
 }

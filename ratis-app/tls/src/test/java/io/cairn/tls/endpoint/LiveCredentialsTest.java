@@ -63,6 +63,15 @@ class LiveCredentialsTest {
     }
 
     @Test
+    void shouldFindALongLivedCertificateDueOnlyInItsLastTwoWeeks() throws Exception {
+        certificates.renew(Duration.ofDays(365));
+        try (LiveCredentials live = LiveCredentials.open("client", certificates.withoutClientCertificates())) {
+            assertFalse(live.isDueForRenewal(Instant.now().plus(Duration.ofDays(350))));
+            assertTrue(live.isDueForRenewal(Instant.now().plus(Duration.ofDays(352))));
+        }
+    }
+
+    @Test
     void shouldLiftNoRevocationForAListOfAnotherAuthority() throws Exception {
         TlsFiles files = certificates.withRevocations();
         Issued lost = certificates.client("lost");

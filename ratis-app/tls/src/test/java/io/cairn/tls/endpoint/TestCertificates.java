@@ -54,7 +54,12 @@ public final class TestCertificates {
 
     /** A new certificate and key for the port. */
     public Issued renew() throws IOException {
-        Issued port = authority.issue(Profile.ofPeer("port", List.of("127.0.0.1", "localhost"), VALID));
+        return renew(VALID);
+    }
+
+    /** The same with another validity, which counts from now. */
+    public Issued renew(Duration validity) throws IOException {
+        Issued port = authority.issue(Profile.ofPeer("port", List.of("127.0.0.1", "localhost"), validity));
         replace("port.pem", Pem.text(List.of(port.certificate())));
         replace("port.key", Pem.text(port.key()));
         return port;

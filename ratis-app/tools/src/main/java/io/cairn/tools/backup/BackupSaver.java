@@ -80,7 +80,7 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
     }
 
     /** Verifies the backup, and deletes it if verification fails; the next attempt takes a new backup. */
-    private VerifiedBackup verify(Path backup) throws IOException {
+    VerifiedBackup verify(Path backup) throws IOException {
         try {
             return BackupVerifier.verifyLocal(backup, listener);
         } catch (IOException | RuntimeException e) {

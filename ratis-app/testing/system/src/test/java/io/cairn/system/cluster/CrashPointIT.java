@@ -34,6 +34,9 @@ class CrashPointIT {
     /** Each step is brief; spurious elections on a busy machine are out of scope here. */
     private static final String LONG_ELECTION_TIMEOUT = "--election-timeout=2s";
 
+    /** A peer with this timeout lets any other peer be elected first. */
+    private static final String NO_EARLY_ELECTION = "--election-timeout=20s";
+
     @RegisterExtension
     final Clusters clusters = new Clusters();
 
@@ -98,7 +101,7 @@ class CrashPointIT {
      * @param timeout the other peer's election timeout; with the longer one, the joiner is elected before it has finished its join
      */
     @ParameterizedTest
-    @ValueSource(strings = {LONG_ELECTION_TIMEOUT, "--election-timeout=20s"})
+    @ValueSource(strings = {LONG_ELECTION_TIMEOUT, NO_EARLY_ELECTION})
     void shouldGrowWhenAJoinerCrashesRightAfterBecomingAVoter(String timeout) {
         Cluster cluster = clusters.of(1, directory, LONG_ELECTION_TIMEOUT).start();
         PeerProcess first = cluster.awaitLeader();
@@ -112,6 +115,25 @@ class CrashPointIT {
         joiner.jvm();
         cluster.start();
         joiner.client().put("k", "v");
+        cluster.assertSameState();
+    }
+
+    /** The long election timeout of the others lets the replacement be elected before it has finished its join. */
+    @Test
+    void shouldServeWhenAReplacementCrashesRightAfterBecomingAVoter() {
+        Cluster cluster = clusters.of(3, directory, LONG_ELECTION_TIMEOUT).start();
+        PeerProcess replacement = cluster.others(cluster.awaitLeader()).get(0);
+        replacement.kill();
+        replacement.wipe();
+        CrashRun run = new CrashRun(cluster, CrashPoint.JOINED, random);
+        run.arm(replacement);
+        run.assertCrashed(replacement);
+        cluster.others(replacement).forEach(PeerProcess::kill);
+        cluster.others(replacement).forEach(peer -> peer.start(NO_EARLY_ELECTION));
+        replacement.jvm();
+        cluster.start();
+        replacement.client().put("k", "v");
+        assertEquals(3, replacement.client().members().size());
         cluster.assertSameState();
     }
 }

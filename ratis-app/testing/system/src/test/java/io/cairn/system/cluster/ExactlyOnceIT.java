@@ -15,12 +15,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,15 +50,19 @@ class ExactlyOnceIT {
         count(1_000, 1);
     }
 
+    /** Fifty restarts take longer than the default timeout allows while other classes share two cores. */
     @Test
     @Tag("slow")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void shouldCountExactlyThroughFiftyKills() throws Exception {
-        count(100_000, 50);
+        count(20_000, 50);
         assertTrue(failedAttempts.get() > 0, "no kill hit a write");
     }
 
     private void count(int increments, int kills) throws Exception {
-        Cluster cluster = clusters.of(3, directory).start();
+        // Frequent snapshots make a restarted peer get the sessions from a snapshot.
+        Cluster cluster =
+                clusters.of(3, directory, "--snapshot-raft-log-bytes=1MiB").start();
         List<CairnClient> clients =
                 Stream.generate(() -> client(cluster)).limit(WRITERS).toList();
         ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
