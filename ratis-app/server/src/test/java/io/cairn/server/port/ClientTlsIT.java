@@ -1,6 +1,7 @@
 package io.cairn.server.port;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -52,6 +53,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -68,7 +70,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -253,7 +254,9 @@ class ClientTlsIT {
         channel.shutdownNow();
         try (TestServer without = new TestServer()) {
             HttpClient client = http(null);
-            assertThrows(SSLException.class, () -> put(client, address(without)));
+            // The JDK reports a failed handshake or a closed connection, whichever it notices first.
+            IOException refused = assertThrows(IOException.class, () -> put(client, address(without)));
+            assertFalse(refused instanceof HttpTimeoutException, refused::toString);
         }
     }
 
