@@ -14,7 +14,12 @@ import java.util.concurrent.ThreadLocalRandom;
  * picked a port that still looks free. Thread-safe.
  */
 public final class Ports {
-    private static final int FORKS = Integer.getInteger("cairn.forks", 1);
+    /**
+     * The highest number of forks in any module. A module with fewer forks may still get any of these numbers, since
+     * Surefire hands them out for the whole build.
+     */
+    private static final int FORKS = System.getProperty("cairn.fork") == null ? 1 : 4;
+
     private static final int PER_FORK = 8_000 / FORKS;
     private static final int LOWEST =
             14_000 + (Integer.parseInt(System.getProperty("cairn.fork", "1")) - 1) % FORKS * PER_FORK;
