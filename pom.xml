@@ -18,6 +18,7 @@
 
   <modules>
     <module>statemachine/api</module>
+    <module>statemachine/json</module>
     <module>statemachine/store</module>
     <module>ratis-app</module>
   </modules>
@@ -45,6 +46,8 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <slf4j.version>2.0.20</slf4j.version>
     <gson.version>2.15.0</gson.version>
+    <jackson.version>3.1.8</jackson.version>
+    <asm.version>9.10.1</asm.version>
     <byte-buddy.version>1.18.14</byte-buddy.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <bcrypt.version>0.10.2</bcrypt.version>
@@ -123,6 +126,11 @@
       <dependency>
         <groupId>io.cairn</groupId>
         <artifactId>cairn-statemachine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-json</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -312,6 +320,16 @@
         <version>${opentelemetry-proto.version}</version>
       </dependency>
       <dependency>
+        <groupId>tools.jackson.core</groupId>
+        <artifactId>jackson-databind</artifactId>
+        <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm</artifactId>
+        <version>${asm.version}</version>
+      </dependency>
+      <dependency>
         <groupId>net.bytebuddy</groupId>
         <artifactId>byte-buddy</artifactId>
         <version>${byte-buddy.version}</version>
@@ -444,7 +462,7 @@
             <forkCount>${test.forks.unit}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <!-- The number is filled in here only: as a system property variable it would be empty. -->
-            <argLine>@{test.jvm.agent} ${test.jvm.flags} ${test.jvm.module} -Dcairn.fork=${surefire.forkNumber} -Dcairn.forks=${test.forks.unit}</argLine>
+            <argLine>@{test.jvm.agent} ${test.jvm.flags} ${test.jvm.module} -Dcairn.fork=${surefire.forkNumber}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -455,7 +473,7 @@
             <forkCount>${test.forks.integration}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <!-- The number is filled in here only: as a system property variable it would be empty. -->
-            <argLine>@{test.jvm.agent} ${test.jvm.flags} ${test.jvm.module} -Dcairn.fork=${surefire.forkNumber} -Dcairn.forks=${test.forks.integration}</argLine>
+            <argLine>@{test.jvm.agent} ${test.jvm.flags} ${test.jvm.module} -Dcairn.fork=${surefire.forkNumber}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -487,6 +505,7 @@
               <excludes>
                 <!-- Shared with the program. -->
                 <exclude>io.cairn:cairn-common</exclude>
+                <exclude>io.cairn:cairn-statemachine</exclude>
                 <exclude>io.dropwizard.metrics</exclude>
                 <exclude>org.jspecify</exclude>
                 <exclude>org.slf4j</exclude>
@@ -553,6 +572,10 @@
               <relocation>
                 <pattern>org.snakeyaml.</pattern>
                 <shadedPattern>io.cairn.shaded.org.snakeyaml.</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>org.objectweb.asm.</pattern>
+                <shadedPattern>io.cairn.shaded.org.objectweb.asm.</shadedPattern>
               </relocation>
               <relocation>
                 <pattern>at.favre.</pattern>

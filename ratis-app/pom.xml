@@ -57,6 +57,10 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-json</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-cli</artifactId>
     </dependency>
   </dependencies>

@@ -102,6 +102,38 @@ groups:
           summary: "{{ $labels.instance }} has repaired damaged data; check its disk and memory."
           runbook: docs/operations.md#cairnpeerrepaired
 
+      - alert: CairnMachineSuspended
+        expr: min by (namespace, job) (cairn_finding{rule="machine_suspended"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The state machine of {{ $labels.job }} is not running."
+          runbook: docs/operations.md#cairnmachinesuspended
+
+      - alert: CairnMachineStalled
+        expr: max without (rule) (cairn_finding{rule="machine_stalled"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} applies nothing, because its state machine has stalled."
+          runbook: docs/operations.md#cairnmachinestalled
+
+      - alert: CairnMachineNondeterministic
+        expr: max without (rule) (cairn_finding{rule="machine_nondeterministic"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The state machine gave different results on {{ $labels.instance }} and another member."
+          runbook: docs/operations.md#cairnmachinenondeterministic
+
+      - alert: CairnTimerDropped
+        expr: min by (namespace, job) (cairn_finding{rule="timer_dropped"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A timer of the state machine of {{ $labels.job }} failed and will not run again."
+          runbook: docs/operations.md#cairntimerdropped
+
       - alert: CairnStoreDamaged
         expr: max without (rule) (cairn_finding{rule="damaged"}) == 1
         for: 1m

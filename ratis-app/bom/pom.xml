@@ -41,6 +41,11 @@
       </dependency>
       <dependency>
         <groupId>io.cairn</groupId>
+        <artifactId>cairn-json</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
         <artifactId>cairn-tls</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -30,6 +30,11 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-common</artifactId>
     </dependency>
+    <!-- A replica's state rejects a command as a state machine does. -->
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-statemachine</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>

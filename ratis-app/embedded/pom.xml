@@ -95,7 +95,6 @@
             <excludes combine.children="append">
               <!-- They stay dependencies. -->
               <exclude>io.cairn:cairn-client</exclude>
-              <exclude>io.cairn:cairn-statemachine</exclude>
               <exclude>org.apache.ratis</exclude>
               <exclude>org.rocksdb</exclude>
               <!-- cairn-client carries them. -->

@@ -88,6 +88,11 @@
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>
+    <!-- Makes a state machine's loops cancellable. -->
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>jul-to-slf4j</artifactId>
@@ -112,6 +117,11 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-consensus</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-json</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -15,7 +15,7 @@ image:
 env: []
 
 stateMachine:
-  # A config map with the key machine.jar; see docs/state-machines.md. Give each new jar a new name, so that the peers restart.
+  # A config map with the key machine.jar; see docs/state-machines.md. After the pods have got a new jar, run cairn machine reload.
   configMap: ""
 
 storage:

@@ -71,7 +71,7 @@ chroot "$root" env -i PATH="$PATH" "${environment[@]}" NOTIFY_SOCKET=/run/notify
 peer=$!
 eventually grep -qx READY=1 "$work/notice.out"
 expect "put" '^OK$' inside cairn put installed yes
-expect "a command" '^ana has 10$' inside cairn submit deposit ana 10
+expect "a command" '"balance":10' inside cairn submit '{"Deposit": {"account": "ana", "amount": 10}}'
 expect "doctor" '^no problems found: 1 member, leader n1' inside cairn doctor
 
 step "it stops cleanly, and its data outlives the package"

@@ -26,7 +26,7 @@ if [[ ${1:-} != --installed ]]; then
 fi
 
 step "each jar declares its module name"
-for module in statemachine/{api,store} ratis-app/{common,api,tls,consensus,server,client,tools,embedded,junit,spring}; do
+for module in statemachine/{api,json,store} ratis-app/{common,api,tls,consensus,server,client,tools,embedded,junit,spring}; do
   jar=("$CAIRN_HOME/$module"/target/cairn-*[0-9T].jar)
   name=${module/statemachine\/api/statemachine}
   expect "${jar[0]}" "^io\.cairn\.${name##*/}(@.*)? automatic" "$JAVA_HOME/bin/jar" --describe-module --file "${jar[0]}"

@@ -126,7 +126,7 @@ mkdir "$root/machine"
 bank_jar "$root/machine/machine.jar"
 contain single CAIRN_STATE_MACHINE=/machine/machine.jar "${run[@]}"
 serving single
-expect "a command" '^ana has 10$' inside single cairn submit deposit ana 10
+expect "a command" '"balance":10' inside single cairn submit '{"Deposit": {"account": "ana", "amount": 10}}'
 expect "put" '^OK$' inside single cairn put greeting hello
 expect "a backup, as the chart makes it" verified inside single cairn backup schedule /var/lib/cairn/backups --once
 expect_failure "the library for S3" 'cannot reach' inside single bash -c \

@@ -69,7 +69,7 @@ has_all_data() {
 
 step "the old build gets keys, a log, users and a state machine, and saves backups"
 home=$OLD
-bank_jar bank.jar
+bank_jar bank.jar "$OLD"
 start old
 cairn put color blue >/dev/null
 cairn log append orders first second >/dev/null

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs docs/state-machines.md with real peers: state-machines.sh [bank | timers | overflow | endless | upgrade]...
+# Runs docs/state-machines.md with real peers: state-machines.sh [bank | timers | changes | stalls | differences]...
 # By default all of these, each on a cluster of its own. Needs the ports of n1 to n3.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
@@ -61,17 +61,21 @@ build_jar() {
 # with_cases CASES: the edit that adds them to apply.
 with_cases() { say "s/switch (words\[0\]) {/& $1/"; }
 
-# Prints the last call that n1 advises to skip.
-advised() { grep -ohP -- '--skip-command=\K[0-9]+\.[0-9]+' "$CAIRN_DATA/n1.out" "$CAIRN_DATA/n1.log" | sort -V | tail -n 1; }
-
-# stopped_by PATTERN: waits until every peer has stopped with that message.
-stopped_by() {
-  local name
-  for name in n1 n2 n3; do
-    eventually grep -q "$1" "$CAIRN_DATA/$name.out"
-  done
-  crash
+# deploy JAR: replaces the peers' file, and has them read it.
+deploy() {
+  cp "$work/$1.jar" "$work/live.jar"
+  expect "a reload" '^Activated' cairn machine reload
 }
+
+start_live() {
+  cp "$work/$1.jar" "$work/live.jar"
+  start live
+}
+
+# shows PATTERN: whether the status has such a line, whatever its exit code.
+shows() { { cairn machine status 2>&1 || true; } | grep -qE -- "$1"; }
+
+none_has_stopped() { ! grep -h 'cairn: stopped' "$CAIRN_DATA"/*.out || die "a peer has stopped"; }
 
 bank() {
   local command commands
@@ -84,7 +88,7 @@ bank() {
   diff -u "$work/expected" "$work/actual" || die "docs/state-machines.md shows other output"
   stop-cluster.sh n3 --purge >/dev/null
   start-cluster.sh n3 >/dev/null
-  expect "a wiped peer" '^4$' cairn --endpoints=127.0.0.1:32379 query --consistency=s balance bo
+  expect "a wiped peer" '"balance":4' cairn --endpoints=127.0.0.1:32379 query --consistency=s '{"account": "bo"}'
 }
 
 timers() {
@@ -94,6 +98,7 @@ timers() {
   cairn submit add late >/dev/null
   taken=$SECONDS
   expect "take" '^late$' cairn submit take
+  expect "the timers" 'Z +late$' cairn machine timers
   eventually is_next late
   ((SECONDS - taken >= JOB_SECONDS)) || die "the timer fired after $((SECONDS - taken)) s"
 
@@ -115,112 +120,144 @@ timers() {
   step "and it fires again after a restore"
   expect "restore" 'timers that fired later fire again' cairn backup restore "$work/backups" --all "$work/new" --initial-cluster="$ONLY_N1"
   move_in
-  expect_failure "no machine" 'runs the state machine Jobs, and this peer was started without one' start-cluster.sh
+  start-cluster.sh >/dev/null
+  expect_failure "code that nobody allowed" 'the cluster was restored' cairn query next
+  expect_failure "doctor" 'has not run since the cluster was restored' cairn doctor
   stop-cluster.sh >/dev/null
   start jobs
   eventually is_next late
   expect "the log" '^finished$' cairn log read finished
 }
 
-overflow() {
-  local skipped recover=(cairn recover commit "$work/survivor" --all "$work/new" --initial-cluster="$ONLY_N1")
-  build_jar deep -e "$(with_cases 'case "recurse" -> apply(command, transaction); case "arm" -> transaction.schedule(command, transaction.time());')" \
-    -e 's/void onTimer.*/& if (job.text().equals("arm")) { onTimer(job, transaction); }/'
-  start deep
+changes() {
+  local back
+  build_jar strict -e 's/case "add"/case "add-is-gone"/'
+  build_jar renamed -e 's/^public final class.*/& public String name() { return "Other"; }/'
+  start_live jobs
+  cairn user add ana:open-sesame >/dev/null
   cairn submit add one >/dev/null
-  cairn submit 'done' zero >/dev/null
 
-  step "a command overflows the stack, and is skipped"
-  quietly command cairn submit recurse || true
-  stopped_by "StackOverflowError in the command 'recurse'"
-  skipped=$(advised)
-  CAIRN_SKIP_COMMAND=$skipped start deep
-  expect "a query" '^one$' cairn query next
-
-  step "so is a timer"
-  cairn submit 'done' half >/dev/null
-  quietly command cairn submit arm || true
-  stopped_by "StackOverflowError in the timer 'arm'"
-  skipped+=,$(advised)
-  cp -a "$CAIRN_DATA/n1" "$work/survivor"
-  CAIRN_SKIP_COMMAND=$skipped start deep
-  expect "a command" '^two$' cairn submit add two
-
-  step "a recovery replays the commands, and skips the same"
-  expect_failure "no machine" 'Jobs.* without one' "${recover[@]}"
-  expect_failure "another machine" 'Jobs.*Bank' "${recover[@]}" --state-machine="$CAIRN_HOME/conf/examples/Bank.java"
-  expect_failure "no skip" '--skip-command=[0-9]' "${recover[@]}" --state-machine="$work/deep.jar"
-  expect "a recovery" '^recovered from' "${recover[@]}" --state-machine="$work/deep.jar" --skip-command="$skipped"
-  move_in
-  start deep
-  expect "the machine's keys" '^one$' cairn submit take
-  [[ $(cairn log read finished | xargs) == 'zero half' ]] || die "the log has: $(cairn log read finished)"
-}
-
-endless() {
-  local name
-  build_jar endless -e "$(with_cases 'case "loop" -> { while (true) { java.util.concurrent.locks.LockSupport.park(); } }')"
-  start endless
-  cairn submit add one >/dev/null
-  step "a command never ends; the peers show where, and a fixed jar gets past it"
-  quietly command cairn submit loop || true
-  for name in n1 n2 n3; do
-    eventually grep -q 'at .*Jobs.apply' "$CAIRN_DATA/$name.log"
-    grep -q "the command 'loop' .* has blocked all writes .* --skip-command=" "$CAIRN_DATA/$name.log" || die "$name does not name the command"
-  done
+  step "neither a reload nor a crash with another file changes the past"
+  cp "$work/strict.jar" "$work/live.jar"
+  back=$(cairn machine reload | grep -oP 'to go back: \K.*')
+  expect_failure "the new code" "expected 'add JOB'" cairn submit add two
   crash
-  start jobs
+  cp "$work/renamed.jar" "$work/live.jar"
+  start live
+  expect "an old command" '^one$' cairn query next
+  eventually grep -q 'is not the code that the cluster runs' "$CAIRN_DATA/n1.log"
+  expect_failure "another name" 'override name\(\)' cairn machine reload
+
+  step "going back, as the reload advised"
+  eval "$back" >/dev/null
+  expect "the old code" '^two$' cairn submit add two
+
+  step "the commands, from a running peer and from a directory"
+  expect "a running peer" '^ *[0-9]+ +20.*Z +- +submit add two' cairn commands
+  crash
+  cairn commands --limit=1000 --data-dir="$CAIRN_DATA/n1" >"$work/commands"
+  expect "a directory" 'add-user ana *$' cat "$work/commands"
+  ! grep -E 'open-sesame|[$]2[ab][$]' "$work/commands" || die "the commands show a password"
+
+  step "a recovery replays each command with its code"
+  expect "a recovery" '^recovered from' cairn recover commit "$CAIRN_DATA/n1" --all "$work/new" --initial-cluster="$ONLY_N1"
+  move_in
+  start-cluster.sh >/dev/null
+  expect "the first command" '^one$' cairn submit take
+  expect "the last command" '^two$' cairn submit take
+}
+
+stalls() {
+  build_jar wrong -e "$(with_cases 'case "loop" -> { while (!job.equals("done")) {} } case "arm" -> transaction.schedule(command, transaction.time()); case "hoard" -> { List<int[]> all = new ArrayList<>(); while (all.add(new int[100])) {} }')" \
+    -e 's/void onTimer.*/& if (job.text().equals("arm")) { onTimer(job, transaction); } else { Integer.parseInt(job.text()); }/' \
+    -e 's/Bytes query(.*/& if (query.text().equals("hoard")) { java.util.stream.Stream.generate(() -> new int[100]).toList(); }/'
+  start_live wrong
+  cairn submit add one >/dev/null
+
+  step "an endless loop suspends the state machine, and one step resumes it"
+  expect_failure "the command" 'suspended' cairn submit loop
+  shows "the command 'loop' stalled: .* at Jobs.apply\(Jobs.java:[0-9]+\)" || die "the status does not name the line"
+  expect "a key" OK cairn put still served
+  expect_failure "doctor" 'the state machine was suspended' cairn doctor
+  expect "a resume" 'runs again' cairn machine resume
+
+  step "so does a loop that fills the heap"
+  expect_failure "the command" 'suspended' cairn submit hoard
+  expect "a resume" 'runs again' cairn machine resume
+
+  expect_failure "a query" 'keeps filling the heap' cairn query hoard
+
+  step "a timer that throws is reported"
+  cairn submit arm nothing >/dev/null
+  eventually shows "The last was 'arm nothing'.*NumberFormatException.*Jobs.java:[0-9]+"
+  expect_failure "doctor" 'a timer of the state machine failed' cairn doctor
+
+  step "a timer overflows the stack while a member is down, with authentication on, and the others restart"
+  cairn user add root:secret >/dev/null
+  cairn role add root >/dev/null
+  cairn user grant-role root root >/dev/null
+  cairn auth enable >/dev/null
+  local -x CAIRN_USER=root:secret
+  stop-cluster.sh n3 >/dev/null
+  cairn submit arm >/dev/null
+  eventually shows 'The members wait for n3'
+  crash
+  start live n1 n2 &
+  eventually shows 'The members wait for n3'
+  eventually quietly cairn machine skip
+  wait $!
+  eventually shows "Suspended since .* the timer 'arm' failed: java.lang.StackOverflowError"
+  deploy jobs
+  eventually is_next arm
+
+  step "the member that was down, and one that is wiped, arrive at the same data"
+  start live n3
+  purge n2
+  start live n2
+  expect "the comparison" . cairn check
+  none_has_stopped
+}
+
+differences() {
+  build_jar wrong -e "$(with_cases 'case "say" -> job = "" + System.nanoTime(); case "roll" -> transaction.shared().put(Bytes.utf8("dice"), Bytes.utf8("" + Math.random()));')"
+  start_live wrong
+
+  step "a result that differs is reported"
+  cairn submit say >/dev/null
+  eventually shows "Not deterministic: .* the command 'say'"
+  expect_failure "doctor" 'got another result' cairn doctor
+  expect "a command" '^one$' cairn submit add one
+
+  step "data that differs suspends the state machine, and what it has not touched is served"
+  cairn submit roll >/dev/null
+  eventually shows 'resume --from MEMBER'
+  expect "a key" OK cairn put still served
+  expect_failure "its key" 'suspended' cairn get dice
+  expect_failure "no copy" 'name the member' cairn machine resume
+
+  step "one command continues from a chosen copy, twice in a row"
+  expect "a resume" 'runs again' cairn machine resume --from n2
+  cairn submit roll >/dev/null
+  eventually shows 'resume --from MEMBER'
+  deploy jobs
+  expect "a resume" 'runs again' cairn machine resume --from n3
+  eventually quietly cairn check
   expect "a command" '^one$' cairn submit take
-  expect "the comparison" . cairn check
+  expect "a key" served cairn get still
+  eventually quietly cairn doctor
+  none_has_stopped
 }
 
-# refused_after_snapshot PATTERN [FLAG]: n3 starts empty.
-refused_after_snapshot() {
-  purge n3
-  expect_failure "an empty peer" "$1" start-cluster.sh "${@:2}" n3
-  grep -q 'installed the snapshot' "$CAIRN_DATA/n3.log" || die "n3 needed no snapshot"
-  stop-cluster.sh n3 >/dev/null
-}
-
-upgrade() {
-  local name version older='runs version 2 of its state machine Jobs'
-  for version in 1 2; do
-    build_jar "jobs-$version" -e "s/^public final class.*/& public int version() { return $version; }/" \
-      -e "$(with_cases 'case "version" -> job = "v" + transaction.version();')"
-  done
-  start jobs-1
-  step "an upgrade, one peer at a time"
-  for name in n1 n2 n3; do
-    stop-cluster.sh "$name" >/dev/null
-    start jobs-2 "$name"
-    expect "before the finalize" '^v1$' cairn submit version
-  done
-  cairn upgrade finalize >/dev/null
-  expect "after it" '^v2$' cairn submit version
-  cairn snapshot create --cluster >/dev/null
-
-  step "a peer with the wrong machine is refused: by its own data, and by a snapshot"
-  stop-cluster.sh n3 >/dev/null
-  expect_failure "its own data" "$older" start jobs-1 n3
-  refused_after_snapshot 'runs the state machine Jobs, and this peer was started with Bank' --state-machine="$CAIRN_HOME/conf/examples/Bank.java"
-  refused_after_snapshot "$older" --state-machine="$work/jobs-1.jar"
-  # Otherwise start-cluster.sh remembers the jar.
-  rm "$CAIRN_DATA/state-machine"
-  refused_after_snapshot 'runs the state machine Jobs, and this peer was started without one'
-  start jobs-2 n3
-  expect "the comparison" . cairn check
-}
-
-(($# > 0)) || set -- bank timers overflow endless upgrade
+(($# > 0)) || set -- bank timers changes stalls differences
 find_java javac
 build_jar jobs
 for scenario in "$@"; do
   case $scenario in
     bank) bank ;;
     timers) timers ;;
-    overflow) overflow ;;
-    endless) endless ;;
-    upgrade) upgrade ;;
+    changes) changes ;;
+    stalls) stalls ;;
+    differences) differences ;;
     *) die "unknown scenario $scenario" 2 ;;
   esac
   purge

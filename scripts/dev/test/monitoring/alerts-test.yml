@@ -236,3 +236,55 @@ tests:
             exp_annotations:
               summary: The clock of a differs from the cluster's time.
               runbook: docs/operations.md#cairnclockskewed
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="machine_suspended",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="machine_suspended",job="good",instance="a"}', values: 0+0x200}
+    alert_rule_test:
+      - alertname: CairnMachineSuspended
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: critical}
+            exp_annotations:
+              summary: The state machine of bad is not running.
+              runbook: docs/operations.md#cairnmachinesuspended
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="machine_stalled",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="machine_stalled",job="good",instance="a"}', values: 0+0x200}
+    alert_rule_test:
+      - alertname: CairnMachineStalled
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: critical}
+            exp_annotations:
+              summary: a applies nothing, because its state machine has stalled.
+              runbook: docs/operations.md#cairnmachinestalled
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="machine_nondeterministic",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="machine_nondeterministic",job="good",instance="a"}', values: 0+0x200}
+    alert_rule_test:
+      - alertname: CairnMachineNondeterministic
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: The state machine gave different results on a and another member.
+              runbook: docs/operations.md#cairnmachinenondeterministic
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="timer_dropped",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="timer_dropped",job="good",instance="a"}', values: 0+0x200}
+    alert_rule_test:
+      - alertname: CairnTimerDropped
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: warning}
+            exp_annotations:
+              summary: A timer of the state machine of bad failed and will not run again.
+              runbook: docs/operations.md#cairntimerdropped

@@ -17,6 +17,8 @@ import io.cairn.cli.kv.PutCommand;
 import io.cairn.cli.kv.TxnCommand;
 import io.cairn.cli.kv.WatchCommand;
 import io.cairn.cli.logs.LogCommand;
+import io.cairn.cli.machine.CommandsCommand;
+import io.cairn.cli.machine.MachineCommand;
 import io.cairn.cli.machine.QueryCommand;
 import io.cairn.cli.machine.SubmitCommand;
 import io.cairn.cli.maintenance.AlarmCommand;
@@ -89,6 +91,8 @@ import picocli.CommandLine.TypeConversionException;
             LogCommand.class,
             SubmitCommand.class,
             QueryCommand.class,
+            MachineCommand.class,
+            CommandsCommand.class,
             PutCommand.class,
             GetCommand.class,
             DelCommand.class,

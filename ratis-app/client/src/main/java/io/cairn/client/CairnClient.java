@@ -4,6 +4,7 @@ import io.cairn.api.channel.Endpoint;
 import io.cairn.api.channel.Tls;
 import io.cairn.client.admin.Auth;
 import io.cairn.client.admin.Backups;
+import io.cairn.client.admin.MachineAdmin;
 import io.cairn.client.admin.Maintenance;
 import io.cairn.client.admin.Members;
 import io.cairn.client.admin.Snapshots;
@@ -41,6 +42,7 @@ public final class CairnClient implements AutoCloseable {
     private final Kv kv;
     private final LogCalls logs;
     private final Machine machine;
+    private final MachineAdmin machineAdmin;
     private final Leases leases;
     private final Maintenance maintenance;
     private final Members members;
@@ -61,7 +63,8 @@ public final class CairnClient implements AutoCloseable {
         Calls calls = new Calls(connections, builder.requestTimeout, builder.connectTimeout);
         KvCalls keys = new KvCalls(calls, builder.exactlyOnce);
         this.kv = new Kv(calls, keys);
-        this.machine = new Machine(keys, GetOptions.DEFAULTS);
+        this.machine = new Machine(keys, builder.requestTimeout);
+        this.machineAdmin = new MachineAdmin(calls);
         this.logs = new LogCalls(calls, keys);
         this.leases = new Leases(calls);
         this.maintenance = new Maintenance(calls);
@@ -106,6 +109,11 @@ public final class CairnClient implements AutoCloseable {
     /** Commands and queries for the cluster's state machine. */
     public Machine machine() {
         return machine;
+    }
+
+    /** Deploys, inspects and recovers the state machine. */
+    public MachineAdmin machineAdmin() {
+        return machineAdmin;
     }
 
     /** Leases that keys can be attached to. */
@@ -242,9 +250,9 @@ public final class CairnClient implements AutoCloseable {
         }
 
         /**
-         * Sets whether puts, deletes, transactions and writes to logs use sessions, which make them safe to retry after a lost
-         * response. Default: true. Opening a session costs as much as a write, so a program that writes only once may
-         * want it off.
+         * Sets whether puts, deletes, transactions and writes to logs use sessions, which make them safe to retry after
+         * a lost response. Default: true. Opening a session costs as much as a write, so a program that writes only
+         * once may want it off.
          */
         public Builder exactlyOnce(boolean on) {
             this.exactlyOnce = on;

@@ -60,8 +60,8 @@ public final class CairnException extends RuntimeException {
         /** The state machine rejected the command or query. The exception's message is the reason it gave. */
         REJECTED,
         /**
-         * The state machine threw an exception other than a rejection, or a query exceeded the time limit or the result
-         * size limit.
+         * The state machine threw an exception other than a rejection, or a call exceeded a limit on what it reads, or
+         * a query one on its time or its result.
          */
         MACHINE_FAILED,
         /** Any other failure, with the server's message. */

@@ -15,6 +15,7 @@ import io.cairn.api.session.SessionGrpc;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
+import io.cairn.common.Codec;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -286,8 +287,8 @@ public final class Kv {
      *       closed client causes an {@link IllegalStateException}.
      *   <li>Futures complete on a network thread. Callbacks must be short and must not block on this client; use the
      *       {@code …Async} methods of {@link CompletableFuture} for anything longer.
-     *   <li>Cancelling a future abandons the call; a write may still be applied. Cancelling a future derived from it, for
-     *       example by {@code thenApply}, does not cancel the call.
+     *   <li>Cancelling a future abandons the call; a write may still be applied. Cancelling a future derived from it,
+     *       for example by {@code thenApply}, does not cancel the call.
      * </ul>
      */
     public static final class Async {

@@ -3,6 +3,7 @@ package io.cairn.client;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.common.Bytes;
+import io.cairn.common.Codec;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

@@ -25,15 +25,37 @@ public interface FailStop {
 
         private final long index;
         private final transient Set<Long> majority;
+        private final boolean superseded;
 
         /**
          * @param index the entry after which the data was compared
          * @param majority the ids of the members that agree
          */
         public OutvotedException(String message, long index, Set<Long> majority) {
+            this(message, index, majority, false);
+        }
+
+        /**
+         * Creates the cause for a peer whose data is intact, but whose cluster continues from the data of these
+         * members.
+         */
+        public static OutvotedException superseded(String message, long index, Set<Long> sources) {
+            return new OutvotedException(message, index, sources, true);
+        }
+
+        private OutvotedException(String message, long index, Set<Long> majority, boolean superseded) {
             super(message);
+            this.superseded = superseded;
             this.index = index;
             this.majority = Set.copyOf(majority);
+        }
+
+        /**
+         * Whether the state machine is the cause. That says nothing about this peer's disk, so no limit on repairs
+         * applies.
+         */
+        public boolean isSuperseded() {
+            return superseded;
         }
 
         public long index() {

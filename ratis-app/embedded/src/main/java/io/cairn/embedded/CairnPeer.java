@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A peer embedded in this JVM, with the same files and settings as one started by {@code scripts/start-peer.sh}. It opens
- * only the ports that its settings name, and keeps the JVM running until it is closed or stops. Thread-safe.
+ * A peer embedded in this JVM, with the same files and settings as one started by {@code scripts/start-peer.sh}. It
+ * opens only the ports that its settings name, and keeps the JVM running until it is closed or stops. Thread-safe.
  *
  * <pre>{@code
  * CairnPeer peer = CairnPeer.builder("n1", Path.of("data/n1"))
@@ -130,9 +130,9 @@ public final class CairnPeer implements AutoCloseable {
      * needs no permission. It is refused until the cluster has an active state machine.
      *
      * @return the local state machine's result. Fails within about 7 seconds with a {@link CairnException}: of kind
-     *     REJECTED with the machine's reason as its message, or MACHINE_FAILED with what the machine threw as its cause.
-     *     {@link CairnException#applied} tells whether it is safe to submit the command again. May complete on the apply
-     *     thread, which must not be blocked: chain work with the {@code …Async} methods
+     *     REJECTED with the machine's reason as its message, or MACHINE_FAILED with what the machine threw as its
+     *     cause. {@link CairnException#applied} tells whether it is safe to submit the command again. May complete on
+     *     the apply thread, which must not be blocked: chain work with the {@code …Async} methods
      */
     public CompletableFuture<Bytes> submit(Bytes command) {
         return submits.run(() -> open().submit(command));
@@ -263,8 +263,9 @@ public final class CairnPeer implements AutoCloseable {
 
         /**
          * Sets a listener that receives the reason when the peer had to stop: a lost disk, corrupt files, removal from
-         * the cluster, or a non-deterministic state machine. The listener runs on the same thread as the
-         * {@link #onLeadership} listener, once the peer has closed itself or has tried to close for 30 seconds.
+         * the cluster, a state machine that replays a command with another effect, or a cluster that continues from the
+         * data of another peer. The listener runs on the same thread as the {@link #onLeadership} listener, once the
+         * peer has closed itself or has tried to close for 30 seconds.
          */
         public Builder onStop(Consumer<String> listener) {
             this.onStop = listener;

@@ -10,9 +10,10 @@ import io.cairn.consensus.TooStaleException;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.metrics.BucketTimer;
 import io.cairn.consensus.metrics.MetricName;
-import io.cairn.server.rpc.NoStateMachineException;
+import io.cairn.server.rpc.MachineStateException;
 import io.cairn.statemachine.Rejection;
 import io.cairn.store.command.Outcome;
+import io.cairn.store.model.MachineFailure;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -60,7 +61,10 @@ final class MachineCalls {
             return thrown instanceof Rejection rejection
                     ? new CairnException(Kind.REJECTED, Applied.NO, rejection.reason(), null)
                     : new CairnException(
-                            Kind.MACHINE_FAILED, Applied.NO, "the state machine failed: " + thrown, thrown);
+                            Kind.MACHINE_FAILED,
+                            Applied.NO,
+                            "the state machine failed: " + MachineFailure.describe(thrown),
+                            thrown);
         }
         Outcome.Reason reason = ((Outcome.Rejected) outcome).reason();
         Kind kind = switch (reason) {
@@ -68,6 +72,7 @@ final class MachineCalls {
             case CORRUPT -> Kind.CORRUPT;
             case TOO_LARGE -> Kind.TOO_LARGE;
             case ENTRY_FULL -> Kind.OVERLOADED;
+            case MACHINE_SUSPENDED, NO_STATE_MACHINE -> Kind.FAILED_PRECONDITION;
             default -> Kind.INTERNAL;
         };
         return new CairnException(kind, Applied.NO, "the command was not applied: " + reason, null);
@@ -81,7 +86,7 @@ final class MachineCalls {
             return unavailable(unavailable.reason());
         }
         String message = String.valueOf(failure.getMessage());
-        if (failure instanceof NoStateMachineException) {
+        if (failure instanceof MachineStateException) {
             return new CairnException(Kind.FAILED_PRECONDITION, Applied.NO, message, null);
         }
         if (failure instanceof TooStaleException) {

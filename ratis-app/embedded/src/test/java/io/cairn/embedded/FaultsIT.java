@@ -3,7 +3,6 @@ package io.cairn.embedded;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
@@ -11,6 +10,8 @@ import io.cairn.client.CairnException.Kind;
 import io.cairn.client.GetOptions;
 import io.cairn.client.KeyRange;
 import io.cairn.client.Kv;
+import io.cairn.client.admin.MachineAdmin;
+import io.cairn.client.admin.MachineStatus;
 import io.cairn.client.concurrency.HeldLock;
 import io.cairn.client.concurrency.Locks;
 import io.cairn.common.Bytes;
@@ -143,7 +144,7 @@ class FaultsIT {
     }
 
     @Test
-    void shouldStopThePeerWhoseStateMachineDiffers() throws Exception {
+    void shouldSuspendAStateMachineThatDiffersAndContinueFromTheChosenCopy() throws Exception {
         try (CairnCluster cluster =
                 CairnCluster.builder().peers(3).stateMachine(new Forgetful()).start()) {
             // A new cluster on a loaded machine may lose its leader. Only the first application differs, so retrying is
@@ -154,24 +155,33 @@ class FaultsIT {
                             .handle((result, failure) -> Optional.ofNullable(failure))
                             .get(),
                     Optional::isEmpty);
-            Await.until("a peer stops", () -> !stopped(cluster).isEmpty());
-            CairnPeer odd = stopped(cluster).get(0);
-            String why = odd.stopReason().orElseThrow();
-            assertTrue(why.contains("Forgetful is not deterministic") && why.contains("'k'"), why);
-            try (CairnClient client = CairnClient.builder(odd.endpoints())
-                    .requestTimeout(Duration.ofMillis(500))
-                    .build()) {
-                Await.passes(() ->
-                        assertThrows(CairnException.class, () -> client.kv().get("k")));
-            }
-
-            cluster.stop(odd.name());
+            MachineAdmin admin = cluster.client().machineAdmin();
+            List<MachineStatus.Member> members = Await.value(
+                    "it is suspended on all members",
+                    () -> admin.status().members(),
+                    all -> all.stream().noneMatch(member -> member.copy().isEmpty()));
+            cluster.client().kv().put("untouched", "served");
             assertEquals(
-                    why,
-                    assertThrows(IllegalStateException.class, () -> cluster.start(odd.name()))
-                            .getMessage());
-            cluster.wipe(odd.name());
-            cluster.start(odd.name());
+                    CairnException.Kind.FAILED_PRECONDITION,
+                    assertThrows(
+                                    CairnException.class,
+                                    () -> cluster.client().kv().get("k"))
+                            .kind());
+            assertEquals(List.of(), stopped(cluster));
+
+            admin.resume(members.stream()
+                    .filter(member -> members.stream()
+                                    .filter(other -> other.copy().equals(member.copy()))
+                                    .count()
+                            == 2)
+                    .findFirst()
+                    .orElseThrow()
+                    .name());
+            Await.until("the other peer stops", () -> !stopped(cluster).isEmpty());
+            String odd = stopped(cluster).get(0).name();
+            cluster.stop(odd);
+            cluster.start(odd);
+            Await.until("it resumes", () -> admin.status().suspension().isEmpty());
             for (String endpoint : cluster.endpoints()) {
                 try (CairnClient client = patient(List.of(endpoint)).build()) {
                     assertEquals("usual", value(client.kv().range(KEY, GetOptions.DEFAULTS)));

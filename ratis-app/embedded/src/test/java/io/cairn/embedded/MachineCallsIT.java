@@ -67,7 +67,11 @@ class MachineCallsIT {
         CairnException failure = assertThrows(CairnException.class, call);
         assertEquals(kind, failure.kind(), failure.toString());
         assertEquals(CairnException.Applied.NO, failure.applied());
-        assertTrue(String.valueOf(failure.getMessage()).endsWith(message), failure.toString());
+        assertTrue(
+                String.valueOf(failure.getMessage())
+                        .replaceFirst(", at io.cairn.*", "")
+                        .endsWith(message),
+                failure.toString());
     }
 
     @Test

@@ -2,7 +2,9 @@ package io.cairn.embedded;
 
 import static io.cairn.embedded.SubmitAndQueryIT.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.client.CairnClient;
@@ -10,7 +12,9 @@ import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.common.Bytes;
 import io.cairn.embedded.examples.Counter;
+import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
+import io.cairn.statemachine.Transaction;
 import io.cairn.testkit.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -133,16 +137,54 @@ class PoisonIT {
     }
 
     @Test
-    void shouldGiveOnStopTheCause() throws Exception {
-        CompletableFuture<String> reason = new CompletableFuture<>();
-        CairnPeer peer = start(members("n1").get(0).onStop(reason::complete).stateMachine((command, keys) -> {
+    void shouldSuspendAMachineThatRunsOutOfHeapAndServeKeys() throws Exception {
+        CairnPeer peer = start(members("n1").get(0).stateMachine((command, keys) -> {
             throw new OutOfMemoryError("only pretended");
         }));
         peer.awaitReady(Await.LONG);
 
-        peer.submit(ONE);
+        assertRefused(Kind.FAILED_PRECONDITION, "SUSPENDED", peer.submit(ONE));
 
-        String why = reason.get(Await.LONG.toSeconds(), TimeUnit.SECONDS);
-        assertTrue(why.contains("OutOfMemoryError: only pretended"), why);
+        try (CairnClient client = CairnClient.connect(peer.endpoints().get(0))) {
+            client.kv().put("still", "served");
+            assertTrue(assertThrows(
+                            CairnException.class, () -> client.machineAdmin().activate("ab"))
+                    .getMessage()
+                    .contains("is embedded"));
+            assertTrue(client.machineAdmin()
+                    .status()
+                    .suspension()
+                    .orElseThrow()
+                    .reason()
+                    .contains("OutOfMemoryError: only pretended"));
+        }
+    }
+
+    @Test
+    void shouldRefuseToServeAfterAReplayWithAnotherEffect() throws Exception {
+        CairnPeer.Builder member = members("n1").get(0);
+        CairnPeer before = start(member.stateMachine(new Counter()));
+        before.awaitReady(Await.LONG);
+        result(before.submit(ONE));
+        before.halt();
+        CompletableFuture<String> reason = new CompletableFuture<>();
+
+        CairnPeer stricter = start(member.onStop(reason::complete).stateMachine(new StateMachine() {
+            @Override
+            public Bytes apply(Bytes command, Transaction transaction) {
+                throw new Rejection("too small");
+            }
+
+            @Override
+            public String name() {
+                return new Counter().name();
+            }
+        }));
+
+        assertTrue(Await.result(reason).contains("has another effect than it had before"));
+        assertFalse(stricter.isReady());
+        CairnPeer after = start(member.stateMachine(new Counter()));
+        after.awaitReady(Await.LONG);
+        assertEquals("2", result(after.submit(ONE)).text());
     }
 }

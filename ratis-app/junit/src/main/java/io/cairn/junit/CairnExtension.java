@@ -3,10 +3,14 @@ package io.cairn.junit;
 import io.cairn.client.CairnClient;
 import io.cairn.embedded.CairnCluster;
 import io.cairn.statemachine.StateMachine;
-import java.lang.reflect.Constructor;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -14,9 +18,14 @@ import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Starts and closes the cluster of a {@link CairnTest}. */
-final class CairnExtension implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
+/** Starts and closes the cluster of a {@link CairnTest}, and replays the calls of its state machine in a second JVM. */
+final class CairnExtension implements BeforeAllCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(CairnExtension.class);
+
+    /** The calls of one test that are kept for the replay, which takes about a millisecond for each. */
+    private static final int TRACES_MAX = 3000;
+
+    private record Replay(ConstructorFactory factory, BlockingQueue<TracedMachine.Trace> traces) {}
 
     private static @Nullable CairnCluster cluster(ExtensionContext context) {
         return store(context).get(CairnCluster.class, CairnCluster.class);
@@ -30,7 +39,7 @@ final class CairnExtension implements BeforeAllCallback, AfterAllCallback, Param
     @Override
     public void beforeAll(ExtensionContext context) {
         if (cluster(context) == null) {
-            store(context).put(CairnCluster.class, start(context.getRequiredTestClass()));
+            store(context).put(CairnCluster.class, start(context));
         }
     }
 
@@ -46,8 +55,23 @@ final class CairnExtension implements BeforeAllCallback, AfterAllCallback, Param
         }
     }
 
-    private static CairnCluster start(Class<?> tests) {
-        CairnTest wanted = Objects.requireNonNull(tests.getAnnotation(CairnTest.class));
+    @Override
+    public void afterEach(ExtensionContext context) {
+        Replay replay = store(context).get(Replay.class, Replay.class);
+        if (replay != null) {
+            List<TracedMachine.Trace> traces = new ArrayList<>();
+            replay.traces().drainTo(traces);
+            byte[] factory = SecondJvm.serialize(replay.factory());
+            // Each peer records the same call.
+            traces.stream()
+                    .distinct()
+                    .forEach(trace ->
+                            SecondJvm.requireSameEffect(replay.factory().className(), factory, trace));
+        }
+    }
+
+    private static CairnCluster start(ExtensionContext context) {
+        CairnTest wanted = Objects.requireNonNull(context.getRequiredTestClass().getAnnotation(CairnTest.class));
         CairnCluster.Builder cluster = CairnCluster.builder().peers(wanted.peers());
         for (String setting : wanted.settings()) {
             int equals = setting.indexOf('=');
@@ -57,22 +81,12 @@ final class CairnExtension implements BeforeAllCallback, AfterAllCallback, Param
             cluster.setting(setting.substring(0, equals), setting.substring(equals + 1));
         }
         if (wanted.stateMachine() != StateMachine.class) {
-            cluster.stateMachine(() -> instanceOf(wanted.stateMachine()));
+            Replay replay = new Replay(
+                    new ConstructorFactory(wanted.stateMachine().getName()), new ArrayBlockingQueue<>(TRACES_MAX));
+            store(context).put(Replay.class, replay);
+            cluster.stateMachine(() -> new TracedMachine(replay.factory().get(), replay.traces()::offer));
         }
         return cluster.start();
-    }
-
-    private static StateMachine instanceOf(Class<? extends StateMachine> machine) {
-        try {
-            Constructor<? extends StateMachine> constructor = machine.getDeclaredConstructor();
-            constructor.setAccessible(true);
-            return constructor.newInstance();
-        } catch (NoSuchMethodException e) {
-            throw new IllegalArgumentException(
-                    machine.getName() + " needs a constructor without parameters; a nested class must be static", e);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException("cannot create a " + machine.getName(), e);
-        }
     }
 
     @Override

@@ -40,7 +40,8 @@ public @interface CairnTest {
 
     /**
      * The state machine that the peers run: a class with a no-argument constructor. Each peer gets a new instance at
-     * each start. Default: none.
+     * each start. After each test, its first thousand commands and timers run again in a second JVM, and the test fails
+     * if one has another effect there. Default: none.
      */
     Class<? extends StateMachine> stateMachine() default StateMachine.class;
 

@@ -1,7 +1,6 @@
 package io.cairn.junit;
 
 import io.cairn.common.Bytes;
-import io.cairn.common.CloseStack;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
@@ -21,26 +20,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Runs a state machine on Cairn's real store, without a network, and with a clock that moves only when the test
  * advances it.
  *
- * <p>Everything runs twice: on an instance that lives as long as the tester, and in a second store on a new instance
- * for each call, as on a peer that keeps restarting. If the two runs differ in a change, a result or the class of an
- * exception, the method throws an {@link AssertionError} that shows the difference. A method also throws an
- * {@link AssertionError} if a timer throws while it runs.
+ * <p>Every call runs on an instance that lives as long as the tester, and again in a second JVM on a new instance, as
+ * on another peer that keeps restarting. If the runs differ in a change, a result or the class of an exception, the
+ * method throws an {@link AssertionError} that shows the difference. A method also throws an {@link AssertionError} if
+ * a timer throws while it runs.
  *
- * <p>There are no permissions, and no limit on the size of a command. A command's changes must fit within the lowest
- * limit that a peer can have for one Raft log entry. Not thread-safe.
+ * <p>There are no permissions, and no limit on the size of a command. What a call reads and changes must fit within the
+ * lowest limits that a peer can have. Not thread-safe.
  *
  * <pre>{@code
- * try (MachineTester bank = MachineTester.of(Bank::new)) {
- *     bank.submit("deposit ana 10");
- *     assertThrows(Rejection.class, () -> bank.submit("transfer ana bo 11"));
- *     bank.advance(Duration.ofDays(1));
- *     assertEquals("10", bank.query("balance ana"));
+ * try (MachineTester jobs = MachineTester.of(Jobs::new)) {
+ *     jobs.submit("add mail");
+ *     jobs.submit("take");
+ *     assertThrows(Rejection.class, () -> jobs.submit("take"));
+ *     jobs.advance(Duration.ofSeconds(30));
+ *     assertEquals("mail", jobs.query("next"));
  * }
  * }</pre>
  */
@@ -49,31 +48,27 @@ public final class MachineTester implements AutoCloseable {
     private static final Instant START = Instant.parse("2020-01-01T00:00:00Z");
 
     private final Versions.Machine latest;
-    private final OfflinePeer steady;
-    private final OfflinePeer restarting;
+    private final byte[] factory;
+    private final OfflinePeer local;
     private Instant time = START;
 
-    private MachineTester(Supplier<? extends StateMachine> machines, StateMachine first, int version) {
+    private MachineTester(MachineFactory machines, StateMachine first, int version) {
         if (version > first.version()) {
             throw new IllegalArgumentException("the state machine has version " + first.version() + ", not " + version);
         }
         latest = Versions.Machine.of(first);
         var active = new Versions.Machine(latest.name(), version);
-        steady = new OfflinePeer(() -> first, active, START);
-        try {
-            restarting = new OfflinePeer(machines, active, START);
-        } catch (RuntimeException | Error e) {
-            steady.close();
-            throw e;
-        }
+        factory = SecondJvm.serialize(machines);
+        local = new OfflinePeer(first, active, START);
     }
 
     /**
      * Creates a tester without data, whose clock shows 2020-01-01T00:00:00Z.
      *
      * @param machines a factory that returns a new instance of the state machine each time
+     * @throws IllegalArgumentException if the factory captures something that is not serializable
      */
-    public static MachineTester of(Supplier<? extends StateMachine> machines) {
+    public static MachineTester of(MachineFactory machines) {
         StateMachine first = machines.get();
         return new MachineTester(machines, first, first.version());
     }
@@ -84,13 +79,13 @@ public final class MachineTester implements AutoCloseable {
      *
      * @param version what {@link Transaction#version} returns; from 1 to the machine's own version
      */
-    public static MachineTester atVersion(int version, Supplier<? extends StateMachine> machines) {
+    public static MachineTester atVersion(int version, MachineFactory machines) {
         return new MachineTester(machines, machines.get(), version);
     }
 
     /** Activates the machine's own version. */
     public void finalizeUpgrade() {
-        onBoth(peer -> peer.apply(new Command.Upgrade(ClusterVersion.latest(), latest)));
+        checked(peer -> peer.apply(new Command.Upgrade(ClusterVersion.latest(), latest)));
     }
 
     /**
@@ -119,14 +114,14 @@ public final class MachineTester implements AutoCloseable {
     }
 
     private Bytes execute(Command command) {
-        Outcome outcome = onBoth(peer -> peer.apply(command));
+        Outcome outcome = checked(peer -> peer.apply(command));
         advance(Duration.ZERO);
         return result(outcome);
     }
 
     /** Runs a query. Throws whatever the machine throws. */
     public Bytes query(Bytes query) {
-        return result(onBoth(peer -> peer.query(query)));
+        return result(checked(peer -> peer.query(query)));
     }
 
     /** Like {@link #query(Bytes)}, in UTF-8. */
@@ -144,7 +139,7 @@ public final class MachineTester implements AutoCloseable {
             throw new IllegalArgumentException("the clock cannot go back: " + duration);
         }
         time = time.plus(duration);
-        Optional<AssertionError> failedTimer = onBoth(peer -> peer.advanceTo(time));
+        Optional<AssertionError> failedTimer = checked(peer -> peer.advanceTo(time));
         if (failedTimer.isPresent()) {
             throw failedTimer.get();
         }
@@ -158,7 +153,7 @@ public final class MachineTester implements AutoCloseable {
     /** The records that the machine has appended to a log. */
     public List<Bytes> log(String name) {
         List<Bytes> records = new ArrayList<>();
-        try (View view = steady.view()) {
+        try (View view = local.view()) {
             view.logs().read(view.logs().info(name), 1, entry -> records.add(entry.value()));
         }
         return records;
@@ -166,7 +161,7 @@ public final class MachineTester implements AutoCloseable {
 
     /** Reads one of the {@link Transaction#shared} keys, as a client would. */
     public Optional<Bytes> get(String key) {
-        try (View view = steady.view()) {
+        try (View view = local.view()) {
             var found = (Outcome.Range) view.range(Operation.Range.of(KeyRange.single(Bytes.utf8(key))));
             return found.kvs().stream().findFirst().map(KeyValue::value);
         }
@@ -174,17 +169,16 @@ public final class MachineTester implements AutoCloseable {
 
     /** Writes one of the {@link Transaction#shared} keys, as a client would. */
     public void put(String key, Bytes value) {
-        onBoth(peer -> peer.apply(new Operation.Put(Bytes.utf8(key), value, 0, false, false, false)));
+        checked(peer -> peer.apply(new Operation.Put(Bytes.utf8(key), value, 0, false, false, false)));
     }
 
-    private <T> T onBoth(Function<OfflinePeer, T> step) {
-        T result = step.apply(steady);
-        List<TracedMachine.Call> expected = steady.takeCalls();
-        if (!expected.isEmpty()) {
+    private <T> T checked(Function<OfflinePeer, T> step) {
+        T result = step.apply(local);
+        List<TracedMachine.Trace> traces = local.takeTraces();
+        if (!traces.isEmpty()) {
             awaitNextMillisecond();
         }
-        T unused = step.apply(restarting);
-        requireEqual(expected, restarting.takeCalls());
+        traces.forEach(trace -> SecondJvm.requireSameEffect(latest.name(), factory, trace));
         return result;
     }
 
@@ -196,17 +190,6 @@ public final class MachineTester implements AutoCloseable {
         long now = System.currentTimeMillis();
         while (System.currentTimeMillis() == now) {
             Thread.onSpinWait();
-        }
-    }
-
-    /** Fails if the two runs made different calls. The lists can differ in length only after a call that differs. */
-    private void requireEqual(List<TracedMachine.Call> expected, List<TracedMachine.Call> actual) {
-        for (int i = 0; i < Math.min(expected.size(), actual.size()); i++) {
-            if (!expected.get(i).equals(actual.get(i))) {
-                throw new AssertionError(
-                        latest.name() + " is not deterministic; does it use a clock, random numbers or a field?"
-                                + "\n  one instance: " + expected.get(i) + "\n  a new one:    " + actual.get(i));
-            }
         }
     }
 
@@ -228,6 +211,6 @@ public final class MachineTester implements AutoCloseable {
     /** Deletes the tester's temporary files. */
     @Override
     public void close() {
-        CloseStack.inOrder(steady, restarting);
+        local.close();
     }
 }

@@ -3,6 +3,8 @@ package io.cairn.junit;
 import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
 import io.cairn.common.DurableFiles;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Store;
 import io.cairn.store.View;
@@ -13,6 +15,7 @@ import io.cairn.store.command.Command;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Versions;
 import io.cairn.store.entry.EntryLimit;
+import io.cairn.store.machine.ReadBudget;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
@@ -22,9 +25,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** A store in a temporary directory, which applies each command as a separate Raft log entry. */
 final class OfflinePeer implements AutoCloseable {
@@ -40,11 +45,12 @@ final class OfflinePeer implements AutoCloseable {
     private final CloseStack resources = new CloseStack();
     private final TracedMachine machine;
     private final Store store;
+    private final List<TracedMachine.Trace> traces = new ArrayList<>();
     private long index;
     private long nowMillis;
 
-    OfflinePeer(Supplier<? extends StateMachine> machines, Versions.Machine active, Instant now) {
-        machine = new TracedMachine(active.name(), machines);
+    OfflinePeer(StateMachine instance, Versions.Machine active, Instant now) {
+        machine = new TracedMachine(instance, traces::add);
         nowMillis = now.toEpochMilli();
         store = open(resources);
         store.use(machine);
@@ -78,7 +84,10 @@ final class OfflinePeer implements AutoCloseable {
     /** Runs a query, and wraps its result or exception in the same outcome as for a command. */
     Outcome query(Bytes query) {
         try (View view = store.view()) {
-            return new Outcome.MachineResult(0, machine.query(query, view.machineKeys()));
+            return new Outcome.MachineResult(
+                    0,
+                    machine.tracedQuery(
+                            query, new BudgetedKeys(view.machineKeys(), new ReadBudget(store.entryLimit()))));
         } catch (RuntimeException | Error thrown) {
             return new Outcome.Failed(0, thrown);
         }
@@ -96,11 +105,19 @@ final class OfflinePeer implements AutoCloseable {
             apply(new Command.Tick());
         }
         nowMillis = time.toEpochMilli();
-        return machine.takeTimerFailure();
+        return traces.stream()
+                .filter(trace -> trace.call().method().equals(RecordedCall.ON_TIMER) && trace.thrown() != null)
+                .findFirst()
+                .map(trace -> new AssertionError(
+                        "the timer " + RecordedCall.bytes(trace.call().argument()) + " threw " + trace.thrown(),
+                        trace.thrown()));
     }
 
-    List<TracedMachine.Call> takeCalls() {
-        return machine.takeCalls();
+    /** Returns and clears the recorded calls. */
+    List<TracedMachine.Trace> takeTraces() {
+        List<TracedMachine.Trace> taken = List.copyOf(traces);
+        traces.clear();
+        return taken;
     }
 
     View view() {
@@ -110,5 +127,20 @@ final class OfflinePeer implements AutoCloseable {
     @Override
     public void close() {
         resources.close();
+    }
+
+    private record BudgetedKeys(Keys keys, ReadBudget budget) implements Keys {
+        @Override
+        public @Nullable Bytes get(Bytes key) {
+            return budget.charge(key, keys.get(key));
+        }
+
+        @Override
+        public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+            keys.scan(range, (key, value) -> {
+                budget.charge(key, value);
+                return visitor.test(key, value);
+            });
+        }
     }
 }

@@ -1,116 +1,106 @@
 package io.cairn.junit;
 
 import io.cairn.common.Bytes;
-import io.cairn.server.machine.RecordingTransaction;
+import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Keys;
-import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.function.Supplier;
+import io.cairn.store.entry.CommandRefusedException;
+import io.cairn.store.model.MachineFailure;
+import java.time.Instant;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Forwards each call to an instance obtained from a supplier for that call, and records the call's effect. */
+/** Forwards each call to a state machine, and records it for a replay. Thread-safe if the state machine is. */
 final class TracedMachine implements StateMachine {
-    private final String name;
-    private final Supplier<? extends StateMachine> machines;
-    private final List<Call> calls = new ArrayList<>();
-    private @Nullable AssertionError timerFailure;
-
-    TracedMachine(String name, Supplier<? extends StateMachine> machines) {
-        this.name = name;
-        this.machines = machines;
-    }
+    private final StateMachine machine;
+    private final Consumer<Trace> traces;
 
     /**
-     * @param effect what was changed and returned, or thrown. The message of an exception other than a rejection is
-     *     left out, since it may contain an object's identity hash
+     * @param effect what the call changed and returned, or threw
+     * @param thrown null if it returned
      */
-    record Call(String method, Bytes argument, String effect) {
-        @Override
-        public String toString() {
-            return method + "(" + argument + ") " + effect;
+    record Trace(RecordedCall call, String effect, @Nullable Throwable thrown) {
+        /** Whether the store refused something, which a replay without a store would accept. */
+        boolean endedInStore() {
+            return thrown instanceof CommandRefusedException
+                    || thrown instanceof MachineFailure
+                    || (thrown != null
+                            && Stream.of(thrown.getStackTrace())
+                                    .limit(1)
+                                    .anyMatch(frame -> frame.getClassName().startsWith("io.cairn.store.")));
         }
+    }
+
+    TracedMachine(StateMachine machine, Consumer<Trace> traces) {
+        this.machine = machine;
+        this.traces = traces;
     }
 
     @Override
     public Bytes apply(Bytes command, Transaction transaction) {
-        RecordingTransaction changes = new RecordingTransaction(transaction);
-        return trace("apply", command, changes, () -> machines.get().apply(command, changes));
+        return trace(RecordedCall.APPLY, command, transaction);
     }
 
     @Override
     public void onTimer(Bytes id, Transaction transaction) {
-        RecordingTransaction changes = new RecordingTransaction(transaction);
-        try {
-            trace("onTimer", id, changes, () -> {
-                machines.get().onTimer(id, changes);
-                return Bytes.EMPTY;
-            });
-        } catch (RuntimeException | Error thrown) {
-            if (timerFailure == null) {
-                timerFailure = new AssertionError("the timer " + id + " threw " + thrown, thrown);
-            }
-            throw thrown;
-        }
+        trace(RecordedCall.ON_TIMER, id, transaction);
     }
 
+    /** A query runs on one peer only, so a peer's queries are not recorded. */
     @Override
     public Bytes query(Bytes query, Keys keys) {
-        return trace(
-                "query",
-                query,
-                null,
-                () -> Objects.requireNonNull(machines.get().query(query, keys), "query returned null"));
+        return machine.query(query, keys);
+    }
+
+    /** Records a query too, which shows whether it depends on a field. */
+    Bytes tracedQuery(Bytes query, Keys keys) {
+        return trace(RecordedCall.QUERY, query, new QueryTransaction(keys));
+    }
+
+    /** Only its methods of {@link Keys} are used. */
+    private static final class QueryTransaction extends ReplayTransaction {
+        private final Keys keys;
+
+        QueryTransaction(Keys keys) {
+            super(RecordedCall.of(RecordedCall.QUERY, Bytes.EMPTY, Instant.EPOCH, "", 0));
+            this.keys = keys;
+        }
+
+        @Override
+        public @Nullable Bytes get(Bytes key) {
+            return keys.get(key);
+        }
+
+        @Override
+        public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+            keys.scan(range, visitor);
+        }
     }
 
     @Override
     public String name() {
-        return name;
+        return machine.name();
     }
 
-    /** Accepts any active version, because the tester has already checked the state machine's version. */
     @Override
     public int version() {
-        return Integer.MAX_VALUE;
+        return machine.version();
     }
 
-    private Bytes trace(String method, Bytes argument, @Nullable RecordingTransaction changes, Supplier<Bytes> call) {
+    private Bytes trace(String method, Bytes argument, Transaction transaction) {
+        RecordedCall call =
+                RecordedCall.of(method, argument, transaction.time(), transaction.user(), transaction.version());
+        RecordingTransaction recording = new RecordingTransaction(transaction, call);
         try {
-            Bytes result = call.get();
-            StringBuilder effect = new StringBuilder("returned '" + result + "'");
-            if (changes != null) {
-                changes.forEach((name, value) ->
-                        effect.append(value == null ? ", removed " + name : ", set " + name + " to '" + value + "'"));
-            }
-            calls.add(new Call(method, argument, effect.toString()));
+            Bytes result = call.invoke(machine, recording);
+            traces.accept(new Trace(call, recording.effect(result), null));
             return result;
         } catch (RuntimeException | Error thrown) {
-            calls.add(new Call(
-                    method,
-                    argument,
-                    "threw "
-                            + (thrown instanceof Rejection
-                                    ? thrown
-                                    : thrown.getClass().getName())));
+            traces.accept(new Trace(call, RecordingTransaction.effect(thrown), thrown));
             throw thrown;
         }
-    }
-
-    /** Returns and clears the recorded calls. */
-    List<Call> takeCalls() {
-        List<Call> taken = List.copyOf(calls);
-        calls.clear();
-        return taken;
-    }
-
-    /** Returns the first timer failure since the previous call of this method, and clears it. */
-    Optional<AssertionError> takeTimerFailure() {
-        Optional<AssertionError> taken = Optional.ofNullable(timerFailure);
-        timerFailure = null;
-        return taken;
     }
 }

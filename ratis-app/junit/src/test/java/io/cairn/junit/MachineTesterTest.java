@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
@@ -14,8 +15,11 @@ import io.cairn.store.entry.EntryLimit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +31,7 @@ class MachineTesterTest {
 
     /** The id of a timer is the command that it runs. */
     private static final class Scripted implements StateMachine {
+        private static int total;
         private int calls;
 
         @Override
@@ -37,6 +42,20 @@ class MachineTesterTest {
                 case "clock" -> transaction.shared().put(K, text(System.currentTimeMillis()));
                 case "random" -> transaction.append("log", text(UUID.randomUUID()));
                 case "jitter" -> transaction.schedule(K, Instant.now());
+                case "order" -> transaction.put(K, text(Map.of("apples", 1, "pears", 2)));
+                case "identity" -> transaction.put(K, text(TimeUnit.DAYS.hashCode()));
+                case "first" ->
+                    transaction.get(text(Set.of("north", "south").iterator().next()));
+                case "static" -> transaction.put(K, text(++total));
+                case "sum" ->
+                    Set.of("north", "south")
+                            .forEach(key -> transaction.put(text(key), text(transaction.get(text(key)) + "+")));
+                case "move" ->
+                    transaction.scan(KeyRange.all(), (key, value) -> {
+                        transaction.delete(key);
+                        transaction.append("log", value);
+                        return true;
+                    });
                 case "reason" -> throw new Rejection("call " + ++calls);
                 case "in" ->
                     transaction.schedule(
@@ -85,7 +104,9 @@ class MachineTesterTest {
     private final MachineTester tester = MachineTester.atVersion(1, Scripted::new);
 
     @ParameterizedTest
-    @ValueSource(strings = {"clock", "random", "jitter", "in 0 clock", "in 60 random"})
+    @ValueSource(
+            strings = {"clock", "random", "jitter", "in 0 clock", "in 60 random", "order", "identity", "first", "static"
+            })
     void shouldFindWhatDependsOnMoreThanItsArguments(String command) {
         AssertionError found = assertThrows(AssertionError.class, () -> {
             tester.submit(command);
@@ -103,8 +124,8 @@ class MachineTesterTest {
         assertThrows(AssertionError.class, () -> tester.submit("reason"));
         assertEquals(
                 List.of(
-                        "  one instance: apply(field) returned '', set k to '3'",
-                        "  a new one:    apply(field) returned '', set k to '1'"),
+                        "  in this JVM: apply(field) returned '', set k to '3'",
+                        "  in another:  apply(field) returned '', set k to '1'"),
                 assertThrows(AssertionError.class, () -> tester.submit("field"))
                         .getMessage()
                         .lines()
@@ -165,5 +186,31 @@ class MachineTesterTest {
         tester.submit("copy");
         assertEquals(Optional.of(text("v")), tester.get("copy"));
         assertEquals(Optional.empty(), tester.get("own"));
+    }
+
+    @Test
+    void shouldAcceptAnOrderThatChangesNothing() {
+        tester.submit("sum");
+        tester.submit("sum");
+        tester.submit("move");
+        assertEquals(List.of(text("null++"), text("null++")), tester.log("log"));
+    }
+
+    @Test
+    void shouldSendWhatAFactoryCapturesToTheSecondJvm() {
+        String greeting = "hello " + System.nanoTime();
+        try (MachineTester greeter = MachineTester.of(() -> (command, transaction) -> text(greeting))) {
+            assertEquals(greeting, greeter.submit(""));
+        }
+    }
+
+    @Test
+    void shouldSayWhatAFactoryMustNotCapture() {
+        Thread thread = Thread.currentThread();
+        assertTrue(assertThrows(
+                        IllegalArgumentException.class,
+                        () -> MachineTester.of(() -> (command, transaction) -> text(thread)))
+                .getMessage()
+                .endsWith("must not capture a java.lang.Thread"));
     }
 }

@@ -9,7 +9,6 @@ import io.cairn.common.concurrent.SharedScheduler;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.FailStop;
-import io.cairn.consensus.LocalMachine;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.bootstrap.DataDirectory;
@@ -23,8 +22,8 @@ import io.cairn.consensus.transport.EventLoops;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.integrity.DivergenceCheck;
 import io.cairn.server.integrity.Witnesses;
-import io.cairn.server.machine.MachineFile;
 import io.cairn.server.machine.MachineHost;
+import io.cairn.server.machine.OwnMachine;
 import io.cairn.server.port.ClientConnections;
 import io.cairn.server.rpc.ClientAddresses;
 import io.cairn.server.rpc.PeerInfo;
@@ -36,7 +35,6 @@ import io.cairn.store.command.Outcome;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.rocksdb.RocksVersion;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -63,9 +61,12 @@ public final class Peer implements AutoCloseable {
     private final Thread startup = DaemonThreads.of("startup", this::joinAndServe);
     private final AtomicBoolean stopped = new AtomicBoolean();
 
-    /** Starts a peer with the state machine that its settings name, if any. */
+    /**
+     * Starts a peer whose owner starts it again after a {@link FailStop.RepairableException}, as {@link RepairLoop}
+     * does.
+     */
     public static Peer start(PeerConfig config, FailStop failStop) throws StartRefusedException {
-        return start(config, null, new MetricRegistry(), failStop);
+        return start(config, new OwnMachine(null, config.stateMachine()), true, new MetricRegistry(), failStop);
     }
 
     /**
@@ -79,14 +80,20 @@ public final class Peer implements AutoCloseable {
     public static Peer start(
             PeerConfig config, @Nullable StateMachine machine, MetricRegistry metrics, FailStop failStop)
             throws StartRefusedException {
+        return start(config, new OwnMachine(machine, config.stateMachine()), false, metrics, failStop);
+    }
+
+    private static Peer start(
+            PeerConfig config, OwnMachine machine, boolean restartsItself, MetricRegistry metrics, FailStop failStop)
+            throws StartRefusedException {
         RatisInternals.resolve();
         FirstStart.check(config.consensus());
         PortCheck.require(config);
-        LocalMachine local = localMachine(config, machine);
+
         CloseStack resources = new CloseStack();
         try {
             RocksVersion.loaded().requireSupported();
-            Peer peer = new Peer(config, local, metrics, failStop, resources);
+            Peer peer = new Peer(config, machine, restartsItself, metrics, failStop, resources);
             peer.node.start();
             peer.startup.start();
             return peer;
@@ -100,21 +107,10 @@ public final class Peer implements AutoCloseable {
         }
     }
 
-    private static @Nullable LocalMachine localMachine(PeerConfig config, @Nullable StateMachine embedded)
-            throws StartRefusedException {
-        Path file = config.stateMachine();
-        if (file == null) {
-            return embedded == null ? null : new LocalMachine(embedded, "");
-        }
-        if (embedded != null) {
-            throw new StartRefusedException("a peer has one state machine: either the program's or " + file);
-        }
-        return MachineFile.load(file);
-    }
-
     private Peer(
             PeerConfig config,
-            @Nullable LocalMachine machine,
+            OwnMachine machine,
+            boolean restartsItself,
             MetricRegistry metrics,
             FailStop onFault,
             CloseStack resources)
@@ -138,17 +134,14 @@ public final class Peer implements AutoCloseable {
         EventLoops loops = resources.push(new EventLoops());
 
         LiveStore store = new LiveStore(options.memory());
-        var nodeHost = new RaftNode.Host(directory, store, loops, tls.peerTls(), metrics, machine, failStop);
+        var nodeHost = new RaftNode.Host(directory, store, loops, tls.peerTls(), metrics, machine::offer, failStop);
+        CloseStack afterNode = resources.push(new CloseStack());
         node = resources.push(RaftNode.open(options, nodeHost));
         replicated = new ReplicatedStore(node, store.get());
-        machineHost = resources.push(new MachineHost(
-                options.name(),
-                machine,
-                config.skipped(),
-                replicated,
-                node.features(),
-                config.api().limits().bytes(),
-                failStop));
+        var machineOptions = new MachineHost.Options(
+                options.name(), options.dataDir(), config.api().limits().bytes(), restartsItself);
+        machineHost = afterNode.push(new MachineHost(machineOptions, machine, replicated, node.features(), failStop));
+        resources.push(machineHost::stop);
         Witnesses witnesses =
                 new Witnesses(node.replica().provenance(), node.replica().network());
         resources
@@ -158,6 +151,7 @@ public final class Peer implements AutoCloseable {
                         witnesses,
                         node,
                         machineHost.results(),
+                        () -> restartsItself && evidence.recentTime().isEmpty(),
                         failStop,
                         SharedScheduler.newScheduler()))
                 .start();
@@ -170,9 +164,9 @@ public final class Peer implements AutoCloseable {
         try {
             node.join();
             api.start();
-            if (node.catchUp()) {
+            if (node.catchUp(machineHost::awaitsOperator)) {
                 machineHost.start();
-            } else {
+            } else if (!machineHost.awaitsOperator()) {
                 LOG.warn("no majority reachable: serving this peer's own last state");
             }
             api.serve();
@@ -212,7 +206,7 @@ public final class Peer implements AutoCloseable {
     }
 
     public PeerFaults faults() {
-        return new PeerFaults(node, replicated, api);
+        return new PeerFaults(node, replicated, api, machineHost);
     }
 
     /** See {@link MachineHost#submit}. */
@@ -255,16 +249,18 @@ public final class Peer implements AutoCloseable {
     public void stop() {
         if (stopped.compareAndSet(false, true)) {
             startup.interrupt();
-            CloseStack.inOrder(() -> node.leave(true), () -> api.stop(DRAIN_TIMEOUT), node::stop);
+            CloseStack.inOrder(() -> node.leave(true), () -> api.stop(DRAIN_TIMEOUT), machineHost::stop, node::stop);
         }
     }
 
-    /** Like {@link #close}, but as in a crash: no leadership transfer, no further responses, no final snapshot or flush. */
+    /**
+     * Like {@link #close}, but as in a crash: no leadership transfer, no further responses, no final snapshot or flush.
+     */
     public void halt() {
         if (stopped.compareAndSet(false, true)) {
             startup.interrupt();
             api.connections().set(ClientConnections.State.CLOSED);
-            CloseStack.inOrder(() -> node.leave(false), replicated.store()::skipLastFlush);
+            CloseStack.inOrder(() -> node.leave(false), machineHost::stop, replicated.store()::skipLastFlush);
         }
         close();
     }

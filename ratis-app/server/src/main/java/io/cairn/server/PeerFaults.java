@@ -1,9 +1,11 @@
 package io.cairn.server;
 
 import io.cairn.consensus.node.RaftNode;
+import io.cairn.server.machine.MachineHost;
 import io.cairn.server.port.ClientConnections;
 import io.cairn.server.rpc.ReplicatedStore;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 
 /** Fault injection for tests in the same JVM. Not reachable through any setting or port. Thread-safe. */
@@ -11,8 +13,10 @@ public final class PeerFaults {
     private final RaftNode node;
     private final ReplicatedStore replicated;
     private final ApiServer api;
+    private final MachineHost machineHost;
 
-    PeerFaults(RaftNode node, ReplicatedStore replicated, ApiServer api) {
+    PeerFaults(RaftNode node, ReplicatedStore replicated, ApiServer api, MachineHost machineHost) {
+        this.machineHost = machineHost;
         this.node = node;
         this.replicated = replicated;
         this.api = api;
@@ -51,5 +55,10 @@ public final class PeerFaults {
     /** Advances the clock used for lease expiry. */
     public void advanceClock(Duration time) {
         api.leases().advanceClock(time);
+    }
+
+    /** Does what {@code cairn machine reload} does, without a client port. */
+    public CompletableFuture<?> reloadMachine() {
+        return machineHost.reload();
     }
 }

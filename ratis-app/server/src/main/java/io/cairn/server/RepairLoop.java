@@ -34,7 +34,11 @@ public final class RepairLoop {
     /** One run of the peer; see {@link Peer#halt} and {@link Peer#isReleased}. */
     public record Running(Runnable halt, BooleanSupplier released) {}
 
-    private record Damage(String what, Throwable cause) {}
+    private record Damage(String what, Throwable cause) {
+        boolean isSuperseded() {
+            return cause.getCause() instanceof FailStop.OutvotedException outvoted && outvoted.isSuperseded();
+        }
+    }
 
     private final Starter starter;
     private final FailStop exit;
@@ -54,11 +58,12 @@ public final class RepairLoop {
             CompletableFuture<Damage> found = new CompletableFuture<>();
             Running peer = starter.start((what, cause) -> onFault(found, what, cause), found::isDone);
             Damage damage = found.join();
-            if (clock.nanoTime() - restartedAt < RESTART_INTERVAL_MIN.toNanos() || !halt(peer, damage.cause())) {
+            boolean tooSoon = !damage.isSuperseded() && clock.nanoTime() - restartedAt < RESTART_INTERVAL_MIN.toNanos();
+            if (tooSoon || !halt(peer, damage.cause())) {
                 exit.stop(damage.what(), damage.cause());
                 return;
             }
-            restartedAt = clock.nanoTime();
+            restartedAt = damage.isSuperseded() ? restartedAt : clock.nanoTime();
         }
     }
 

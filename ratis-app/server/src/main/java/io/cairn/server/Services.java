@@ -39,6 +39,7 @@ import io.cairn.server.etcd.watch.WatchService;
 import io.cairn.server.health.HealthRules;
 import io.cairn.server.logs.Arrivals;
 import io.cairn.server.logs.LogService;
+import io.cairn.server.machine.MachineAdminService;
 import io.cairn.server.machine.MachineHost;
 import io.cairn.server.machine.MachineService;
 import io.cairn.server.metrics.BudgetGauges;
@@ -119,6 +120,7 @@ final class Services {
                 replicated.consensus().upgrades(),
                 reachability(host.consensus(), resources),
                 backend.checks(),
+                machineHost::health,
                 health);
         health.register(admin::status);
         registerGauges(host.metrics());
@@ -159,6 +161,7 @@ final class Services {
                 new ClusterService(context, members),
                 new AuthService(context, passwords, tokens),
                 new MachineService(session.optionalSessions(), machineHost::query),
+                new MachineAdminService(context, machineHost),
                 new HealthService(),
                 new TrafficService(context, traffic),
                 admin);

@@ -15,6 +15,7 @@ import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
 import io.cairn.server.integrity.Witnesses;
 import io.cairn.server.machine.MachineHost;
+import io.cairn.server.machine.OwnMachine;
 import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Ports;
@@ -74,7 +75,7 @@ class ApiServerCloseIT {
                         loops,
                         resources.push(PortCredentials.open(config)).peerTls(),
                         metrics,
-                        null,
+                        () -> null,
                         failStop)));
         ReplicatedStore replicated = new ReplicatedStore(node, store.get());
         return ApiServer.open(
@@ -82,7 +83,12 @@ class ApiServerCloseIT {
                 config.api(),
                 new ApiServer.Host(
                         config.consensus(),
-                        resources.push(new MachineHost("n1", null, Set.of(), replicated, node.features(), 1, failStop)),
+                        resources.push(new MachineHost(
+                                new MachineHost.Options("n1", directory, 1, false),
+                                new OwnMachine(null, null),
+                                replicated,
+                                node.features(),
+                                failStop)),
                         new Witnesses(
                                 node.replica().provenance(), node.replica().network()),
                         loops,
@@ -96,7 +102,7 @@ class ApiServerCloseIT {
         node.start();
         node.join();
         api.start();
-        assertTrue(node.catchUp());
+        assertTrue(node.catchUp(() -> false));
     }
 
     private HostPort clientPort() {

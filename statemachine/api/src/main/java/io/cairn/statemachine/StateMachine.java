@@ -13,12 +13,11 @@ import io.cairn.common.Bytes;
 @FunctionalInterface
 public interface StateMachine {
     /**
-     * Runs one command on the apply thread, blocking all other writes in the cluster. Never called concurrently within
-     * a peer.
+     * Runs one command, blocking all other writes in the cluster. Never called concurrently within a peer.
      *
      * <p>Anything that this method throws undoes the command and is reported to the submitter, and must be thrown
-     * identically on every peer. A {@link VirtualMachineError} stops this peer instead, because peers do not all run
-     * out of heap or stack at the same point.
+     * identically on every peer. A call that takes more than ten seconds or ends in a {@link VirtualMachineError} has
+     * stalled instead. If it does so on every peer, it changes nothing, and the state machine is suspended.
      *
      * @param command the command as it was submitted
      * @return the result, delivered only to the submitter
@@ -38,15 +37,15 @@ public interface StateMachine {
 
     /**
      * Runs a timer that was set with {@link Transaction#schedule}, under the same rules as {@link #apply}. If this
-     * method throws, its changes are undone, the peers log a warning, and the timer is not run again.
+     * method throws, its changes are undone, the failure is reported to the operator, and the timer is not run again.
      */
     default void onTimer(Bytes id, Transaction transaction) {
         throw new Rejection("this state machine has no timers");
     }
 
     /**
-     * Identifies this state machine for the life of its cluster: a peer whose state machine has a different name
-     * refuses to start. Defaults to the class name; override this method to keep the name when renaming the class.
+     * Identifies this state machine for the life of its cluster: code with another name is refused. Defaults to the
+     * class name; override this method to keep the name when renaming the class.
      */
     default String name() {
         // The names of lambdas and proxies continue with a part that differs between runs.
@@ -56,8 +55,9 @@ public interface StateMachine {
     }
 
     /**
-     * The version of this state machine, at least 1. Raise it whenever the effect of a command changes; see
-     * {@link Transaction#version}.
+     * The version of this state machine, at least 1. An embedded state machine must raise it whenever the effect of a
+     * command changes; see {@link Transaction#version}. Code from a file need not, since each command runs with the
+     * code that was active at its place in the Raft log.
      */
     default int version() {
         return 1;

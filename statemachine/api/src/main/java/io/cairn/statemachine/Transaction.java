@@ -8,7 +8,7 @@ import java.time.Instant;
  *
  * <p>The keys of this interface are private to the state machine: no client can read or write them, and they have no
  * history. A command whose changes exceed the memory limit of a Raft log entry is rejected as a whole, even if it
- * catches the exception.
+ * catches the exception. One that reads more than a sixth of that limit fails likewise.
  */
 public interface Transaction extends MutableKeys {
     /** The keys of the key-value store, which clients read, write and watch. A put detaches its key from any lease. */
@@ -32,15 +32,16 @@ public interface Transaction extends MutableKeys {
     String user();
 
     /**
-     * The {@link StateMachine#version} that is active in the cluster. New code must behave as the old code did until
-     * the active version has been raised.
+     * The {@link StateMachine#version} that is active in the cluster. New embedded code must behave as the old code did
+     * until the active version has been raised.
      */
     int version();
 
     /**
      * Schedules one call of {@link StateMachine#onTimer}, in the first later Raft log entry whose time is not before
-     * {@code at}. Replaces any timer with the same id. Timers are replicated, and are delayed while the cluster is down
-     * or has an alarm.
+     * {@code at}. Replaces any timer with the same id. Timers are replicated, and are delayed while the cluster is
+     * down, has a CORRUPT alarm or has suspended the state machine. Under NOSPACE, only a timer that adds data is
+     * delayed.
      *
      * @throws IllegalArgumentException if the id has more than 1,024 bytes
      */

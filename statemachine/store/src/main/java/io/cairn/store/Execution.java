@@ -1,14 +1,15 @@
 package io.cairn.store;
 
 import io.cairn.common.Bytes;
-import io.cairn.statemachine.StateMachine;
 import io.cairn.store.auth.Access;
 import io.cairn.store.auth.AuthRules;
 import io.cairn.store.cluster.AlarmRules;
 import io.cairn.store.cluster.ClusterMetadata;
 import io.cairn.store.cluster.ClusterRules;
+import io.cairn.store.cluster.DedupTable;
 import io.cairn.store.command.AuthCommand;
 import io.cairn.store.command.Batch;
+import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.ClusterCommand;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Command.Compact;
@@ -21,6 +22,7 @@ import io.cairn.store.command.Command.PublishEntryLimit;
 import io.cairn.store.command.Command.PublishMember;
 import io.cairn.store.command.Command.SessionWrite;
 import io.cairn.store.command.Command.UserCommand;
+import io.cairn.store.command.MachineControl;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Operation.DeleteRange;
 import io.cairn.store.command.Operation.Put;
@@ -40,22 +42,26 @@ import io.cairn.store.kv.TxnPlan;
 import io.cairn.store.lease.LeaseRules;
 import io.cairn.store.logs.Logs;
 import io.cairn.store.machine.CommandTransaction;
+import io.cairn.store.machine.EntryAttempt;
+import io.cairn.store.machine.MachineDriver;
+import io.cairn.store.machine.MachineRules;
 import io.cairn.store.machine.MachineRunner;
+import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Alarm;
-import io.cairn.store.model.CallId;
+import io.cairn.store.model.CheckStatus;
+import io.cairn.store.model.DedupEntry;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.row.UserDataRows;
-import io.cairn.store.session.RecentRejections;
 import io.cairn.store.session.Sessions;
 import io.cairn.store.timer.Timers;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,9 +83,12 @@ public final class Execution {
     private final Sessions sessions;
     private final Logs logs;
     private final Timers timers;
+    private final MachineRules machineRules;
     private final MachineRunner machine;
+    private final long lastRevision;
+    private final List<BatchResult> results = new ArrayList<>();
     private ClusterMetadata clusterMetadata;
-    private Versions versions;
+    private DedupTable origins;
     private Access access;
 
     /** The savepoint at the start of the current command. */
@@ -88,40 +97,75 @@ public final class Execution {
     private String user = "";
 
     /**
-     * @param entry the metadata before the entry, but with the entry's ID and time
+     * What the entry finds besides the rows.
+     *
+     * @param metadata the metadata before the entry, but with the entry's ID and time
      * @param access the authorizer for the users and roles before the entry
-     * @param stateMachine the state machine that runs application commands; null if there is none
+     * @param lastRevision the revision at which to stop; no timer or command begins once the state has reached it
      */
-    Execution(
-            Overlay state,
-            StoreMetadata entry,
+    record Context(
+            StoreMetadata metadata,
             Access access,
             EntryLimit limit,
-            @Nullable StateMachine stateMachine,
-            Consumer<CallId> calls,
-            RecentRejections rejections) {
+            MachineState machine,
+            MachineDriver driver,
+            long lastRevision) {}
+
+    Execution(Overlay state, Context entry, EntryAttempt<?> attempt) {
         this.state = state;
-        this.entryId = entry.lastEntry();
-        this.nowMillis = entry.timeMillis();
-        this.clusterMetadata = entry.clusterMetadata();
-        this.versions = entry.versions();
-        this.access = access;
+        this.entryId = entry.metadata().lastEntry();
+        this.nowMillis = entry.metadata().timeMillis();
+        this.lastRevision = entry.lastRevision();
+        this.clusterMetadata = entry.metadata().clusterMetadata();
+        this.origins = entry.metadata().origins();
+        this.access = entry.access();
         this.savepoint = state.begin();
-        this.budget = new EntryBudget(limit);
+        this.budget = new EntryBudget(entry.limit());
         this.keys = new KvRules(state, budget);
-        this.sessions = new Sessions(state, budget::take, rejections);
+        this.sessions = new Sessions(state, budget::take);
         this.logs = new Logs(state, nowMillis, budget::take);
         this.timers = new Timers(state.userData(), UserDataRows.MACHINE_TIMER, budget::take);
+        this.machineRules = new MachineRules(state, entry.metadata(), entry.machine(), entry.driver());
         this.machine = new MachineRunner(
-                stateMachine,
-                entryId.index(),
-                calls,
+                machineRules,
+                attempt,
                 new CommandTransaction.Context(state, logs, timers, nowMillis, budget::take),
                 budget);
     }
 
+    /** Fires the timers that are due, if any may be, and then executes the batches that are no duplicates. */
+    Execution run(List<Batch> batches, boolean timersDue) {
+        machine.begin();
+        if (timersDue) {
+            fireTimers();
+        }
+        for (Batch batch : batches) {
+            BatchResult.SkipReason rejected = origins.skipReason(batch);
+            results.add(
+                    rejected == null ? new BatchResult.Executed(execute(batch)) : new BatchResult.Skipped(rejected));
+        }
+        machine.end();
+        return this;
+    }
+
+    Overlay state() {
+        return state;
+    }
+
+    List<BatchResult> results() {
+        return results;
+    }
+
+    DedupTable origins() {
+        return origins;
+    }
+
+    MachineState machineState() {
+        return machineRules.state();
+    }
+
     Versions versions() {
-        return versions;
+        return machineRules.versions();
     }
 
     /** The logs that the entry may have appended to. */
@@ -138,8 +182,8 @@ public final class Execution {
         return access;
     }
 
-    /** @param lastRevision the revision at which to stop; no command begins once the state has reached it */
-    List<Outcome> execute(Batch batch, long lastRevision) {
+    List<Outcome> execute(Batch batch) {
+        origins = origins.with(new DedupEntry(batch.origin(), batch.incarnation(), batch.nonce(), batch.sequence()));
         List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
         for (Command command : batch.commands()) {
             if (state.revision() >= lastRevision) {
@@ -150,28 +194,50 @@ public final class Execution {
         return outcomes;
     }
 
-    /**
-     * Fires the timers and record expiries that are due at the entry's time. Call before executing the entry's batches.
-     *
-     * @param lastRevision the revision at which to stop; no timer fires once the state has reached it
-     */
-    void fireTimers(long lastRevision) {
-        if (AlarmRules.allowsExpiry(clusterMetadata)) {
-            fire(logs.expiries(), logs::expire, lastRevision);
+    private void fireTimers() {
+        if (!AlarmRules.allowsTimers(clusterMetadata)) {
+            return;
         }
-        if (AlarmRules.allowsTimers(clusterMetadata)) {
-            fire(timers, id -> machine.fire(versions, id), lastRevision);
+        expire(logs.expiries(), logs::expire);
+        expire(machine.idempotencyKeys().expiries(), machine.idempotencyKeys()::expire);
+        if (machineRules.obstacle() != null || !timers.mayBeDue(nowMillis)) {
+            return;
+        }
+        if (hasSpace()) {
+            timers.stopWaiting();
+        }
+        fire(
+                timers,
+                timers.dueWithoutSpace(nowMillis, TIMERS_PER_ENTRY_MAX),
+                id -> machine.fire(id, hasSpace()),
+                this::failed);
+    }
+
+    private void expire(Timers queue, Consumer<Bytes> action) {
+        if (queue.mayBeDue(nowMillis)) {
+            fire(
+                    queue,
+                    queue.due(nowMillis, TIMERS_PER_ENTRY_MAX),
+                    action,
+                    (timer, outcome) -> LOG.warn("the expiry of {} failed: {}", timer.id(), outcome));
         }
     }
 
-    private void fire(Timers queue, Consumer<Bytes> action, long lastRevision) {
-        if (!queue.mayBeDue(nowMillis)) {
-            return;
+    private void failed(Timers.Timer timer, Outcome outcome) {
+        if (outcome instanceof Outcome.Rejected rejected && rejected.reason() == Reason.NO_SPACE) {
+            timers.waitForSpace(timer);
+        } else {
+            String failure = machine.dropped(timer.id(), outcome);
+            LOG.warn("the timer {} failed, changed nothing and will not run again: {}", timer.id(), failure);
         }
-        for (Timers.Timer timer : queue.due(nowMillis, TIMERS_PER_ENTRY_MAX)) {
+    }
+
+    private void fire(
+            Timers queue, List<Timers.Timer> due, Consumer<Bytes> action, BiConsumer<Timers.Timer, Outcome> onFailure) {
+        for (Timers.Timer timer : due) {
             // Half of the entry's memory budget is reserved for the clients' commands.
             boolean full = budget.used() > budget.limit().bytes() / 2;
-            if (full || state.revision() >= lastRevision || !fire(queue, timer, action)) {
+            if (full || state.revision() >= lastRevision || !fire(queue, timer, action, onFailure)) {
                 break;
             }
         }
@@ -179,7 +245,8 @@ public final class Execution {
     }
 
     /** Returns false if the entry has too little budget left for the timer, which then stays due. */
-    private boolean fire(Timers queue, Timers.Timer timer, Consumer<Bytes> action) {
+    private boolean fire(
+            Timers queue, Timers.Timer timer, Consumer<Bytes> action, BiConsumer<Timers.Timer, Outcome> onFailure) {
         if (!queue.take(timer)) {
             return true;
         }
@@ -192,7 +259,7 @@ public final class Execution {
             return false;
         }
         if (!(outcome instanceof Outcome.Published)) {
-            LOG.warn("the timer {} failed, changed nothing and will not run again: {}", timer.id(), outcome);
+            onFailure.accept(timer, outcome);
         }
         return true;
     }
@@ -249,7 +316,7 @@ public final class Execution {
     /** Checks sessions before alarms, so that a retry gets the original outcome even if space has since run out. */
     private Outcome runOnce(Command command) {
         if (command instanceof SessionWrite once) {
-            return sessions.write(once.id(), user, () -> orAborted(() -> run(once.write())));
+            return sessions.write(once, user, () -> orAborted(() -> run(once.write())));
         }
         if (command instanceof OpenSession open) {
             return sessions.open(open, user);
@@ -263,7 +330,7 @@ public final class Execution {
             throw new CommandRefusedException(alarm);
         }
         if (command instanceof Operation operation) {
-            return operation instanceof Txn txn ? txn(txn) : operate(operation);
+            return runOperation(operation);
         }
         if (command instanceof Compact compact) {
             return keys.compact(compact);
@@ -277,10 +344,7 @@ public final class Execution {
             return new Outcome.Published(state.revision());
         }
         if (command instanceof ClusterCommand cluster) {
-            ClusterRules done =
-                    ClusterRules.run(clusterMetadata, cluster, state.revision(), entryId.index(), nowMillis);
-            clusterMetadata = done.clusterMetadata();
-            return done.outcome();
+            return change(cluster);
         }
         if (command instanceof AuthCommand auth) {
             Outcome outcome = AuthRules.run(state.meta(), auth, state.revision(), budget::take);
@@ -288,13 +352,67 @@ public final class Execution {
             return outcome;
         }
         if (command instanceof MachineCommand own) {
-            return machine.apply(versions, user, own.body(), own.mayPut());
+            return machine.apply(new Operation.Submit(own.body()), new MachineRunner.Origin(user, own.mayPut(), false));
+        }
+        if (command instanceof MachineControl control) {
+            return control(control);
         }
         if (command instanceof Command.Upgrade upgrade) {
-            versions = versions.raisedTo(upgrade.clusterVersion(), upgrade.machine());
+            machineRules.upgrade(upgrade);
             return new Outcome.Published(state.revision());
         }
         return command instanceof Command.Tick ? new Outcome.Published(state.revision()) : runLease(command);
+    }
+
+    private Outcome runOperation(Operation operation) {
+        if (machineRules.state().fences(operation)) {
+            throw new CommandRefusedException(Reason.MACHINE_SUSPENDED);
+        }
+        if (operation instanceof Operation.SubmitAll all) {
+            return submitAll(all.commands());
+        }
+        if (operation instanceof Operation.Submit submit) {
+            return submit(submit, false);
+        }
+        return operation instanceof Txn txn ? txn(txn) : operate(operation);
+    }
+
+    /** Ends before the first command that the entry has no budget left for, so that no later one overtakes it. */
+    private Outcome submitAll(List<Operation.Submit> commands) {
+        List<Outcome> outcomes = new ArrayList<>(commands.size());
+        for (Operation.Submit command : commands) {
+            if (state.revision() >= lastRevision) {
+                break;
+            }
+            Outcome outcome = atomically(command, () -> submit(command, false));
+            if (outcome instanceof Outcome.Rejected rejected && endsBatch(rejected.reason())) {
+                if (outcomes.isEmpty()) {
+                    throw new CommandRefusedException(rejected.reason());
+                }
+                break;
+            }
+            outcomes.add(outcome);
+        }
+        return new Outcome.Submitted(state.revision(), outcomes);
+    }
+
+    private static boolean endsBatch(Reason reason) {
+        return reason == Reason.ENTRY_FULL || reason == Reason.NO_STATE_MACHINE;
+    }
+
+    private Outcome change(ClusterCommand command) {
+        ClusterRules done = ClusterRules.run(clusterMetadata, command, state.revision(), entryId.index(), nowMillis);
+        clusterMetadata = done.clusterMetadata();
+        return done.outcome();
+    }
+
+    private Outcome control(MachineControl command) {
+        machineRules.run(command, budget);
+        if (command instanceof MachineControl.Resume && machineRules.state().agreedIndex() == entryId.index()) {
+            // A full check may have noticed the same difference, which no longer exists.
+            change(new ClusterCommand.SetAlarm(CheckStatus.DISPUTE, false));
+        }
+        return new Outcome.Published(state.revision());
     }
 
     private Outcome runLease(Command command) {
@@ -345,25 +463,27 @@ public final class Execution {
             return write(write);
         }
         if (operation instanceof Operation.Submit submit) {
-            return submit(submit);
+            return submit(submit, true);
         }
         throw new FaultException("unsupported command or operation: " + operation.getClass());
     }
 
     /** A retention may be set during a NOSPACE alarm, since it frees space, but must not create a log then. */
     private Outcome write(Operation.LogWrite write) {
-        if (write instanceof Operation.Retain
-                && clusterMetadata.alarmed(Alarm.Type.NOSPACE)
-                && !logs.exists(write.log())) {
+        if (write instanceof Operation.Retain && !hasSpace() && !logs.exists(write.log())) {
             throw new CommandRefusedException(Reason.NO_SPACE);
         }
         return logs.write(write);
     }
 
-    private Outcome submit(Operation.Submit submit) {
-        if (versions.machine() == null) {
+    private Outcome submit(Operation.Submit submit, boolean inTransaction) {
+        if (versions().machine() == null) {
             throw new CommandRefusedException(Reason.NO_STATE_MACHINE);
         }
-        return machine.apply(versions, user, submit.body(), !clusterMetadata.alarmed(Alarm.Type.NOSPACE));
+        return machine.apply(submit, new MachineRunner.Origin(user, hasSpace(), inTransaction));
+    }
+
+    private boolean hasSpace() {
+        return !clusterMetadata.alarmed(Alarm.Type.NOSPACE);
     }
 }

@@ -26,7 +26,8 @@ import io.cairn.store.kv.Query;
 import io.cairn.store.kv.RevisionTimes;
 import io.cairn.store.kv.TxnPlan;
 import io.cairn.store.logs.LogView;
-import io.cairn.store.machine.OwnKeyReader;
+import io.cairn.store.machine.MachineRows;
+import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.CheckStatus;
@@ -54,6 +55,7 @@ public final class PinnedView implements View {
     private final ReadSnapshot pin;
     private final StoreMetadata metadata;
     private final Access access;
+    private final MachineState machineState;
     private final Rows rows;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -62,6 +64,7 @@ public final class PinnedView implements View {
         this.pin = published.pin();
         this.metadata = published.metadata();
         this.access = published.access();
+        this.machineState = published.machine();
         this.rows = pin.rows(metadata);
     }
 
@@ -121,7 +124,10 @@ public final class PinnedView implements View {
 
     @Override
     public Outcome.@Nullable Reason denial(@Nullable Principal principal, RequiredPermission permission) {
-        return access.denial(rows(), principal, permission);
+        Outcome.Reason denied = access.denial(rows(), principal, permission);
+        boolean fenced =
+                permission instanceof RequiredPermission.Execute execute && machineState.fences(execute.operation());
+        return denied == null && fenced ? Outcome.Reason.MACHINE_SUSPENDED : denied;
     }
 
     @Override
@@ -171,7 +177,17 @@ public final class PinnedView implements View {
 
     @Override
     public Keys machineKeys() {
-        return new OwnKeyReader(rows().userData());
+        return machine().keys();
+    }
+
+    @Override
+    public MachineRows machine() {
+        return new MachineRows(rows().userData());
+    }
+
+    @Override
+    public MachineState machineState() {
+        return machineState;
     }
 
     @Override

@@ -20,8 +20,11 @@ import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.engine.Writer;
 import io.cairn.store.entry.EntryLimit;
 import io.cairn.store.kv.RevisionTimes;
+import io.cairn.store.machine.EntryAttempt;
+import io.cairn.store.machine.MachineDriver;
+import io.cairn.store.machine.MachineRows;
+import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Alarm;
-import io.cairn.store.model.CallId;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.CrashPoint;
@@ -34,18 +37,15 @@ import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
-import io.cairn.store.session.RecentRejections;
 import io.cairn.store.timer.Timers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ReadOptions;
@@ -70,21 +70,22 @@ public final class Store implements ReplicatedState {
     /** The number of databases that a snapshot install has replaced and that are not deleted yet. */
     private final AtomicInteger retiring = new AtomicInteger();
 
-    private final RecentRejections rejections = new RecentRejections();
     private final Writer writer = new Writer();
     private final RecentChecksums checksums = new RecentChecksums();
+    private final RecentChecksums machineChecksums = new RecentChecksums();
     private final ReadOptions lookups = new ReadOptions();
     private Database database;
     /** The metadata in the database; differs from the published metadata only in the ID of the last entry. */
     private StoreMetadata metadata;
 
     private Access access;
-    // Every entry needs these two values and few entries change them, so they are kept in memory.
-    private EntryLimit entryLimit;
+    // Every entry needs these values and few entries change them, so they are kept in memory.
+    private volatile EntryLimit entryLimit;
     private volatile long nextDueMillis;
+    private MachineState machine;
+    private int machineChecksum;
 
-    private @Nullable StateMachine stateMachine;
-    private Consumer<CallId> machineCalls = call -> {};
+    private volatile MachineDriver driver = MachineDriver.of(null);
     private volatile @Nullable Published published;
     private volatile @Nullable PublishListener listener;
     private volatile AppendListener appendListener = logs -> {};
@@ -98,8 +99,10 @@ public final class Store implements ReplicatedState {
         this.metadata = load(database, generations.live());
         this.access = access(database);
         this.entryLimit = readEntryLimit();
+        this.machine = storedMachine().state();
+        this.machineChecksum = storedMachine().checksum();
         this.nextDueMillis = readNextDue();
-        publish(new Published(new ReadSnapshot(database), metadata, access));
+        publish(new Published(new ReadSnapshot(database), metadata, access, machine));
     }
 
     /**
@@ -147,30 +150,38 @@ public final class Store implements ReplicatedState {
     }
 
     private long readNextDue() {
+        if (!AlarmRules.allowsTimers(metadata.clusterMetadata())) {
+            return Timers.NEVER;
+        }
         RowTable table = stored().userData();
-        ClusterMetadata clusterMetadata = metadata.clusterMetadata();
+        long expiry = Math.min(
+                Timers.nextDue(table, UserDataRows.LOG_EXPIRY), Timers.nextDue(table, UserDataRows.IDEMPOTENCY_EXPIRY));
+        if (machine.obstacle() != null) {
+            return expiry;
+        }
         return Math.min(
-                AlarmRules.allowsTimers(clusterMetadata)
-                        ? Timers.nextDue(table, UserDataRows.MACHINE_TIMER)
-                        : Timers.NEVER,
-                AlarmRules.allowsExpiry(clusterMetadata)
-                        ? Timers.nextDue(table, UserDataRows.LOG_EXPIRY)
-                        : Timers.NEVER);
+                expiry,
+                metadata.clusterMetadata().alarmed(Alarm.Type.NOSPACE)
+                        ? Timers.nextDueWithoutSpace(table, UserDataRows.MACHINE_TIMER)
+                        : Timers.nextDue(table, UserDataRows.MACHINE_TIMER));
+    }
+
+    private MachineRows storedMachine() {
+        return new MachineRows(stored().userData());
     }
 
     private Rows stored() {
         return new Rows(database, lookups, null, metadata.revision(), metadata.compactedRevision());
     }
 
-    /** Registers the application's state machine. Call before the first entry is applied. */
-    public void use(StateMachine machine) {
-        use(machine, call -> {});
+    /** Registers an instance of the state machine, to be called on the apply thread. */
+    public void use(StateMachine instance) {
+        drive(MachineDriver.of(instance));
     }
 
-    /** @param calls a listener that is notified just before each command or timer is passed to the state machine */
-    public void use(StateMachine machine, Consumer<CallId> calls) {
-        stateMachine = machine;
-        machineCalls = calls;
+    /** Registers what runs the application's state machine. Call before the first entry is applied. */
+    public void drive(MachineDriver machineDriver) {
+        driver = machineDriver;
     }
 
     @Override
@@ -200,39 +211,46 @@ public final class Store implements ReplicatedState {
         if (covers(entryId)) {
             return Collections.nCopies(batches.size(), new BatchResult.Skipped(BatchResult.SkipReason.COVERED));
         }
-        Rows stored = current().pin().rows(metadata);
-        Overlay overlay = new Overlay(stored);
         StoreMetadata entry = metadata.at(entryId, timeMillis);
-        Execution execution = new Execution(overlay, entry, access, entryLimit, stateMachine, machineCalls, rejections);
-        if (nextDueMillis <= entry.timeMillis()) {
-            execution.fireTimers(lastRevision);
-        }
-        DedupTable origins = metadata.origins();
-        List<BatchResult> applied = new ArrayList<>(batches.size());
-        for (Batch batch : batches) {
-            BatchResult.SkipReason rejected = origins.skipReason(batch);
-            if (rejected != null) {
-                applied.add(new BatchResult.Skipped(rejected));
-            } else {
-                applied.add(new BatchResult.Executed(execution.execute(batch, lastRevision)));
-                origins = origins.with(
-                        new DedupEntry(batch.origin(), batch.incarnation(), batch.nonce(), batch.sequence()));
-            }
-        }
+        Execution execution =
+                execute(new Execution.Context(entry, access, entryLimit, machine, driver, lastRevision), batches);
+        Overlay overlay = execution.state();
         boolean accessChanged = access != execution.access();
-
         access = execution.access();
-        UserDataUsage.update(overlay.userData(), stored.userData());
+        UserDataUsage.update(overlay.userData(), current().pin().rows(metadata).userData());
         StoreMetadata after = entry.withRevisions(overlay.revision(), overlay.compactedRevision())
-                .with(execution.clusterMetadata(), origins)
+                .with(execution.clusterMetadata(), execution.origins())
                 .with(execution.versions());
         RevisionTimes.record(overlay.meta(), metadata, after);
-        write(overlay, after);
-
+        write(overlay, after, execution.machineState());
         if (accessChanged || !execution.appended().isEmpty()) {
             appendListener.appended(accessChanged ? null : execution.appended());
         }
-        return applied;
+        return execution.results();
+    }
+
+    private Execution execute(Execution.Context entry, List<Batch> batches) {
+        boolean timersDue = nextDueMillis <= entry.metadata().timeMillis();
+        if (!(timersDue && entry.metadata().versions().machine() != null)
+                && batches.stream().noneMatch(Batch::callsMachine)) {
+            EntryAttempt<Execution> only = attempt(entry, batches, timersDue);
+            only.run();
+            return only.result();
+        }
+        EntryAttempt<Execution> last =
+                driver.execute(entry.metadata().lastEntry().index(), () -> attempt(entry, batches, timersDue));
+        EntryAttempt.Effects effects = last.effects();
+        machineChecksum = effects == null ? machineChecksum : effects.after();
+        return last.result();
+    }
+
+    /** An attempt has its own reference to the state, since its thread may outlive the entry. */
+    private EntryAttempt<Execution> attempt(Execution.Context entry, List<Batch> batches, boolean timersDue) {
+        ReadSnapshot pin = current().pin();
+        pin.retain();
+        Rows stored = pin.rows(metadata);
+        return new EntryAttempt<>(
+                attempt -> new Execution(new Overlay(stored), entry, attempt).run(batches, timersDue), pin::release);
     }
 
     @Override
@@ -242,7 +260,7 @@ public final class Store implements ReplicatedState {
         }
         ClusterMetadata clusterMetadata = metadata.clusterMetadata().with(configuration);
         DedupTable origins = metadata.origins().with(clusterMetadata);
-        write(null, metadata.at(entryId).with(clusterMetadata, origins));
+        write(null, metadata.at(entryId).with(clusterMetadata, origins), machine);
     }
 
     private boolean covers(EntryId entryId) {
@@ -250,29 +268,45 @@ public final class Store implements ReplicatedState {
     }
 
     @SuppressWarnings("ReferenceEquality") // An unchanged membership is the same object.
-    private void write(@Nullable Overlay state, StoreMetadata after) {
+    private void write(@Nullable Overlay state, StoreMetadata after, MachineState machineAfter) {
         StoreMetadata written = writer.write(database, state, metadata, after);
         CrashPoint.ENTRY_WRITTEN.reached();
+        if (machineAfter.isDiverged() && !machine.isDiverged()) {
+            // After a crash, a replay of the nondeterministic commands would not yield the copy that an operator
+            // chooses.
+            flush();
+        }
         boolean membershipChanged = after.clusterMetadata() != metadata.clusterMetadata();
+        boolean machineChanged = machineAfter != machine;
         metadata = written;
+        machine = machineAfter;
         if (membershipChanged || (state != null && EntryLimit.isChangedBy(state.meta()))) {
             entryLimit = readEntryLimit();
         }
-        if (membershipChanged || (state != null && Timers.isNextDueChangedBy(state.userData()))) {
+        if (membershipChanged || machineChanged || (state != null && Timers.isNextDueChangedBy(state.userData()))) {
             nextDueMillis = readNextDue();
         }
-        publish(new Published(current().pin().next(state), metadata, access));
+        publish(new Published(current().pin().next(state), metadata, access, machine));
+    }
+
+    private void flush() {
+        try {
+            database.flush();
+        } catch (RocksDBException e) {
+            throw RocksFailures.writing(e);
+        }
     }
 
     @Override
     public void advance(EntryId entryId) {
         Published now = published;
         if (now != null && entryId.index() > now.metadata().lastEntry().index()) {
-            published = new Published(now.pin(), now.metadata().at(entryId), now.access());
+            published = new Published(now.pin(), now.metadata().at(entryId), now.access(), now.machine());
         }
     }
 
     private void publish(Published next) {
+        machineChecksums.add(metadata.lastEntry().index(), machineChecksum);
         checksums.add(metadata.lastEntry().index(), metadata.checksum());
         Published last = published;
         published = next;
@@ -349,7 +383,9 @@ public final class Store implements ReplicatedState {
         return current().metadata().versions();
     }
 
-    /** The time of the newest published state, in milliseconds since the epoch; 0 before the first entry with commands. */
+    /**
+     * The time of the newest published state, in milliseconds since the epoch; 0 before the first entry with commands.
+     */
     public long timeMillis() {
         return current().metadata().timeMillis();
     }
@@ -369,6 +405,26 @@ public final class Store implements ReplicatedState {
     /** The running checksums, which are equal on peers that applied an entry and all earlier entries identically. */
     public RecentChecksums checksums() {
         return checksums;
+    }
+
+    /** The {@link MachineRows#checksum} after each entry that has a running checksum. */
+    public RecentChecksums machineChecksums() {
+        return machineChecksums;
+    }
+
+    /** The code and the suspension of the state machine in the newest published state. Cheap. */
+    public MachineState machine() {
+        return current().machine();
+    }
+
+    /** See {@link MachineDriver#isStalled}. Cheap. */
+    public boolean isStalled() {
+        return driver.isStalled();
+    }
+
+    /** The limit that applies to the next entry. Cheap. */
+    public EntryLimit entryLimit() {
+        return entryLimit;
     }
 
     /** Revision of the newest published state. */
@@ -439,8 +495,10 @@ public final class Store implements ReplicatedState {
                 : read.lastEntry();
         access = access(replacement);
         entryLimit = readEntryLimit();
+        machine = storedMachine().state();
+        machineChecksum = storedMachine().checksum();
         nextDueMillis = readNextDue();
-        publish(new Published(new ReadSnapshot(replacement), read.at(entryId), access));
+        publish(new Published(new ReadSnapshot(replacement), read.at(entryId), access, machine));
         appendListener.appended(null);
         try {
             retiring.incrementAndGet();

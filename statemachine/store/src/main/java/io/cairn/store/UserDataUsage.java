@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param recordBytes the total length of the records
  * @param machineKeys the number of the state machine's own keys
  * @param timers the number of the state machine's pending timers
- * @param machineBytes the total length of the state machine's keys, values and timer rows
+ * @param machineBytes the total length of the state machine's keys, values, timer rows and idempotency keys
  */
 public record UserDataUsage(
         long logs, long records, long recordBytes, long machineKeys, long timers, long machineBytes) {
@@ -89,6 +89,11 @@ public record UserDataUsage(
         long bytes = key.length() - 1L + row.length;
         if (UserDataRows.MACHINE_KEY.includes(key)) {
             return new UserDataUsage(0, 0, 0, 1, 0, bytes);
+        }
+        if (UserDataRows.IDEMPOTENCY_KEY.includes(key)
+                || UserDataRows.IDEMPOTENT_RESULT.includes(key)
+                || UserDataRows.IDEMPOTENCY_EXPIRY.includes(key)) {
+            return new UserDataUsage(0, 0, 0, 0, 0, bytes);
         }
         return UserDataRows.MACHINE_TIMER.includes(key)
                 ? new UserDataUsage(0, 0, 0, 0, Timers.isIdKey(key) ? 1 : 0, bytes)

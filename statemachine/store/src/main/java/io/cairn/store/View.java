@@ -12,6 +12,8 @@ import io.cairn.store.kv.HashResult;
 import io.cairn.store.kv.HistoryCursor;
 import io.cairn.store.kv.RevisionTimes;
 import io.cairn.store.logs.LogView;
+import io.cairn.store.machine.MachineRows;
+import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.CheckStatus;
@@ -92,8 +94,8 @@ public interface View extends AutoCloseable {
     Outcome branch(Txn txn);
 
     /**
-     * Returns why this view's users and roles deny access, or null if it is allowed or authentication is off. No other
-     * method checks permissions.
+     * Returns why this view's users and roles deny access, or null if it is allowed or authentication is off. Also
+     * denies access to what a suspended state machine fences off. No other method checks permissions.
      *
      * @param principal null if unauthenticated
      */
@@ -141,6 +143,12 @@ public interface View extends AutoCloseable {
 
     /** The keys of the state machine, for a query. They must not be used once the view is closed. */
     Keys machineKeys();
+
+    /** The code, timers and notes of the state machine, usable until the view is closed. */
+    MachineRows machine();
+
+    /** Which code of the state machine runs, and whether it does. Cheap. */
+    MachineState machineState();
 
     Versions versions();
 

@@ -10,6 +10,7 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 import io.cairn.store.auth.Access;
+import io.cairn.store.command.Batch;
 import io.cairn.store.command.ClusterCommand.SetAlarm;
 import io.cairn.store.command.Command.LeaseGrant;
 import io.cairn.store.command.Command.MachineCommand;
@@ -20,11 +21,13 @@ import io.cairn.store.engine.Overlay;
 import io.cairn.store.engine.State;
 import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.entry.EntryLimit;
+import io.cairn.store.machine.EntryAttempt;
+import io.cairn.store.machine.MachineDriver;
+import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.Events;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.row.RowTable;
-import io.cairn.store.session.RecentRejections;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -194,7 +197,7 @@ class StateMachineTest {
                 (proxy, method, args) -> switch (method.getName()) {
                     case "get", "cursor" -> throw damage;
                     case "revision", "compactedRevision" -> 1L;
-                    case "meta" ->
+                    case "meta", "userData" ->
                         Proxy.newProxyInstance(
                                 State.class.getClassLoader(),
                                 new Class<?>[] {RowTable.class},
@@ -204,19 +207,17 @@ class StateMachineTest {
         List<Consumer<Transaction>> reads =
                 List.of(keys -> keys.shared().get(A), keys -> keys.shared().scan(KeyRange.all(), (key, value) -> true));
         for (Consumer<Transaction> read : reads) {
-            Execution execution = new Execution(
-                    new Overlay(damaged),
+            var entry = new Execution.Context(
                     StoreMetadata.EMPTY,
                     Access.of(new Overlay(damaged).meta()),
                     new EntryLimit(ENTRY_BYTES_MAX),
-                    catching(read),
-                    call -> {},
-                    new RecentRejections());
-            assertSame(
-                    damage,
-                    assertThrows(
-                            FaultException.class,
-                            () -> execution.execute(fixture.batch(new MachineCommand(A)), Long.MAX_VALUE)));
+                    MachineState.NONE,
+                    MachineDriver.of(catching(read)),
+                    Long.MAX_VALUE);
+            Batch batch = fixture.batch(new MachineCommand(A));
+            EntryAttempt<?> attempt = new EntryAttempt<>(
+                    self -> new Execution(new Overlay(damaged), entry, self).execute(batch), () -> {});
+            assertSame(damage, assertThrows(FaultException.class, attempt::run));
         }
     }
 

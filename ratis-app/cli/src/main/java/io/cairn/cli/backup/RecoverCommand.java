@@ -12,6 +12,7 @@ import io.cairn.tools.restore.DirectoryReport;
 import io.cairn.tools.restore.Recovery;
 import io.cairn.tools.restore.RecoveryReport;
 import io.cairn.tools.restore.RecoveryRequest;
+import io.cairn.tools.restore.ReplayMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -183,8 +184,11 @@ public final class RecoverCommand extends CommandGroup {
         @Option(names = "--plan", description = "dry run: print what would be done and what would be lost")
         private boolean plan;
 
-        @Mixin
-        private final MachineOptions machine = new MachineOptions();
+        @Option(
+                names = "--state-machine",
+                paramLabel = "FILE",
+                description = "the state machine to replay the Raft log with, if the peers had it embedded")
+        private @Nullable Path stateMachine;
 
         @Override
         protected int run() throws IOException {
@@ -192,7 +196,11 @@ public final class RecoverCommand extends CommandGroup {
                 throw badArguments("--lose-entries requires --from");
             }
             RecoveryRequest request = new RecoveryRequest(
-                    directories, Optional.ofNullable(from), loseEntries, cluster.value(), machine.value());
+                    directories,
+                    Optional.ofNullable(from),
+                    loseEntries,
+                    cluster.value(),
+                    new ReplayMachine(Optional.ofNullable(stateMachine), true));
             Recovery.Result result;
             try (ConsoleListener listener = new ConsoleListener(console())) {
                 Recovery recovery = new Recovery(listener);

@@ -6,9 +6,11 @@ import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.tools.Moment;
 import io.cairn.tools.restore.NewCluster;
+import io.cairn.tools.restore.ReplayMachine;
 import io.cairn.tools.restore.RestoreOptions;
 import io.cairn.tools.restore.Restorer;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +42,16 @@ final class RestoreCommand extends CliCommand {
     @Mixin
     private final NewClusterOptions cluster = new NewClusterOptions();
 
-    @Mixin
-    private final MachineOptions machine = new MachineOptions();
+    @Option(
+            names = "--run-code",
+            description = "run the state machine whose code is in the backup: in the replay, and in the new cluster")
+    private boolean runsCode;
+
+    @Option(
+            names = "--state-machine",
+            paramLabel = "FILE",
+            description = "your own copy of the state machine, to replay the Raft log with")
+    private @Nullable Path stateMachine;
 
     @Option(
             names = "--skip-hash-check",
@@ -55,7 +65,10 @@ final class RestoreCommand extends CliCommand {
         if (at instanceof Moment.Time time && time.assumedZone().isPresent()) {
             console().error("--at is " + time.describe());
         }
-        RestoreOptions options = new RestoreOptions(Optional.ofNullable(at), machine.value(), !skipHashCheck);
+        RestoreOptions options = new RestoreOptions(
+                Optional.ofNullable(at),
+                new ReplayMachine(Optional.ofNullable(stateMachine), runsCode),
+                !skipHashCheck);
         Restorer.Result result;
         try (ConsoleListener listener = new ConsoleListener(console(), wantsJson() ? line -> {} : console()::line)) {
             result = new Restorer(staging.value(), listener).restore(source, newCluster, options);

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "query", description = "Runs a query of the cluster's state machine and prints its result")
-public final class QueryCommand extends MachineCommand {
+public final class QueryCommand extends MessageCommand {
     @Mixin
     private final Consistency consistency = new Consistency();
 

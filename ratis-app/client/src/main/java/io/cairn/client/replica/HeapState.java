@@ -5,9 +5,11 @@ import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.LogRecord;
 import io.cairn.common.Bytes;
+import io.cairn.statemachine.Rejection;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,6 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a replica, and the callers that wait for it to reach a position. Thread-safe. */
@@ -53,26 +56,54 @@ final class HeapState<S extends MemoryState> {
 
     void apply(LogRecord command) {
         change(() -> {
-            Supplier<Bytes> result = execute(command);
-            if (!submits.isEmpty()) {
-                results.put(command.position(), result);
+            StateId active = current.active();
+            try {
+                Optional<StateId> marker = StateId.decode(command.value());
+                active = marker.isPresent() ? activate(active.raisedTo(marker.get())) : active;
+                Supplier<Bytes> result = marker.isPresent() ? () -> Bytes.EMPTY : execute(command);
+                if (!submits.isEmpty()) {
+                    results.put(command.position(), result);
+                }
+            } catch (Throwable failure) {
+                // Stop before the lock is released, so that no thread reads or saves a partly applied change.
+                stop(failure);
+                throw failure;
             }
-            current = new StateAt<>(current.state(), command.position(), command.time());
+            current = new StateAt<>(current.state(), command.position(), command.time(), active);
         });
+    }
+
+    private StateId activate(StateId next) {
+        StateId.of(current.state()).requireReads(next, name);
+        if (!next.equals(current.active())) {
+            current.state().activate(next.version());
+        }
+        return next;
+    }
+
+    /** Appends this state's name and version unless the log has them, and waits until they are applied. */
+    void announce(ToLongFunction<Bytes> append) {
+        checkCaller();
+        StateAt<S> now = current;
+        StateId own = StateId.of(now.state());
+        if (!own.equals(now.active())) {
+            try {
+                resultOf(() -> append.applyAsLong(own.encode()));
+            } catch (CairnException e) {
+                // Whatever became of this record, the caller's command has not been sent.
+                throw new CairnException(e.kind(), Applied.NO, String.valueOf(e.getMessage()), e);
+            }
+        }
     }
 
     private Supplier<Bytes> execute(LogRecord command) {
         try {
             Bytes result = current.state().apply(command);
             return () -> result;
-        } catch (Exception refusal) { // Kotlin, for one, throws checked exceptions without declaring them.
+        } catch (Rejection rejection) {
             return () -> {
-                throw refusal;
+                throw rejection;
             };
-        } catch (Error e) {
-            // Stop before the lock is released, so that no thread reads or saves a partly applied change.
-            stop(e);
-            throw e;
         }
     }
 
@@ -121,7 +152,9 @@ final class HeapState<S extends MemoryState> {
         throw new CairnException(Kind.RESPONSE_LOST, Applied.YES, message, null);
     }
 
-    /** @param ahead whether {@code before} has commands that the log has lost in a restore, so that it must be replaced */
+    /**
+     * @param ahead whether {@code before} has commands that the log has lost in a restore, so that it must be replaced
+     */
     private void await(StateAt<S> before, long position, boolean ahead, Applied applied) {
         lock.lock();
         try {
@@ -152,6 +185,11 @@ final class HeapState<S extends MemoryState> {
      */
     void stop(Throwable reason) {
         stopReason.compareAndSet(null, reason);
+    }
+
+    @Nullable
+    Throwable stopReason() {
+        return stopReason.get();
     }
 
     /** After {@link #stop}, fails the calls that wait. */

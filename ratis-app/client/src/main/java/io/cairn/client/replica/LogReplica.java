@@ -15,8 +15,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Keeps an object on the heap up to date with a log, every record of which is a command. Any number of processes may each
- * have a replica of the same log, if they can load each other's snapshots. Thread-safe.
+ * Keeps an object on the heap up to date with a log, every record of which is a command. Any number of processes may
+ * each have a replica of the same log, if their states have the same {@link MemoryState#name}. Thread-safe.
  *
  * <p>Replicas store snapshots in the logs {@code NAME/snapshot-0} and {@code NAME/snapshot-1} and trim the commands
  * that the snapshots cover. No other client may write to the snapshot logs, trim the log of commands, or set a
@@ -60,8 +60,8 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
      *
      * @param name the name of the log; at most 244 bytes
      * @param empty a factory for the state before the first command; must return a new object each time
-     * @throws CairnException if the logs cannot be read; FAILED_PRECONDITION if commands have been trimmed and no
-     *     usable snapshot covers them
+     * @throws CairnException if the logs cannot be read; FAILED_PRECONDITION if the log needs another name or a higher
+     *     version, or if commands have been trimmed and no usable snapshot covers them
      */
     public static <S extends MemoryState> LogReplica<S> open(CairnClient client, String name, Supplier<S> empty) {
         return open(client, name, empty, SnapshotRule.DEFAULT);
@@ -74,8 +74,9 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
         try {
             replica.catchUp();
         } catch (RuntimeException e) {
+            Throwable reason = replica.local.stopReason();
             replica.close();
-            throw e;
+            throw reason instanceof CairnException known ? known : e;
         }
         replica.writer.start();
         return replica;
@@ -84,13 +85,18 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     /**
      * Appends a command, exactly once as {@link Log#append(Bytes)} does, and waits until this replica has applied it.
      *
-     * @return the result of {@link MemoryState#apply}; an exception that it throws is rethrown here
-     * @throws CairnException if the append failed. With {@link CairnException.Applied#YES}, the command is in the log but
-     *     its result is unknown: RESPONSE_LOST if this replica skipped it by loading a snapshot, otherwise as for {@link
-     *     #read}.
+     * @return the result of {@link MemoryState#apply}; its {@link io.cairn.statemachine.Rejection} is rethrown here
+     * @throws CairnException if the append failed. With {@link CairnException.Applied#YES}, the command is in the log
+     *     but its result is unknown: RESPONSE_LOST if this replica skipped it by loading a snapshot, otherwise as for
+     *     {@link #read}.
      * @throws IllegalStateException as for {@link #read}; nothing was appended
      */
     public Bytes submit(Bytes command) {
+        if (StateId.decode(command).isPresent()) {
+            throw new IllegalArgumentException(
+                    "the command has the form of the record with a state's name and version");
+        }
+        local.announce(commands::append);
         return local.resultOf(() -> commands.append(command));
     }
 
@@ -105,8 +111,8 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
      *
      * @throws CairnException if the cluster cannot tell where the log ends; TIMEOUT if the replica is behind and
      *     applies nothing for 30 s; CANCELLED if the replica stops during the call
-     * @throws IllegalStateException if the replica is closed or has stopped, with the reason as cause, or if called from
-     *     a query or from {@link MemoryState#apply}
+     * @throws IllegalStateException if the replica is closed or has stopped, with the reason as cause, or if called
+     *     from a query or from {@link MemoryState#apply}
      */
     public <R> R read(Function<? super S, R> query) {
         catchUp();
@@ -126,7 +132,8 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
             }
         } catch (InterruptedException whenClosed) {
             Thread.currentThread().interrupt();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
+            // Kotlin, for one, throws checked exceptions without declaring them.
             local.stop(e);
             if (!closed) {
                 LOG.log(Level.ERROR, "the replica of " + name + " has stopped", e);

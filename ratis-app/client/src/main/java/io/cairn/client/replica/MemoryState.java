@@ -2,6 +2,7 @@ package io.cairn.client.replica;
 
 import io.cairn.client.LogRecord;
 import io.cairn.common.Bytes;
+import io.cairn.statemachine.Rejection;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -15,8 +16,8 @@ public interface MemoryState {
      * Applies the next command. All replicas must make the same change, so use nothing but the command and this object:
      * no clock, random numbers or I/O.
      *
-     * <p>To refuse a command, throw a {@link RuntimeException} before changing anything, since changes are not undone. An
-     * {@link Error} stops the replica.
+     * <p>To refuse a command, throw a {@link Rejection} before changing anything, since changes are not undone.
+     * Anything else that is thrown stops the replica, so that it never saves a state that lacks a command.
      *
      * @return the result for {@link LogReplica#submit}
      */
@@ -27,4 +28,26 @@ public interface MemoryState {
 
     /** Restores this newly created object from a saved state. Must read everything that {@link #save} wrote. */
     void load(DataInputStream in) throws IOException;
+
+    /**
+     * Identifies this state for the life of its log: a replica with another name refuses to open. Defaults to the class
+     * name; override this method to keep the name when renaming the class.
+     */
+    default String name() {
+        return getClass().getName();
+    }
+
+    /**
+     * The version of this class, at least 1. Raise it whenever a command is added or its effect changes, or the saved
+     * form does. Once a replica with a higher version has submitted a command or saved a snapshot, older replicas stop.
+     */
+    default int version() {
+        return 1;
+    }
+
+    /**
+     * Tells the state for which version the following commands were written. Called at the place in the log where the
+     * version rises, and after {@link #load}. Older commands must keep the effect that they had.
+     */
+    default void activate(int version) {}
 }

@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -31,30 +32,40 @@ record SavedState(Seal seal, List<Bytes> pieces) {
      * @param time the time of that command
      * @param bytes sum of the lengths of the pieces
      * @param checksum the CRC-32C of the pieces
+     * @param active the code that the state needs
      */
-    record Seal(long position, Instant time, long bytes, long checksum) {
-        private static final Bytes FORMAT = Bytes.utf8("cairn snapshot 1");
+    record Seal(long position, Instant time, long bytes, long checksum, StateId active) {
+        private static final Bytes FORMAT = Bytes.utf8("cairn snapshot 2");
         private static final int LENGTH = FORMAT.length() + 4 * Long.BYTES;
 
-        static Seal of(long position, Instant time, List<Bytes> pieces) {
+        static Seal of(long position, Instant time, StateId active, List<Bytes> pieces) {
             CRC32C checksum = new CRC32C();
             pieces.forEach(piece -> checksum.update(piece.unsafeArray()));
             return new Seal(
-                    position, time, pieces.stream().mapToLong(Bytes::length).sum(), checksum.getValue());
+                    position, time, pieces.stream().mapToLong(Bytes::length).sum(), checksum.getValue(), active);
         }
 
         /** Decodes a seal; returns empty if the record is not a seal. */
         static Optional<Seal> decode(Bytes record) {
-            if (record.length() != LENGTH || !record.startsWith(FORMAT)) {
+            if (record.length() < LENGTH || !record.startsWith(FORMAT)) {
                 return Optional.empty();
             }
             ByteBuffer in = record.asReadOnlyBuffer().position(FORMAT.length());
-            return Optional.of(new Seal(in.getLong(), Instant.ofEpochMilli(in.getLong()), in.getLong(), in.getLong()));
+            StateId active = StateId.decode(
+                            Bytes.unsafeWrap(Arrays.copyOfRange(record.unsafeArray(), LENGTH, record.length())))
+                    .orElse(StateId.NONE);
+            return Optional.of(
+                    new Seal(in.getLong(), Instant.ofEpochMilli(in.getLong()), in.getLong(), in.getLong(), active));
         }
 
         Bytes encode() {
-            ByteBuffer out = ByteBuffer.allocate(LENGTH).put(FORMAT.unsafeArray());
-            out.putLong(position).putLong(time.toEpochMilli()).putLong(bytes).putLong(checksum);
+            Bytes id = active.encode();
+            ByteBuffer out = ByteBuffer.allocate(LENGTH + id.length()).put(FORMAT.unsafeArray());
+            out.putLong(position)
+                    .putLong(time.toEpochMilli())
+                    .putLong(bytes)
+                    .putLong(checksum)
+                    .put(id.unsafeArray());
             return Bytes.unsafeWrap(out.array());
         }
     }
@@ -68,11 +79,11 @@ record SavedState(Seal seal, List<Bytes> pieces) {
             throw new UncheckedIOException("cannot save the state", e);
         }
         pieces.cut();
-        return new SavedState(Seal.of(current.position(), current.time(), pieces.full), pieces.full);
+        return new SavedState(Seal.of(current.position(), current.time(), current.active(), pieces.full), pieces.full);
     }
 
     boolean matchesSeal() {
-        return seal.equals(Seal.of(seal.position(), seal.time(), pieces));
+        return seal.equals(Seal.of(seal.position(), seal.time(), seal.active(), pieces));
     }
 
     <S extends MemoryState> StateAt<S> loadInto(S empty) {
@@ -87,7 +98,10 @@ record SavedState(Seal seal, List<Bytes> pieces) {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot load the saved state", e);
         }
-        return new StateAt<>(empty, seal.position(), seal.time());
+        if (!seal.active().equals(StateId.NONE)) {
+            empty.activate(seal.active().version());
+        }
+        return new StateAt<>(empty, seal.position(), seal.time(), seal.active());
     }
 
     private static final class Pieces extends OutputStream {

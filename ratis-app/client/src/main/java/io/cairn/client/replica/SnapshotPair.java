@@ -70,6 +70,8 @@ final class SnapshotPair<S extends MemoryState> {
         RuntimeException unloadable = null;
         for (SnapshotLog log : logs) {
             Optional<SavedState> saved = intact(log);
+            saved.ifPresent(
+                    found -> StateId.of(empty.get()).requireReads(found.seal().active(), name));
             try {
                 if (saved.isPresent()) {
                     return saved.get().loadInto(empty.get());
@@ -85,7 +87,7 @@ final class SnapshotPair<S extends MemoryState> {
                     + ", and no snapshot that covers this can be loaded";
             throw new CairnException(Kind.FAILED_PRECONDITION, Applied.NO, message, unloadable);
         }
-        return new StateAt<>(empty.get(), 0, Instant.EPOCH);
+        return new StateAt<>(empty.get(), 0, Instant.EPOCH, StateId.NONE);
     }
 
     private Optional<SavedState> intact(SnapshotLog log) {

@@ -74,6 +74,7 @@ final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
     private void writeIfDue() {
         List<SnapshotLog> logs = snapshots.survey();
         if (rule.isDue(commands.info(), logs, local.inspect(StateAt::time))) {
+            local.announce(commands::append);
             local.catchUp(() -> commands.info().next() - 1);
             snapshots.write(logs, local.inspect(SavedState::of));
         }

@@ -7,5 +7,6 @@ import java.time.Instant;
  *
  * @param position the position of that command; 0 before the first command
  * @param time the time of that command
+ * @param active the code that the log needs at that position
  */
-record StateAt<S extends MemoryState>(S state, long position, Instant time) {}
+record StateAt<S extends MemoryState>(S state, long position, Instant time, StateId active) {}

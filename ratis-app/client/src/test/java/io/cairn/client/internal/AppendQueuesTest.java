@@ -128,8 +128,8 @@ class AppendQueuesTest {
 
     @Test
     void shouldBlockWhileTheQueueIsFullButNeverANetworkThread() throws Exception {
-        String batch = "x".repeat(AppendQueues.BATCH_BYTES_MAX - AppendQueues.RECORD_OVERHEAD);
-        IntStream.rangeClosed(0, AppendQueues.BATCHES_MAX).forEach(i -> append(batch));
+        String batch = "x".repeat(WriteQueues.BATCH_BYTES_MAX - AppendQueues.RECORD_OVERHEAD);
+        IntStream.rangeClosed(0, WriteQueues.BATCHES_MAX).forEach(i -> append(batch));
         FutureTask<String> onNetworkThread = new FutureTask<>(() -> failure(append("a")));
         new FastThreadLocalThread(onNetworkThread).start();
         assertEquals("OVERLOADED NO", onNetworkThread.get(30, TimeUnit.SECONDS));
@@ -147,7 +147,7 @@ class AppendQueuesTest {
     @Timeout(60)
     void shouldNotBlockACallbackOnTheThreadThatMakesSpace() {
         CompletableFuture<Long> chained = append("a").thenCompose(position -> append("b"));
-        append("x".repeat(AppendQueues.BATCHES_MAX * AppendQueues.BATCH_BYTES_MAX));
+        append("x".repeat(WriteQueues.BATCHES_MAX * WriteQueues.BATCH_BYTES_MAX));
 
         acknowledge(1);
 
@@ -189,7 +189,7 @@ class AppendQueuesTest {
     void shouldGiveUpOnSpaceAtTheDeadline() {
         queues = queues(Duration.ofMillis(50));
         append("a");
-        append("x".repeat(AppendQueues.BATCHES_MAX * AppendQueues.BATCH_BYTES_MAX));
+        append("x".repeat(WriteQueues.BATCHES_MAX * WriteQueues.BATCH_BYTES_MAX));
 
         assertEquals("OVERLOADED NO", failure(append("b")));
     }
@@ -227,10 +227,10 @@ class AppendQueuesTest {
         List<Bytes> record = List.of(Bytes.utf8("r"));
         queues.add("l", 0, record, true);
         queues.add("l", 0, record, true);
-        Deadline roundTrip = Deadline.after(Duration.ofNanos(2 * AppendQueues.GATHER_NANOS_MAX));
+        Deadline roundTrip = Deadline.after(Duration.ofNanos(2 * WriteQueues.GATHER_NANOS_MAX));
         Await.until("a round trip", () -> roundTrip.left().isZero());
 
-        Deadline held = Deadline.after(Duration.ofNanos(AppendQueues.GATHER_NANOS_MAX));
+        Deadline held = Deadline.after(Duration.ofNanos(WriteQueues.GATHER_NANOS_MAX));
         acknowledge(1);
 
         assertTrue(sent.isEmpty() || held.left().isZero(), "sent without waiting");

@@ -53,6 +53,9 @@ public final class DataDirectory implements AutoCloseable {
     static final String INCOMING = "incoming";
     private static final String FOUNDING = "founding";
 
+    /** The directory in which the host of the state machine records its progress. */
+    public static final String MACHINE = "machine";
+
     private static final Set<String> STATE = Set.of(
             IdentityFile.NAME,
             RAFT,
@@ -66,7 +69,8 @@ public final class DataDirectory implements AutoCloseable {
             OUTVOTED,
             RepairEvidence.NAME,
             DIVERGED,
-            PROVENANCE);
+            PROVENANCE,
+            MACHINE);
 
     private final Path path;
     private final FileChannel lockFile;

@@ -16,16 +16,19 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Properties;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
-/** Keeps an {@link Identity} on disk: properties with a checksum, replaced atomically, durable when a method returns. */
+/**
+ * Keeps an {@link Identity} on disk: properties with a checksum, replaced atomically, durable when a method returns.
+ */
 final class IdentityFile {
     static final String NAME = "identity";
 
-    private static final String FORMAT = "2";
+    private static final String FORMAT = "3";
 
-    /** The format of the builds that were never released. */
-    private static final String UNRELEASED_FORMAT = "1";
+    /** The formats of the builds that were never released. */
+    private static final Set<String> UNRELEASED_FORMATS = Set.of("format=1", "format=2");
 
     private final Path file;
 
@@ -39,7 +42,9 @@ final class IdentityFile {
 
     /** Refuses the directory of an unreleased build. Any other problem is left to {@link #read}. */
     void requireReleasedFormat() throws IOException, StartRefusedException {
-        if (exists() && Files.readAllLines(file, StandardCharsets.ISO_8859_1).contains("format=" + UNRELEASED_FORMAT)) {
+        if (exists()
+                && Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
+                        .anyMatch(UNRELEASED_FORMATS::contains)) {
             throw new StartRefusedException(
                     "the data directory " + file.getParent() + " is of an older, unreleased build;"
                             + " nothing was changed. Run `cairn backup save DIR` with that build, and `cairn backup restore DIR`"

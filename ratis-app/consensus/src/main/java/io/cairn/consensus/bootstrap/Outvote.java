@@ -17,13 +17,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param index the entry after which the data was compared
  * @param majority the ids of the members that agreed
+ * @param superseded whether the state machine made the data differ, so that nothing points to damage
  */
-record Outvote(long index, Set<Long> majority) {
+record Outvote(long index, Set<Long> majority, boolean superseded) {
+    private static final String SUPERSEDED = "superseded ";
+
+    Outvote(long index, Set<Long> majority) {
+        this(index, majority, false);
+    }
+
     /** Writes the index and the ids, in decimal, separated by spaces. */
     void write(Path file) throws IOException {
         String text = Stream.concat(Stream.of(index), majority.stream())
                 .map(String::valueOf)
-                .collect(Collectors.joining(" "));
+                .collect(Collectors.joining(" ", superseded ? SUPERSEDED : "", ""));
         DurableFiles.replace(file, ".tmp", text.getBytes(StandardCharsets.US_ASCII));
         DurableFiles.sync(DurableFiles.parent(file));
     }
@@ -34,10 +41,12 @@ record Outvote(long index, Set<Long> majority) {
             return null;
         }
         try {
-            List<Long> numbers = Stream.of(Files.readString(file).split(" ", -1))
+            String text = Files.readString(file);
+            List<Long> numbers = Stream.of(text.replace(SUPERSEDED, "").split(" ", -1))
                     .map(Long::valueOf)
                     .toList();
-            return new Outvote(numbers.get(0), Set.copyOf(numbers.subList(1, numbers.size())));
+            return new Outvote(
+                    numbers.get(0), Set.copyOf(numbers.subList(1, numbers.size())), text.startsWith(SUPERSEDED));
         } catch (NumberFormatException e) {
             throw new IOException(file + " is damaged", e);
         }

@@ -20,6 +20,7 @@ public record RepairEvidence(Path directory) {
     static final String NAME = "evidence";
 
     private static final String REASON = "reason";
+    private static final String SUPERSEDED = "superseded";
     private static final Duration REPAIR_INTERVAL = Duration.ofDays(1);
 
     /** The evidence in a peer's data directory, whether or not there is any. */
@@ -56,6 +57,12 @@ public record RepairEvidence(Path directory) {
     void begin(Path store, String reason) throws IOException {
         DurableFiles.delete(directory);
         DurableFiles.write(store.resolve(REASON), (reason + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Like {@link #begin}, for a store that is intact. Such evidence has no {@link #time}, and prevents no repair. */
+    void beginWithoutDamage(Path store, String reason) throws IOException {
+        begin(store, reason);
+        DurableFiles.rename(store.resolve(REASON), store.resolve(SUPERSEDED));
     }
 
     /** Keeps the replaced store, and the snapshots that were set aside and share its tables. */

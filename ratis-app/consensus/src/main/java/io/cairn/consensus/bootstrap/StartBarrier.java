@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,14 @@ public final class StartBarrier {
      * @param storedCommit this peer's commit index before it stopped; entries up to it are applied in either case
      */
     public boolean await(long storedCommit) throws InterruptedException {
+        return await(storedCommit, () -> false);
+    }
+
+    /**
+     * Like {@link #await(long)}, but also returns false once this peer cannot apply its next entry without an operator,
+     * who needs the client port.
+     */
+    public boolean await(long storedCommit, BooleanSupplier awaitsOperator) throws InterruptedException {
         Long target = null;
         long now = clock.nanoTime();
         long reached = now;
@@ -67,6 +76,9 @@ public final class StartBarrier {
             target = target == null ? resultOrNull(committed.get()) : target;
             if (target != null && applied.getAsLong() >= Math.max(target, storedCommit)) {
                 return true;
+            }
+            if (awaitsOperator.getAsBoolean()) {
+                return false;
             }
             now = clock.nanoTime();
             if (now - nextProbe >= 0) {

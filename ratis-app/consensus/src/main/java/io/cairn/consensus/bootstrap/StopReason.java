@@ -25,6 +25,10 @@ public record StopReason(DataDirectory directory, FailStop failStop) implements 
             failStop.stop(what, cause);
             return;
         }
+        if (cause instanceof OutvotedException outvoted && outvoted.isSuperseded()) {
+            failStop.stop(what + "; the next start fetches their data", new RepairableException(cause));
+            return;
+        }
         String obstacle = directory.evidence().obstacle();
         if (obstacle == null) {
             failStop.stop("the store is damaged; the next start repairs it: " + what, new RepairableException(cause));
@@ -39,7 +43,7 @@ public record StopReason(DataDirectory directory, FailStop failStop) implements 
         } else if (cause instanceof DivergedException) {
             directory.diverged(what);
         } else if (cause instanceof OutvotedException outvoted) {
-            directory.markOutvoted(new Outvote(outvoted.index(), outvoted.majority()));
+            directory.markOutvoted(new Outvote(outvoted.index(), outvoted.majority(), outvoted.isSuperseded()));
         } else if (isDamage(cause)) {
             directory.markSuspect(what);
         }

@@ -57,7 +57,10 @@ public record StoreRepair(
     private @Nullable String knownDamage() throws IOException {
         Outvote outvote = directory.outvote();
         if (outvote != null) {
-            return "after entry " + outvote.index() + ", a majority had other data";
+            return "after entry " + outvote.index()
+                    + (outvote.superseded()
+                            ? ", the cluster continued from the data of other members"
+                            : ", a majority had other data");
         }
         return directory.isSuspect() ? verify() : null;
     }
@@ -83,12 +86,18 @@ public record StoreRepair(
             DurableFiles.delete(directory.store());
             return;
         }
-        String obstacle = directory.evidence().obstacle();
-        if (obstacle != null) {
-            throw new StartRefusedException("the store is damaged: " + damage + ". " + obstacle);
+        Outvote outvote = directory.outvote();
+        if (outvote != null && outvote.superseded()) {
+            LOG.warn("setting the live store aside: {}", damage);
+            directory.evidence().beginWithoutDamage(Files.createDirectories(directory.store()), damage);
+        } else {
+            String obstacle = directory.evidence().obstacle();
+            if (obstacle != null) {
+                throw new StartRefusedException("the store is damaged: " + damage + ". " + obstacle);
+            }
+            LOG.error("the live store is damaged: {}", damage);
+            directory.evidence().begin(Files.createDirectories(directory.store()), damage);
         }
-        LOG.error("the live store is damaged: {}", damage);
-        directory.evidence().begin(Files.createDirectories(directory.store()), damage);
         DurableFiles.rename(directory.store(), directory.damagedStore());
     }
 
@@ -113,7 +122,7 @@ public record StoreRepair(
         if (Files.exists(directory.damagedStore())) {
             directory.evidence().keep(directory.damagedStore(), snapshots.quarantined());
             LOG.warn(
-                    "the store was repaired; the damaged files are in {}",
+                    "the store was repaired; the replaced files are in {}",
                     directory.evidence().directory());
         }
     }

@@ -69,8 +69,10 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +85,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
      *
      * @param states the factory that opens the store; the node closes the store
      * @param tls the credentials for the peer port; null for plaintext
-     * @param machine the state machine that the store will run; null if there is none
+     * @param machine supplies the state machine that this peer offers, or null if there is none
      */
     public record Host(
             DataDirectory directory,
@@ -91,7 +93,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
             EventLoops loops,
             @Nullable TlsEndpoint tls,
             MetricRegistry metrics,
-            @Nullable LocalMachine machine,
+            Supplier<@Nullable LocalMachine> machine,
             FailStop failStop) {}
 
     private final CloseStack resources;
@@ -335,10 +337,12 @@ public final class RaftNode implements Consensus, AutoCloseable {
     /**
      * Blocks until this peer has applied everything that was acknowledged before it started.
      *
-     * @return false if no majority is reachable, so that its state may be stale
+     * @param awaitsOperator whether this peer cannot apply its next entry, which it has never applied, without an
+     *     operator
+     * @return false if that is so or if no majority is reachable, so that its state may be stale
      */
-    public boolean catchUp() throws InterruptedException {
-        if (!awaitBarrier()) {
+    public boolean catchUp(BooleanSupplier awaitsOperator) throws InterruptedException {
+        if (!awaitBarrier(awaitsOperator)) {
             return false;
         }
         // The limit is published before this peer's clients can send a command that the peer has no memory for.
@@ -346,14 +350,16 @@ public final class RaftNode implements Consensus, AutoCloseable {
         return true;
     }
 
-    private boolean awaitBarrier() throws InterruptedException {
+    private boolean awaitBarrier(BooleanSupplier awaitsOperator) throws InterruptedException {
         QuorumProbe probe = new QuorumProbe(core.id(), core.raft(), core.calls());
         return new StartBarrier(
                         readIndex::fromLeader, probe::reachesMajority, replica.appliedIndex()::get, core.clock())
-                .await(storedCommit);
+                .await(storedCommit, awaitsOperator);
     }
 
-    /** Whether this peer is back at the state that it had before it stopped. Until then, its state must not be served. */
+    /**
+     * Whether this peer is back at the state that it had before it stopped. Until then, its state must not be served.
+     */
     public boolean hasReplayed() {
         return replica.appliedIndex().get() >= storedCommit;
     }

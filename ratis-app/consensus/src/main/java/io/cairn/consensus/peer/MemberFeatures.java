@@ -9,6 +9,7 @@ import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Versions;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.MachineCode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,14 +35,18 @@ public final class MemberFeatures implements PeerService.Call {
     private final long ownId;
     private final Supplier<Configuration> members;
     private final PeerCalls calls;
-    private final FeaturesResponse own;
+    private final Supplier<@Nullable LocalMachine> machine;
 
     public MemberFeatures(
-            long ownId, Supplier<Configuration> members, PeerCalls calls, @Nullable LocalMachine machine) {
+            long ownId, Supplier<Configuration> members, PeerCalls calls, Supplier<@Nullable LocalMachine> machine) {
         this.ownId = ownId;
         this.members = members;
         this.calls = calls;
-        this.own = ofThisBuild(machine);
+        this.machine = machine;
+    }
+
+    private FeaturesResponse own() {
+        return ofThisBuild(machine.get());
     }
 
     /** The features that a peer of this build reports. */
@@ -78,7 +83,7 @@ public final class MemberFeatures implements PeerService.Call {
 
     /** The highest versions that this peer can run. */
     public Versions supported() {
-        return new Versions(ClusterVersion.latest(), machine(own));
+        return new Versions(ClusterVersion.latest(), machine(own()));
     }
 
     /** Returns null if the member has no state machine. */
@@ -104,7 +109,7 @@ public final class MemberFeatures implements PeerService.Call {
         return machine(features) == null
                 ? "no state machine"
                 : features.getMachineName() + " version " + features.getMachineVersion()
-                        + (checksum.isEmpty() ? "" : " (SHA-256 " + checksum + ")");
+                        + (checksum.isEmpty() ? "" : " (SHA-256 " + MachineCode.abbreviate(checksum) + ")");
     }
 
     /** Queries all members. Never fails. */
@@ -113,7 +118,7 @@ public final class MemberFeatures implements PeerService.Call {
         List<Participant> all = Stream.concat(now.current().stream(), now.previous().stream())
                 .distinct()
                 .toList();
-        Map<Long, FeaturesResponse> received = new ConcurrentHashMap<>(Map.of(ownId, own));
+        Map<Long, FeaturesResponse> received = new ConcurrentHashMap<>(Map.of(ownId, own()));
         CompletableFuture<?>[] queries = all.stream()
                 .filter(member -> member.id() != ownId)
                 .map(member -> query(member.id()).thenAccept(features -> received.put(member.id(), features)))
@@ -128,6 +133,6 @@ public final class MemberFeatures implements PeerService.Call {
 
     @Override
     public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
-        return CompletableFuture.completedFuture(PeerResponse.newBuilder().setFeatures(own));
+        return CompletableFuture.completedFuture(PeerResponse.newBuilder().setFeatures(own()));
     }
 }

@@ -80,9 +80,9 @@ class IdentityFileTest {
 
     @Test
     void shouldRejectAnUnknownFormat() throws IOException {
-        Files.writeString(path, Files.readString(path).replace("format=2", "format=3"));
+        Files.writeString(path, Files.readString(path).replace("format=3", "format=4"));
         StartRefusedException refused = assertThrows(StartRefusedException.class, file::read);
-        assertEquals(true, refused.getMessage().contains("format '3'"), refused.getMessage());
+        assertEquals(true, refused.getMessage().contains("format '4'"), refused.getMessage());
     }
 
     private void refusedOrSame(String damage) {

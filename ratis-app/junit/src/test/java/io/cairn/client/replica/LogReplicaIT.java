@@ -3,6 +3,7 @@ package io.cairn.client.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,6 +21,7 @@ import io.cairn.common.Bytes;
 import io.cairn.embedded.CairnCluster;
 import io.cairn.junit.CairnTest;
 import io.cairn.junit.examples.Seats;
+import io.cairn.statemachine.Rejection;
 import io.cairn.testkit.Await;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -89,6 +91,11 @@ class LogReplicaIT {
             }
         }
 
+        @Override
+        public String name() {
+            return "Words";
+        }
+
         String text() {
             return String.join(" ", all);
         }
@@ -101,7 +108,7 @@ class LogReplicaIT {
         List<LogRecord> rest = log.read(restored.position() + 1).toList();
         rest.forEach(restored.state()::apply);
         LogRecord last = rest.get(rest.size() - 1);
-        return SavedState.of(new StateAt<>(restored.state(), last.position(), last.time()));
+        return SavedState.of(new StateAt<>(restored.state(), last.position(), last.time(), StateId.NONE));
     }
 
     private void snapshotAfter(String... words) {
@@ -135,15 +142,14 @@ class LogReplicaIT {
     @Test
     void shouldRunTheExampleOfTheDocs() throws IOException {
         try (LogReplica<Seats> seats = LogReplica.open(client, name, Seats::new)) {
-            assertEquals("ticket 1", seats.submit("12A ana").text());
+            assertEquals("ticket 2", seats.submit("12A ana").text());
             assertEquals(
                     "12A is taken",
-                    assertThrows(IllegalArgumentException.class, () -> seats.submit("12A bo"))
-                            .getMessage());
+                    assertThrows(Rejection.class, () -> seats.submit("12A bo")).getMessage());
             log.append("nonsense");
             log.append("12B bo");
             assertEquals(2, seats.read(Seats::taken));
-            SavedState saved = seats.read(state -> SavedState.of(new StateAt<>(state, 4, Instant.EPOCH)));
+            SavedState saved = seats.read(state -> SavedState.of(new StateAt<>(state, 4, Instant.EPOCH, StateId.NONE)));
             assertEquals(2, saved.loadInto(new Seats()).state().taken());
         }
         String source = Files.readString(Path.of("src/test/java/io/cairn/junit/examples/Seats.java"));
@@ -181,13 +187,16 @@ class LogReplicaIT {
     void shouldSnapshotAndTrimByThemselvesWhileTwoWritersCompete() {
         try (LogReplica<Words> one = LogReplica.open(client, name, Words::new, EAGER);
                 LogReplica<Words> other = LogReplica.open(client, name, Words::new, EAGER)) {
+            AtomicInteger appended = new AtomicInteger();
             for (int round = 0; round < 3; round++) {
                 long first = log.info().first();
                 Await.until(
                         "the log is trimmed",
-                        () -> log.append("x") > 0 && log.info().first() > first);
+                        () -> log.append("x") > 0
+                                && appended.incrementAndGet() > 0
+                                && log.info().first() > first);
             }
-            String all = String.join(" ", Collections.nCopies((int) log.info().next() - 1, "x"));
+            String all = String.join(" ", Collections.nCopies(appended.get(), "x"));
             assertEquals(all, one.read(Words::text));
             assertEquals(all, other.read(Words::text));
             try (LogReplica<Words> newcomer = LogReplica.open(client, name, Words::new)) {
@@ -200,13 +209,13 @@ class LogReplicaIT {
     void shouldFinishASnapshotInAProgramThatClosesAtOnce() {
         log.append(Collections.nCopies(20, Bytes.utf8("x".repeat(60_000))));
         LogReplica.open(client, name, Words::new).close();
-        assertEquals(List.of(20L, 0L), snapshotPositions());
+        assertEquals(List.of(21L, 0L), snapshotPositions());
         assertEquals(20, snapshots.restore().state().all.size());
     }
 
     @Test
     void shouldBeDueOnlyWhenTheCommandsOutweighTheStateAndNobodyHasWrittenLately() {
-        Optional<SavedState.Seal> seal = Optional.of(new SavedState.Seal(100, Instant.EPOCH, 3 << 20, 0));
+        Optional<SavedState.Seal> seal = Optional.of(new SavedState.Seal(100, Instant.EPOCH, 3 << 20, 0, StateId.NONE));
         List<SnapshotLog> logs = List.of(new SnapshotLog(client, name, 1, 2, Instant.EPOCH, seal));
         assertTrue(isDue(3, logs, 10));
         assertFalse(isDue(2, logs, 10));
@@ -265,7 +274,9 @@ class LogReplicaIT {
     @Test
     void shouldIgnoreASnapshotOfAnotherHistory() {
         log.append("a");
-        snapshots.write(snapshots.survey(), SavedState.of(new StateAt<>(new Words(), 1, Instant.ofEpochMilli(1))));
+        snapshots.write(
+                snapshots.survey(),
+                SavedState.of(new StateAt<>(new Words(), 1, Instant.ofEpochMilli(1), StateId.NONE)));
         assertNewcomer("a", 1);
     }
 
@@ -332,17 +343,80 @@ class LogReplicaIT {
 
     /** Kotlin has no checked exceptions. */
     @Test
-    void shouldTakeACheckedExceptionForARefusal() {
-        Supplier<Words> refusing = () -> new Words() {
+    void shouldStopRatherThanSkipACommandThatFails() {
+        for (Exception failure : List.of(new IllegalArgumentException("unknown command"), new IOException("checked"))) {
+            Supplier<Words> failing = () -> new Words() {
+                @Override
+                public Bytes apply(LogRecord command) {
+                    return sneak(failure);
+                }
+            };
+            try (LogReplica<Words> replica = LogReplica.open(client, name + failure.getMessage(), failing)) {
+                assertFails(Kind.CANCELLED, Applied.YES, inThread(() -> replica.submit("a")));
+                assertSame(
+                        failure,
+                        assertThrows(IllegalStateException.class, () -> replica.read(Words::text))
+                                .getCause());
+            }
+        }
+    }
+
+    /** Marks each word with the version that was active at its place in the log. */
+    private static final class NewWords extends Words {
+        private int active;
+
+        @Override
+        public int version() {
+            return 2;
+        }
+
+        @Override
+        public void activate(int version) {
+            active = version;
+        }
+
+        @Override
+        public Bytes apply(LogRecord command) {
+            all.add(command.value().text() + active);
+            return Bytes.EMPTY;
+        }
+    }
+
+    @Test
+    void shouldStopAnOldReplicaAtTheFirstCommandOfANewOne() {
+        try (LogReplica<Words> old = LogReplica.open(client, name, Words::new)) {
+            old.submit("a");
+            try (LogReplica<Words> upgraded = LogReplica.open(client, name, NewWords::new)) {
+                old.submit("b");
+                upgraded.submit("c");
+
+                assertEquals("a1 b1 c2", upgraded.read(Words::text));
+                assertTrue(assertThrows(RuntimeException.class, () -> old.read(Words::text))
+                        .getMessage()
+                        .endsWith("needs version 2 of Words, and this replica has version 1 of Words"));
+            }
+        }
+        assertFails(Kind.FAILED_PRECONDITION, Applied.NO, inThread(() -> LogReplica.open(client, name, Words::new)));
+    }
+
+    @Test
+    void shouldRefuseTheLogAndTheSnapshotOfAnotherClass() {
+        Supplier<Words> other = () -> new Words() {
             @Override
-            public Bytes apply(LogRecord command) {
-                return command.position() == 1 ? sneak(new IOException("no")) : super.apply(command);
+            public String name() {
+                return "Other";
             }
         };
-        try (LogReplica<Words> replica = LogReplica.open(client, name, refusing)) {
-            assertThrows(IOException.class, () -> replica.submit("a"));
-            assertEquals("1 b", replica.submit("b").text());
+        try (LogReplica<Words> words = LogReplica.open(client, name, Words::new)) {
+            words.submit("a");
         }
+        assertFails(Kind.FAILED_PRECONDITION, Applied.NO, inThread(() -> LogReplica.open(client, name, other)));
+
+        log.append(Collections.nCopies(20, Bytes.utf8("x".repeat(60_000))));
+        LogReplica.open(client, name, Words::new).close();
+        log.trim(snapshotPositions().get(0));
+
+        assertFails(Kind.FAILED_PRECONDITION, Applied.NO, inThread(() -> LogReplica.open(client, name, other)));
     }
 
     @SuppressWarnings("unchecked")
@@ -463,7 +537,8 @@ class LogReplicaIT {
         IntStream.range(0, 2000)
                 .forEach(i -> large.all.add(String.format("%05d", i).repeat(10_000)));
         LogRecord last = log.read(log.append("a")).findFirst().orElseThrow();
-        snapshots.write(snapshots.survey(), SavedState.of(new StateAt<>(large, last.position(), last.time())));
+        snapshots.write(
+                snapshots.survey(), SavedState.of(new StateAt<>(large, last.position(), last.time(), StateId.NONE)));
         try (LogReplica<Words> newcomer = LogReplica.open(client, name, Words::new)) {
             assertTrue(newcomer.<Boolean>read(words -> words.all.equals(large.all)));
         }

@@ -3,6 +3,7 @@ package io.cairn.junit.examples;
 import io.cairn.client.LogRecord;
 import io.cairn.client.replica.MemoryState;
 import io.cairn.common.Bytes;
+import io.cairn.statemachine.Rejection;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -16,8 +17,11 @@ public final class Seats implements MemoryState {
     @Override
     public Bytes apply(LogRecord command) {
         String[] words = command.value().text().split(" ");
+        if (words.length != 2) {
+            throw new Rejection("expected a seat and a passenger");
+        }
         if (passengers.putIfAbsent(words[0], words[1]) != null) {
-            throw new IllegalArgumentException(words[0] + " is taken");
+            throw new Rejection(words[0] + " is taken");
         }
         return Bytes.utf8("ticket " + command.position());
     }

@@ -18,6 +18,7 @@ import io.cairn.api.admin.ListSnapshotsRequest;
 import io.cairn.api.admin.ListSnapshotsResponse;
 import io.cairn.api.admin.ListStandingsRequest;
 import io.cairn.api.admin.ListStandingsResponse;
+import io.cairn.api.admin.MachineHealth;
 import io.cairn.api.admin.NoteBackupRequest;
 import io.cairn.api.admin.NoteBackupResponse;
 import io.cairn.api.admin.PeerStatusRequest;
@@ -55,6 +56,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** cairn.v1.Admin: this peer's status, snapshots and Raft log. */
@@ -72,6 +74,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     private final UpgradeControl upgrades;
     private final Supplier<CompletableFuture<ProbePeersResponse>> probes;
     private final CheckControl checks;
+    private final Function<View, MachineHealth> machine;
     private final HealthRules health;
     private final Replies replies;
     private final BackupSender backups;
@@ -87,7 +90,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
             UpgradeControl upgrades,
             Supplier<CompletableFuture<ProbePeersResponse>> probes,
             CheckControl checks,
+            Function<View, MachineHealth> machine,
             HealthRules health) {
+        this.machine = machine;
         this.context = context;
         this.peer = context.peer();
         this.snapshots = snapshots;
@@ -233,6 +238,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
             response.setRevision(view.revision())
                     .setCompactRevision(view.compactedRevision())
                     .setUserData(AdminMessages.userData(view.usage()))
+                    .setMachine(machine.apply(view))
                     .setBackupAgeMs(view.backups().ageMillis(System.currentTimeMillis()))
                     .setBackupContinuous(view.backups().continuous())
                     .setBackupIntervalMs(view.backups().intervalMillis());

@@ -64,7 +64,11 @@ public final class EntrySender {
             }
             AppliedRaftLog.Page page = page(request.getFirstIndex(), entries.getStateIndex());
             entries.setFirstIndex(page.firstIndex());
-            page.entries().forEach(entry -> entries.addEntries(message(entry)));
+            long index = page.firstIndex();
+            for (AppliedRaftLog.StoredEntry entry : page.entries()) {
+                entries.addEntries(
+                        message(entry).setSkipped(view.machineState().skipped().contains(index++)));
+            }
         }
         return ReadEntriesResponse.newBuilder()
                 .setEntries(entries.build().toByteString())
@@ -81,7 +85,7 @@ public final class EntrySender {
         }
     }
 
-    private static CommittedEntry message(AppliedRaftLog.StoredEntry entry) {
+    private static CommittedEntry.Builder message(AppliedRaftLog.StoredEntry entry) {
         CommittedEntry.Builder message = CommittedEntry.newBuilder().setTerm(entry.term());
         ByteBuffer commands = entry.commands();
         Configuration configuration = entry.configuration();
@@ -92,7 +96,7 @@ public final class EntrySender {
                     .addAllCurrent(members(configuration.current()))
                     .addAllPrevious(members(configuration.previous())));
         }
-        return message.build();
+        return message;
     }
 
     private static List<RaftMember> members(List<Participant> participants) {

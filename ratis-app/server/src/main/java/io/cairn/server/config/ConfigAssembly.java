@@ -5,12 +5,9 @@ import io.cairn.consensus.ConsensusOptions;
 import io.cairn.server.port.http.HttpOptions;
 import io.cairn.server.rpc.ClientAddresses;
 import io.cairn.server.rpc.RequestLimits;
-import io.cairn.store.model.CallId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Builds a {@link PeerConfig} from the merged settings, validating each value and then their combination. */
@@ -39,8 +36,7 @@ final class ConfigAssembly {
                 tls.clientFiles(),
                 tls.protocols(),
                 tls.peerFiles(),
-                given(Setting.STATE_MACHINE).optionalPath(),
-                skipped());
+                given(Setting.STATE_MACHINE).optionalPath());
         checkLogBounds(config.consensus());
         if (!member) {
             checkCluster(config.consensus());
@@ -48,15 +44,6 @@ final class ConfigAssembly {
         checkPeerTls(config.consensus());
         tls.warnOfUnusedSettings();
         return config;
-    }
-
-    private Set<CallId> skipped() throws ConfigException {
-        SettingValue given = given(Setting.SKIP_COMMAND);
-        try {
-            return given.names().stream().map(CallId::parse).collect(Collectors.toUnmodifiableSet());
-        } catch (IllegalArgumentException e) {
-            throw given.invalid(String.valueOf(e.getMessage()));
-        }
     }
 
     private ConsensusOptions consensus() throws ConfigException {

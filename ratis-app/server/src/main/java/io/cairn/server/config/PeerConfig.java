@@ -2,12 +2,10 @@ package io.cairn.server.config;
 
 import io.cairn.common.HostPort;
 import io.cairn.consensus.ConsensusOptions;
-import io.cairn.store.model.CallId;
 import io.cairn.tls.endpoint.TlsFiles;
 import io.cairn.tls.endpoint.TlsProtocols;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param tlsProtocols TLS versions and cipher suites of the client port and the peer port
  * @param peerTls TLS files for peer connections; null if they have no TLS
  * @param stateMachine the jar or source file of the state machine; null if there is none
- * @param skipped commands and timers that the state machine must not run
  */
 public record PeerConfig(
         ConsensusOptions consensus,
@@ -26,8 +23,7 @@ public record PeerConfig(
         @Nullable TlsFiles clientTls,
         TlsProtocols tlsProtocols,
         @Nullable TlsFiles peerTls,
-        @Nullable Path stateMachine,
-        Set<CallId> skipped) {
+        @Nullable Path stateMachine) {
 
     /** The addresses that other machines can reach without TLS, if any. Each warrants a prominent warning. */
     public List<HostPort> exposedWithoutTls() {

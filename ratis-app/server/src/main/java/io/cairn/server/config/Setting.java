@@ -19,11 +19,10 @@ enum Setting {
             "${CAIRN_DATA}/${name}",
             "directory for the Raft log, store and snapshots; defaults to <name> under CAIRN_DATA, or data/<name>"),
     STATE_MACHINE(
-            "FILE", "", "jar or single .java file with the state machine that runs the commands of 'cairn submit'"),
-    SKIP_COMMAND(
-            "INDEX.N,...",
+            "FILE",
             "",
-            "commands or timers of the state machine to reject because they stop every peer; must be the same on every peer"),
+            "jar or single .java file with the state machine; the cluster keeps its code, and 'cairn machine reload' reads it again"),
+
     LISTEN_CLIENT_URLS("URL,...", "http://127.0.0.1:2379", "URLs to listen on for client requests (etcd v3 API)"),
     LISTEN_CLIENT_HTTP_URLS(
             "URL,...",

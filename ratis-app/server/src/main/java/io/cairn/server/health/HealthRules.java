@@ -5,6 +5,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.Checks;
 import io.cairn.api.admin.Finding;
+import io.cairn.api.admin.MachineHealth;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
@@ -53,6 +54,9 @@ public final class HealthRules {
      */
     private static final Duration SCRAPE_CACHE_TIME = Duration.ofMillis(200);
 
+    /** How long a timer that failed is reported, unless other code is activated: long enough for someone to look. */
+    private static final Duration DROPPED_TIMER_AGE_MAX = Duration.ofDays(1);
+
     private final MetricRegistry metrics;
     private final GaugeReader gauges;
 
@@ -98,6 +102,10 @@ public final class HealthRules {
                         certificate("peer"),
                         repair(status),
                         damage(status.getChecks()),
+                        suspension(status.getMachine()),
+                        stall(status.getMachine()),
+                        nondeterminism(status.getMachine()),
+                        droppedTimer(status.getMachine()),
                         check(status.getChecks()),
                         backup(status),
                         archive(status))
@@ -204,6 +212,42 @@ public final class HealthRules {
         return when(
                 checks.getIntervalMs() > 0 && overdue,
                 () -> Rule.CHECK_OVERDUE.ofCluster(last + scheduled(checks.getIntervalMs()), age));
+    }
+
+    private static Optional<Finding> suspension(MachineHealth machine) {
+        if (machine.getAwaitsCode()) {
+            return Optional.of(Rule.MACHINE_SUSPENDED.ofCluster(
+                    "the state machine has not run since the cluster was restored", -1));
+        }
+        long age = machine.getSuspensionAgeMs();
+        return when(
+                machine.hasSuspensionAgeMs(),
+                () -> Rule.MACHINE_SUSPENDED.ofCluster(
+                        "the state machine was suspended " + seconds(age) + " ago", age));
+    }
+
+    private static Optional<Finding> stall(MachineHealth machine) {
+        return when(
+                machine.getStalledIndex() > 0,
+                () -> Rule.MACHINE_STALLED.ofPeer(
+                        "applies nothing, because the state machine has stalled in Raft log entry "
+                                + machine.getStalledIndex()));
+    }
+
+    private static Optional<Finding> nondeterminism(MachineHealth machine) {
+        return when(
+                machine.getNondeterministicIndex() > 0,
+                () -> Rule.MACHINE_NONDETERMINISTIC.ofPeer(
+                        "got another result from the state machine than another member did, in Raft log entry "
+                                + machine.getNondeterministicIndex()));
+    }
+
+    private static Optional<Finding> droppedTimer(MachineHealth machine) {
+        long age = machine.getDroppedTimerAgeMs();
+        return when(
+                machine.hasDroppedTimerAgeMs() && age < DROPPED_TIMER_AGE_MAX.toMillis(),
+                () -> Rule.TIMER_DROPPED.ofCluster(
+                        "a timer of the state machine failed " + seconds(age) + " ago, and will not run again", age));
     }
 
     private static Optional<Finding> backup(PeerStatusResponse status) {

@@ -14,9 +14,14 @@ enum Rule {
             "synchronize the clocks of all members. The cluster's time is what a majority of the voters' clocks have"
                     + " reached, and never goes back"),
     CERTIFICATE_EXPIRING("overwrite the certificate and its key; the peer reloads them"),
-    REPAIRED("read evidence/reason in its data directory, and check its disk and memory; then move or delete evidence"),
+    REPAIRED(
+            "read evidence/reason in its data directory, and check its disk and memory; then move or delete evidence. If the state machine is reported as not deterministic, that is the cause instead"),
     DAMAGED("check its disk and memory, and restore a backup: cairn backup restore --help"),
     CHECK_OVERDUE("run `cairn check`, which says why a member does not take part"),
+    MACHINE_SUSPENDED("run `cairn machine status`, which says why and how to go on"),
+    MACHINE_STALLED("run `cairn machine status`, which shows the call and the members that the peer waits for"),
+    MACHINE_NONDETERMINISTIC("run `cairn machine status` to see the call; fix the code, and deploy it"),
+    TIMER_DROPPED("run `cairn machine status` to see the timer and its failure; fix the code, and deploy it"),
     BACKUP_OVERDUE("check the output of 'cairn backup schedule'" + Rule.UNSCHEDULE),
     ARCHIVE_BEHIND("check the output of 'cairn backup schedule --continuous'" + Rule.UNSCHEDULE);
 

@@ -4,6 +4,7 @@ import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Requester;
 import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.protocol.ChecksumRequest;
 import io.cairn.protocol.ChecksumResponse;
@@ -11,7 +12,9 @@ import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.store.Store;
+import io.cairn.store.View;
 import io.cairn.store.command.ClusterCommand.SetAlarm;
+import io.cairn.store.command.MachineControl;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.Configuration.Participant;
 import java.time.Duration;
@@ -25,6 +28,7 @@ import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,11 +39,11 @@ import org.slf4j.LoggerFactory;
  * background, and no write waits for it. Each peer judges only itself:
  *
  * <ul>
- *   <li>If the state machine's result on this peer differs, and no majority confirms it, the peer stops and names the
- *       entry.
- *   <li>Otherwise, if a majority of {@link Witnesses} agrees on another checksum, the data is damaged, and the peer
- *       stops for a repair.
+ *   <li>If a result of the state machine differs, the peer reports it and goes on.
+ *   <li>If a majority of {@link Witnesses} agrees on another checksum, the peer stops for a repair.
  *   <li>If the checksums differ and there is no such majority, the peer raises the CORRUPT alarm.
+ *   <li>If it is the state machine that made the data differ, the peer suspends the state machine instead of raising
+ *       the alarm, and also instead of a stop from which it would not come back by itself.
  * </ul>
  *
  * <p>Its state is confined to the scheduler.
@@ -61,8 +65,9 @@ public final class DivergenceCheck implements AutoCloseable {
     private final PeerNetwork network;
     private final Witnesses witnesses;
     private final Proposals proposals;
-    private final ResultHashes ownResults;
-    private final ResultComparison results;
+    private final ResultHashes results;
+    private final MachineChecksums machineChecksums;
+    private final BooleanSupplier mayRepair;
     private final FailStop failStop;
     private final Scheduler scheduler;
 
@@ -75,39 +80,55 @@ public final class DivergenceCheck implements AutoCloseable {
     /** The index of an entry that lagging voters have applied, set while they are too far behind for a verdict. */
     private long reachedIndex = Long.MAX_VALUE;
 
+    /** @param mayRepair whether this peer would repair itself and come back if it stopped now */
     public DivergenceCheck(
             Store store,
             PeerNetwork network,
             Witnesses witnesses,
             Proposals proposals,
-            ResultHashes ownResults,
+            ResultHashes results,
+            BooleanSupplier mayRepair,
             FailStop failStop,
             Scheduler scheduler) {
         this.store = store;
         this.network = network;
         this.witnesses = witnesses;
         this.proposals = proposals;
-        this.ownResults = ownResults;
-        this.results = new ResultComparison(ownResults, network.ownId());
+        this.results = results;
+        this.machineChecksums = new MachineChecksums(store, network);
+        this.mayRepair = mayRepair;
         this.failStop = failStop;
         this.scheduler = scheduler;
     }
 
     public void start() {
-        network.service().serve(CallCase.CHECKSUM, request -> respond(request.getChecksum()));
+        network.service().serve(CallCase.CHECKSUM, request -> respond(request.getSender(), request.getChecksum()));
         scheduler.every(INTERVAL, this::round);
     }
 
-    private CompletableFuture<PeerResponse.Builder> respond(ChecksumRequest request) {
+    private CompletableFuture<PeerResponse.Builder> respond(long sender, ChecksumRequest request) {
+        compareResults(sender, request.getResultsMap());
         // Read the checksum first: the results of an entry are complete only once the store has written it.
         OptionalInt checksum = store.checksums().after(request.getIndex());
         long last = store.checksums().lastIndex();
         long through = checksum.isPresent() ? request.getIndex() : Math.min(request.getIndex(), last);
         ChecksumResponse.Builder response = ChecksumResponse.newBuilder()
                 .setLastIndex(last)
-                .putAllResults(ownResults.hashes(request.getResultsAfter(), through));
-        checksum.ifPresent(response::setChecksum);
+                .putAllResults(results.hashes(request.getResultsAfter(), through));
+        OptionalInt machine = store.machineChecksums().after(request.getIndex());
+        if (checksum.isPresent() && machine.isPresent()) {
+            response.setChecksum(checksum.getAsInt()).setMachineChecksum(machine.getAsInt());
+        }
         return CompletableFuture.completedFuture(PeerResponse.newBuilder().setChecksum(response));
+    }
+
+    /** Thread-safe. */
+    private void compareResults(long member, Map<Long, Long> theirs) {
+        results.compare(theirs, store.machine().lastChangeIndex())
+                .ifPresent(found -> LOG.warn(
+                        "the state machine is not deterministic: member {} had another result for {}",
+                        Long.toHexString(member),
+                        found));
     }
 
     private void round() {
@@ -118,7 +139,9 @@ public final class DivergenceCheck implements AutoCloseable {
         }
         long due = applied.remove();
         long index = reachedIndex < due && store.checksums().after(reachedIndex).isPresent() ? reachedIndex : due;
-        if (index > confirmedIndex) {
+        if (store.machine().explainsDifferenceAfter(index)) {
+            confirmed(index);
+        } else if (index > confirmedIndex) {
             store.checksums().after(index).ifPresent(own -> new Comparison(index, own).start());
         }
     }
@@ -142,10 +165,11 @@ public final class DivergenceCheck implements AutoCloseable {
                 .map(Participant::id)
                 .collect(Collectors.toSet());
         private final Map<Long, Integer> checksums = new HashMap<>();
-        private final Map<Long, Map<Long, Integer>> theirResults = new HashMap<>();
+
         private final List<Long> lastIndices = new ArrayList<>();
         private int pending;
         private boolean ended;
+        private boolean causedByMachine;
 
         Comparison(long index, int own) {
             this.index = index;
@@ -164,7 +188,10 @@ public final class DivergenceCheck implements AutoCloseable {
 
         private void ask(long voter) {
             PeerRequest.Builder request = PeerRequest.newBuilder()
-                    .setChecksum(ChecksumRequest.newBuilder().setIndex(index).setResultsAfter(results.comparedIndex()));
+                    .setChecksum(ChecksumRequest.newBuilder()
+                            .setIndex(index)
+                            .setResultsAfter(confirmedIndex)
+                            .putAllResults(results.hashes(confirmedIndex, index)));
             network.calls()
                     .quickCall(voter, request, TIMEOUT)
                     .handle((response, failure) -> failure == null ? response.getChecksum() : null)
@@ -175,7 +202,8 @@ public final class DivergenceCheck implements AutoCloseable {
             pending--;
             if (response != null) {
                 lastIndices.add(response.getLastIndex());
-                theirResults.put(voter, response.getResultsMap());
+                causedByMachine |= machineChecksums.differ(index, response);
+                compareResults(voter, response.getResultsMap());
                 if (response.hasChecksum()) {
                     checksums.put(voter, response.getChecksum());
                 }
@@ -187,15 +215,10 @@ public final class DivergenceCheck implements AutoCloseable {
             if (ended) {
                 return;
             }
-            results.compare(index, theirResults, voters);
-            if (results.isDisputed()) {
-                disputedResult();
-                return;
-            }
+
             HashVerdict verdict = HashVerdict.of(network.ownId(), checksums, voters);
             if (verdict instanceof HashVerdict.Confirmed) {
                 ended = true;
-                results.agreed(index);
                 confirmed(index);
             } else if (verdict instanceof HashVerdict.Outvoted outvoted) {
                 witnesses
@@ -206,25 +229,18 @@ public final class DivergenceCheck implements AutoCloseable {
             }
         }
 
-        private void disputedResult() {
-            if (pending == 0) {
-                ended = true;
-                reachedIndex = reachedByMajority();
-                results.endRound(voters).ifPresent(DivergenceCheck.this::notDeterministic);
-            }
-        }
-
         /**
          * Acts on a majority that disagrees with this peer. If its voters are not independent, waits for the remaining
          * voters, which may supply the missing witnesses.
          */
         private void weigh(Set<Long> majority, boolean independent) {
-            if (results.isDisputed()) {
-                return;
-            }
             if (!ended && independent) {
                 ended = true;
-                outvoted(index, majority);
+                if (causedByMachine && !mayRepair.getAsBoolean()) {
+                    suspend(index);
+                } else {
+                    outvoted(index, majority);
+                }
             } else if (!ended && pending == 0 && majority.equals(agreeing())) {
                 undecided(true);
             }
@@ -239,11 +255,13 @@ public final class DivergenceCheck implements AutoCloseable {
         private void undecided(boolean differs) {
             ended = true;
             reachedIndex = reachedByMajority();
-            if (checksums.keySet().containsAll(voters)) {
-                results.agreed(index);
+            if (!differs || !voters.contains(network.ownId())) {
+                return;
             }
-            if (differs && voters.contains(network.ownId())) {
+            if (!causedByMachine) {
                 disputed(index);
+            } else if (checksums.keySet().containsAll(voters) || ++disputedRounds >= DISPUTED_ROUNDS_MAX) {
+                suspend(index);
             }
         }
 
@@ -271,12 +289,33 @@ public final class DivergenceCheck implements AutoCloseable {
      */
     private void disputed(long index) {
         confirmByCompleteCheck();
-        disputedRounds = isAlarmed() || index <= confirmedIndex ? 0 : disputedRounds + 1;
+        disputedRounds = isAlarmed() || isSettled(index) ? 0 : disputedRounds + 1;
         if (disputedRounds >= DISPUTED_ROUNDS_MAX) {
             LOG.error(
                     "members have different data after entry {}, and no independent majority agrees: raising the CORRUPT alarm",
                     index);
             proposals.propose(new SetAlarm(CheckStatus.DISPUTE, true));
+        }
+    }
+
+    /** Whether something has happened during the comparison that makes its result obsolete. */
+    private boolean isSettled(long index) {
+        return index <= confirmedIndex || store.machine().explainsDifferenceAfter(index);
+    }
+
+    /** The next round repeats a failed proposal. */
+    private void suspend(long index) {
+        if (isSettled(index)) {
+            return;
+        }
+        String where = results.differenceAfter(store.machine().lastChangeIndex())
+                .map(found -> "at " + found)
+                .orElse("by Raft log entry " + index);
+        String reason = "it is not deterministic, and made the members' data differ " + where;
+        LOG.error("suspending the state machine: {}", reason);
+        try (View view = store.view()) {
+            proposals.propose(
+                    new MachineControl.Suspend(index, reason, view.machine().footprint()), Requester.CLUSTER);
         }
     }
 
@@ -289,15 +328,11 @@ public final class DivergenceCheck implements AutoCloseable {
      */
     private void outvoted(long index, Set<Long> majority) {
         confirmByCompleteCheck();
-        if (isAlarmed() || index <= confirmedIndex) {
+        if (isAlarmed() || isSettled(index)) {
             return;
         }
         String message = "after entry " + index + ", its running checksum differs from that of a majority";
         stop(message, new FailStop.OutvotedException(message, index, majority));
-    }
-
-    private void notDeterministic(String message) {
-        stop(message, new FailStop.DivergedException(message));
     }
 
     private void stop(String message, Exception cause) {

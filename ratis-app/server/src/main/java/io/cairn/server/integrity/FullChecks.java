@@ -11,6 +11,7 @@ import io.cairn.consensus.Requester;
 import io.cairn.consensus.disk.Provenance;
 import io.cairn.consensus.raft.AppliedIndex;
 import io.cairn.server.rpc.ReplicatedStore;
+import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.command.ClusterCommand.BeginCheck;
 import io.cairn.store.command.ClusterCommand.SetAlarm;
@@ -26,7 +27,10 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Begins checks when they are due, and stops this peer for a repair if a check finds its data damaged or outvoted. Thread-safe. */
+/**
+ * Begins checks when they are due, and stops this peer for a repair if a check finds its data damaged or outvoted.
+ * Thread-safe.
+ */
 public final class FullChecks implements CheckControl, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FullChecks.class);
 
@@ -82,7 +86,9 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         thread.every(POLL_INTERVAL, this::poll);
     }
 
-    /** Runs the initial check, if it is enabled and there is a majority. Blocks; call it before the client port opens. */
+    /**
+     * Runs the initial check, if it is enabled and there is a majority. Blocks; call it before the client port opens.
+     */
     public void checkInitially() throws InterruptedException {
         if (!settings.initial()) {
             return;
@@ -145,7 +151,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         if (verdict instanceof HashVerdict.Unknown) {
             return;
         }
-        if (verdict instanceof HashVerdict.Confirmed || tally.disputed()) {
+        if (verdict instanceof HashVerdict.Confirmed || tally.disputed() || isCausedByMachine(index)) {
             judged.publish(index);
         } else if (verdict instanceof HashVerdict.Outvoted outvoted
                 && witnesses.areMajority(outvoted.majority()).join()) {
@@ -161,6 +167,18 @@ public final class FullChecks implements CheckControl, AutoCloseable {
                     .join();
             judged.publish(index);
         }
+    }
+
+    /**
+     * Such a difference is left to the {@link DivergenceCheck}, which suspends the state machine instead of all writes.
+     */
+    private boolean isCausedByMachine(long index) {
+        Store store = replicated.store();
+        return store.versions().machine() != null
+                && (new MachineChecksums(store, replica.network())
+                                .differAfter(index)
+                                .join()
+                        || store.machine().explainsDifferenceAfter(index));
     }
 
     /**

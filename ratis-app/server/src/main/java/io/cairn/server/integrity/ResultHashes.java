@@ -1,15 +1,18 @@
 package io.cairn.server.integrity;
 
-import io.cairn.common.Bytes;
-import java.util.List;
+import io.cairn.store.machine.EntryAttempt;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes of what the state machine returned and wrote in the latest entries. The apply thread records them before the store has the
- * entry's running checksum. Thread-safe.
+ * Hashes of what the state machine returned and wrote in the latest entries, and the entry in which they were found to
+ * differ. The apply thread records them before the store has the entry's running checksum. Thread-safe.
  */
 public final class ResultHashes {
     /**
@@ -18,47 +21,67 @@ public final class ResultHashes {
      */
     static final int KEPT = 16_384;
 
-    private final String machine;
     private final NavigableMap<Long, Result> results = new TreeMap<>();
+    private @Nullable Difference difference;
+
+    /** @param hash see {@code ChecksumResponse} in peer.proto */
+    private record Result(long hash, String firstCall) {}
 
     /**
-     * What the machine did in one entry.
+     * An entry for which another member had another result.
      *
-     * @param firstKey the beginning of the first key that it changed; empty if it changed none
+     * @param inData whether the state machine's changes differ too
      */
-    record Result(long index, int hash, Bytes firstKey) {}
-
-    /** @param machine the state machine's name, for messages */
-    public ResultHashes(String machine) {
-        this.machine = machine;
+    public record Difference(long index, String firstCall, boolean inData) {
+        @Override
+        public String toString() {
+            return "Raft log entry " + index + ", which begins with " + firstCall;
+        }
     }
 
-    /** Records the hash of the state machine's calls so far in one entry. */
-    public synchronized void record(long index, int hash, Bytes firstKey) {
-        results.put(index, new Result(index, hash, firstKey));
+    /** Records what the state machine did in one entry. */
+    public synchronized void record(long index, EntryAttempt.Effects effects) {
+        long hash = (long) effects.after() << Integer.SIZE | Integer.toUnsignedLong(effects.results());
+        results.put(index, new Result(hash, effects.first().toString()));
         if (results.size() > KEPT) {
             results.pollFirstEntry();
         }
     }
 
-    /** The retained results of the entries after {@code after}, up to and including {@code through}, in order. */
-    synchronized List<Result> between(long after, long through) {
-        return List.copyOf(
-                results.subMap(after, false, Math.max(after, through), true).values());
+    /** The retained hashes of the entries after {@code after}, up to and including {@code through}. */
+    synchronized Map<Long, Long> hashes(long after, long through) {
+        return results.subMap(after, false, Math.max(after, through), true).entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().hash()));
     }
 
-    /** The hashes of {@link #between}, by entry. */
-    public Map<Long, Integer> hashes(long after, long through) {
-        return between(after, through).stream().collect(Collectors.toMap(Result::index, Result::hash));
+    /**
+     * Compares another member's hashes with these, and returns a difference that was not known. The first entry in
+     * which the data differs takes precedence over an earlier one in which only the result does.
+     *
+     * @param since the entry up to which differences no longer matter
+     */
+    synchronized Optional<Difference> compare(Map<Long, Long> theirs, long since) {
+        Optional<Difference> known = differenceAfter(since);
+        Optional<Difference> found = theirs.entrySet().stream()
+                .filter(entry -> entry.getKey() > since)
+                .flatMap(entry -> Stream.ofNullable(compare(entry.getKey(), entry.getValue())))
+                .min(Comparator.comparing((Difference one) -> !one.inData()).thenComparingLong(Difference::index))
+                .filter(first ->
+                        known.isEmpty() || (first.inData() && !known.get().inData()));
+        found.ifPresent(first -> difference = first);
+        return found;
     }
 
-    /** The message with which a peer stops when no majority confirms its result. */
-    String notDeterministic(Result own) {
-        String changed = own.firstKey().isEmpty() ? "no key" : "the key '" + own.firstKey() + "' first";
-        return "the state machine " + machine + " is not deterministic: Raft log entry " + own.index()
-                + ", which changed "
-                + changed + " here, had another result on another peer, and no majority confirms this one."
-                + " Fix it and keep this data directory. If the other members serve clients, start this peer on an empty one;"
-                + " if a majority has stopped, restore a backup";
+    private @Nullable Difference compare(long index, long theirs) {
+        Result own = results.get(index);
+        return own == null || own.hash() == theirs
+                ? null
+                : new Difference(index, own.firstCall(), (own.hash() ^ theirs) >>> Integer.SIZE != 0);
+    }
+
+    /** The entry that {@link #compare} has found, if it is after this one. */
+    public synchronized Optional<Difference> differenceAfter(long index) {
+        return Optional.ofNullable(difference).filter(found -> found.index() > index);
     }
 }

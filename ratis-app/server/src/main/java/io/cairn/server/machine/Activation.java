@@ -10,10 +10,12 @@ import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.peer.MemberFeatures;
 import io.cairn.consensus.peer.MemberFeatures.Responses;
 import io.cairn.protocol.FeaturesResponse;
-import io.cairn.server.rpc.NoStateMachineException;
+import io.cairn.server.rpc.MachineStateException;
+import io.cairn.store.Store;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Versions;
+import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.MachineCode;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether state machine commands may enter the Raft log, where they would stop any member that lacks the
  * machine. Until the cluster has an active machine, this class asks the members which machine they have; once all have
- * the same one, it is activated through the Raft log. Thread-safe.
+ * the same one, it is activated through the Raft log. If all have it from a file, the cluster keeps the code.
+ * Thread-safe.
  */
 final class Activation {
     /** No member is known to prevent activation, but there is no majority or no leader yet. */
@@ -38,12 +41,14 @@ final class Activation {
      */
     record Obstacle(RuntimeException failure, boolean lasting) {
         Obstacle(String reason, boolean lasting) {
-            this(new NoStateMachineException("the state machine is not active: " + reason), lasting);
+            this(new MachineStateException("the state machine is not active: " + reason), lasting);
         }
     }
 
-    private final FeaturesResponse own;
-    private final Supplier<Versions> versions;
+    private final String peer;
+    private final OwnMachine own;
+    private final Store store;
+    private final CodeUpload upload;
     private final Supplier<CompletableFuture<Responses>> features;
     private final Proposals proposals;
     private CompletableFuture<?> attempt = CompletableFuture.completedFuture(null);
@@ -51,20 +56,25 @@ final class Activation {
     /** The members' latest responses; null until a majority has responded. */
     private volatile @Nullable Responses members;
 
+    /** @param peer this peer's name */
     Activation(
-            LocalMachine own,
-            Supplier<Versions> versions,
+            String peer,
+            OwnMachine own,
+            Store store,
             Supplier<CompletableFuture<Responses>> features,
             Proposals proposals) {
-        this.own = MemberFeatures.ofThisBuild(own);
-        this.versions = versions;
+        this.peer = peer;
+        this.own = own;
+        this.store = store;
+        this.upload = new CodeUpload(store, proposals);
         this.features = features;
         this.proposals = proposals;
     }
 
     /** Tries to activate the machine, unless it is already active or an attempt is under way. Never fails. */
     synchronized CompletableFuture<?> attempt() {
-        if (attempt.isDone() && versions.get().machine() == null) {
+        boolean offersCode = own.file() != null && store.machine().active() == null;
+        if (attempt.isDone() && (offersCode || (own.isEmbedded() && !isActive()))) {
             attempt = features.get().thenCompose(this::received).exceptionally(retriedLater -> null);
         }
         return attempt;
@@ -74,18 +84,34 @@ final class Activation {
         if (members != null || responses.hasMajority()) {
             members = responses;
         }
-        int cluster = versions.get().cluster();
-        return disagreement(responses) == null
-                ? proposals.propose(new Command.Upgrade(cluster, MemberFeatures.machine(own)), Requester.CLUSTER)
-                : CompletableFuture.completedFuture(null);
+        LocalMachine offer = own.offer();
+        if (offer == null || localObstacle() != null || disagreement(responses) != null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        MachineFile file = own.file();
+        if (file != null
+                && responses.allHave(theirs -> !theirs.getMachineChecksum().isEmpty())) {
+            return upload.activate(file, true);
+        }
+        return isActive()
+                ? CompletableFuture.completedFuture(null)
+                : proposals.propose(new Command.Upgrade(store.versions().cluster(), offer.id()), Requester.CLUSTER);
+    }
+
+    boolean isActive() {
+        return store.versions().machine() != null && store.machine().source() != MachineState.Source.RESTORED;
     }
 
     /** Returns null if commands may enter the Raft log. */
     @Nullable
     Obstacle obstacle() {
         Responses responses = members;
-        if (versions.get().machine() != null) {
+        if (isActive()) {
             return null;
+        }
+        Obstacle local = localObstacle();
+        if (local != null) {
+            return local;
         }
         if (responses == null) {
             return PENDING;
@@ -93,8 +119,33 @@ final class Activation {
         return Objects.requireNonNullElse(disagreement(responses), PENDING);
     }
 
+    /** Code from a backup runs by itself only if the peers were started with the same file. */
+    private @Nullable Obstacle localObstacle() {
+        MachineFile file = own.file();
+        MachineState state = store.machine();
+        if (state.source() == MachineState.Source.RESTORED && !own.isEmbedded()) {
+            MachineCode restored = state.kept().get(0).code();
+            if (file == null || !file.code().checksum().equals(restored.checksum())) {
+                return new Obstacle(
+                        "the cluster was restored; run the backup's code with `cairn machine activate "
+                                + MachineCode.abbreviate(restored.checksum())
+                                + "`, or the peers' --state-machine files with `cairn machine reload`",
+                        true);
+            }
+        }
+        if (own.offer() == null) {
+            return new Obstacle(new MachineStateException(peer + " was started without a state machine"), true);
+        }
+        String tooLarge = file == null ? null : upload.obstacle(file);
+        return tooLarge == null ? null : new Obstacle(tooLarge, false);
+    }
+
+    private FeaturesResponse features() {
+        return MemberFeatures.ofThisBuild(own.offer());
+    }
+
     private @Nullable Obstacle disagreement(Responses responses) {
-        Obstacle different = first(responses, theirs -> !haveSameMachine(theirs, own));
+        Obstacle different = first(responses, theirs -> !haveSameMachine(theirs, features()));
         return different != null
                 ? different
                 : responses.members().stream()
@@ -118,7 +169,7 @@ final class Activation {
         if (MemberFeatures.machine(theirs) == null) {
             return " was started without a state machine";
         }
-        return " has " + describeMachine(theirs) + ", and this peer has " + describeMachine(own);
+        return " has " + describeMachine(theirs) + ", and this peer has " + describeMachine(features());
     }
 
     private static String name(Participant member) {

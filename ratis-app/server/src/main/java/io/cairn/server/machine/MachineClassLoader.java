@@ -37,6 +37,9 @@ final class MachineClassLoader extends ClassLoader {
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
+        if (name.equals(MachineThread.class.getName())) {
+            return MachineThread.class;
+        }
         if (SHARED_PACKAGES.stream().anyMatch(name::startsWith)) {
             return StateMachine.class.getClassLoader().loadClass(name);
         }
@@ -44,7 +47,8 @@ final class MachineClassLoader extends ClassLoader {
         if (code == null) {
             throw new ClassNotFoundException(name);
         }
-        return defineClass(name, code, 0, code.length);
+        byte[] cancellable = CancellationPoints.addTo(code);
+        return defineClass(name, cancellable, 0, cancellable.length);
     }
 
     @Override

@@ -1,140 +1,273 @@
 package io.cairn.server.machine;
 
+import io.cairn.api.admin.MachineHealth;
 import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.SharedScheduler;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.Consensus;
 import io.cairn.consensus.FailStop;
-import io.cairn.consensus.LocalMachine;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.peer.MemberFeatures;
 import io.cairn.server.integrity.ResultHashes;
 import io.cairn.server.machine.Activation.Obstacle;
-import io.cairn.server.rpc.NoStateMachineException;
-import io.cairn.server.rpc.QueryLimitException;
+import io.cairn.server.rpc.MachineStateException;
 import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Outcome;
-import io.cairn.store.model.CallId;
+import io.cairn.store.machine.Suspension;
+import io.cairn.store.model.MachineCode;
+import io.cairn.store.model.MachineFailure;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Runs the application's state machine on the commands in the Raft log, and stops a peer that does not have the state
- * machine that its cluster runs. Thread-safe.
+ * Runs the application's state machine on the commands in the Raft log, and stops a peer that cannot run the state
+ * machine of its cluster. Thread-safe.
  */
 public final class MachineHost implements AutoCloseable {
-    /** Bounds how long a member that was restarted with or without its state machine goes unnoticed. */
+    private static final Logger LOG = LoggerFactory.getLogger(MachineHost.class);
+
+    /** Bounds how long a restarted member goes unnoticed, and how much of the journal a power loss can take. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /** Longer than the calls and the proposal of an activation take to fail by themselves. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
-    private record Parts(Activation activation, Submissions submissions, Queries queries, Scheduler scheduler) {}
+    /** One thread can load code while the other syncs the journal. */
+    private static final int BLOCKING_THREADS = 2;
 
-    private final String peer;
-    private final @Nullable StateMachine machine;
-    private final ReplicatedStore replicated;
+    /** Enough for a few operators at once. */
+    private static final int BLOCKING_TASKS_MAX = 32;
+
+    /**
+     * What the peer gives to its state machine.
+     *
+     * @param messageBytesMax the largest size of a command of {@link #submit}, and of the result of a query
+     * @param restartsItself whether the peer comes back by itself after it has stopped to fetch another member's data
+     */
+    public record Options(String peer, Path dataDirectory, int messageBytesMax, boolean restartsItself) {}
+
+    private final OwnMachine own;
+    private final Store store;
     private final FailStop failStop;
-    private final ResultHashes results;
     private final CloseStack resources = new CloseStack();
 
-    /** Null without a state machine. */
-    private final @Nullable Parts parts;
+    /** The resources that {@link #stop} closes. */
+    private final CloseStack services = new CloseStack();
 
+    private final ThreadPoolExecutor blocking = blockingThreads();
+    private final ResultHashes results = new ResultHashes();
+    private final CodeCache commandCode = new CodeCache(null);
+    private final CodeCache queryCode = new CodeCache(commandCode);
+    private final MachineJournal journal;
+    private final MachineRecovery recovery;
+    private final Supervisor supervisor;
+    private final Activation activation;
+    private final Deployment deployment;
+    private final Adoption adoption;
+    private final Submissions submissions;
+    private final Queries queries;
+    private final Scheduler scheduler;
     private volatile boolean started;
+
+    // The work that the polls have begun. Confined to the scheduler.
+    private CompletableFuture<?> syncing = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> adopting = CompletableFuture.completedFuture(null);
+    private @Nullable MachineCode preloaded;
 
     /**
      * Call before the Raft node starts.
      *
-     * @param peer this peer's name
-     * @param skipped commands and timers to reject without running them
-     * @param messageBytesMax the largest size of a command of {@link #submit}, and of the result of a query
-     * @throws StartRefusedException if the store belongs to another state machine, or to a newer version
+     * @throws StartRefusedException if this peer's state machine cannot be loaded, or is not that of the store
      */
     public MachineHost(
-            String peer,
-            @Nullable LocalMachine local,
-            Set<CallId> skipped,
-            ReplicatedStore replicated,
-            MemberFeatures features,
-            int messageBytesMax,
-            FailStop failStop)
-            throws StartRefusedException {
-        this.peer = peer;
-        this.machine = local == null ? null : local.code();
-        this.replicated = replicated;
+            Options options, OwnMachine own, ReplicatedStore replicated, MemberFeatures features, FailStop failStop)
+            throws IOException, StartRefusedException {
+        this.own = own;
+        this.store = replicated.store();
         this.failStop = failStop;
-        this.results = new ResultHashes(machine == null ? "" : machine.name());
+        if (store.machine().active() == null) {
+            own.load();
+        }
         requireMatch();
+        services.push(blocking::shutdownNow);
+        journal = resources.push(new MachineJournal(options.dataDirectory()));
+        recovery = new MachineRecovery(replicated, journal, results, blocking);
+        var context = new Supervisor.Context(own, commandCode, journal, results, recovery::reports, failStop);
+        supervisor = resources.push(new Supervisor(context, MachineWorker.Limits.DEFAULT, Clock.SYSTEM));
+        store.drive(supervisor);
         replicated.consensus().register(new MatchCheck());
-        parts = local == null ? null : open(local, skipped, features, messageBytesMax);
+        activation = new Activation(options.peer(), own, store, features::query, replicated);
+        deployment = new Deployment(own, replicated, recovery::reports, blocking);
+        adoption = new Adoption(replicated, failStop, options.restartsItself(), Clock.SYSTEM);
+        submissions = services.push(new Submissions(activation::obstacle, options.messageBytesMax(), Clock.SYSTEM));
+        queries = services.push(new Queries(
+                new QueryCode(), store, options.messageBytesMax(), Clock.SYSTEM, SharedScheduler.newScheduler()));
+        scheduler = services.push(SharedScheduler.newScheduler());
+        scheduler.every(POLL_INTERVAL, this::poll);
     }
 
-    private Parts open(LocalMachine local, Set<CallId> skipped, MemberFeatures features, int messageBytesMax) {
-        Store store = replicated.store();
-        Supervisor supervisor = new Supervisor(local.code(), skipped);
-        HashingMachine hashing = new HashingMachine(supervisor, results);
-        store.use(hashing, call -> {
-            supervisor.begins(call);
-            hashing.begins(call);
-        });
-        Activation activation = new Activation(local, store::versions, features::query, replicated);
-        Submissions submissions = resources.push(new Submissions(activation::obstacle, messageBytesMax, Clock.SYSTEM));
-        Queries queries = resources.push(new Queries(
-                local.code(), replicated::local, messageBytesMax, Clock.SYSTEM, SharedScheduler.newScheduler()));
-        Parts opened = new Parts(activation, submissions, queries, resources.push(SharedScheduler.newScheduler()));
-        opened.scheduler().every(POLL_INTERVAL, () -> poll(opened));
-        opened.scheduler().every(Supervisor.CHECK_INTERVAL, supervisor::check);
-        return opened;
+    private static ThreadPoolExecutor blockingThreads() {
+        var threads = new ThreadPoolExecutor(
+                BLOCKING_THREADS,
+                BLOCKING_THREADS,
+                START_TIMEOUT.toNanos(),
+                TimeUnit.NANOSECONDS,
+                new ArrayBlockingQueue<>(BLOCKING_TASKS_MAX),
+                DaemonThreads.named("cairn-machine-files"));
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
     }
 
-    private void poll(Parts opened) {
-        opened.submissions().release();
+    private void poll() {
+        submissions.release();
+        if (syncing.isDone() && journal.needsSync()) {
+            syncing = CompletableFuture.runAsync(journal::sync, blocking);
+        }
+        MachineCode active = store.machine().active();
+        if (active != null && !active.equals(preloaded)) {
+            own.unload(active);
+            blocking.execute(this::preload);
+            preloaded = active;
+        }
         if (started) {
-            opened.activation().attempt().thenRunAsync(opened.submissions()::release, opened.scheduler());
+            activation.attempt().thenRunAsync(submissions::release, scheduler);
+            if (adopting.isDone() && store.machine().isDiverged()) {
+                adopting = recovery.reports().thenComposeAsync(this::adopt, scheduler);
+            }
         }
     }
 
-    /** Call once this peer has caught up. Blocks for one attempt to activate the machine, so that clients find it active. May be repeated. */
+    /** Loads the active code ahead of the first command, which all writes would wait for. */
+    private void preload() {
+        MachineCode code;
+        Bytes jar;
+        try (View view = store.view()) {
+            code = view.machineState().active();
+            if (code == null || commandCode.cached(code) != null) {
+                return;
+            }
+            jar = view.machine().code().jar(code);
+        }
+        try {
+            commandCode.get(code, () -> jar);
+        } catch (MachineFailure e) {
+            LOG.warn("{}", e.getMessage());
+        }
+    }
+
+    private CompletableFuture<?> adopt(MachineReports reports) {
+        try (View view = store.view()) {
+            Suspension suspension = view.machineState().suspension();
+            return suspension == null || !suspension.diverged()
+                    ? CompletableFuture.completedFuture(null)
+                    : adoption.step(suspension, view.machine().footprint(), reports);
+        }
+    }
+
+    /**
+     * Call once this peer has caught up. Blocks for one attempt to activate the machine, so that clients find it
+     * active. May be repeated.
+     */
     public void start() throws StartRefusedException, InterruptedException {
         requireMatch();
         boolean first = !started;
         started = true;
-        if (first && parts != null) {
+        if (first) {
             try {
-                parts.activation().attempt().get(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                activation.attempt().get(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 // The next poll tries again.
             }
-            parts.submissions().release();
+            submissions.release();
+            warnOfUnusedFile();
         }
     }
 
-    /** The hashes of the machine's results, for comparison with other peers. Empty without a state machine. */
+    private void warnOfUnusedFile() {
+        MachineCode active = store.machine().active();
+        Path path = own.path();
+        try {
+            if (active != null && path != null && !MachineFile.checksum(path).equals(active.checksum())) {
+                LOG.warn(
+                        "{} is not the code that the cluster runs, {}; to switch to the file, run `cairn machine reload`",
+                        path,
+                        active);
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot read the state machine {}: {}; running the code that the cluster keeps",
+                    path,
+                    e.getMessage());
+        }
+    }
+
+    /** The hashes of the machine's results, for comparison with other peers. */
     public ResultHashes results() {
         return results;
     }
 
+    /** What the health rules need to know about the state machine. */
+    public MachineHealth health(View view) {
+        return recovery.health(view, System.currentTimeMillis());
+    }
+
+    /** Makes all members read their state machine files again, and activates the code if it is the same in all. */
+    public CompletableFuture<?> reload() {
+        return deployment.reload();
+    }
+
+    /** Whether a call has stalled, and this peer waits for a member that is down or for {@code cairn machine skip}. */
+    public boolean awaitsOperator() {
+        return supervisor.awaitsOperator();
+    }
+
+    MachineRecovery recovery() {
+        return recovery;
+    }
+
+    Deployment deployment() {
+        return deployment;
+    }
+
+    /** Why no state machine is active; empty if one is. */
+    String inactivity() {
+        Obstacle obstacle = activation.obstacle();
+        if (obstacle == null) {
+            return "";
+        }
+        return obstacle.failure() instanceof MachineStateException known
+                ? String.valueOf(known.getMessage())
+                : "the state machine is not active yet";
+    }
+
     private void requireMatch() throws StartRefusedException {
-        String mismatch = replicated.store().versions().mismatchWith(machine);
+        // The versions are read first, since one entry raises them and makes the cluster keep the code.
+        String mismatch = own.mismatch(store.versions(), store.machine());
         if (mismatch != null) {
-            throw new StartRefusedException(mismatch + "; give it the state machine that the other members have");
+            throw new StartRefusedException(mismatch);
         }
     }
 
@@ -143,12 +276,10 @@ public final class MachineHost implements AutoCloseable {
      *
      * @param proposals the entry point for proposals to the Raft log, which may enforce a quota
      * @return {@link Outcome.MachineResult}, {@link Outcome.Failed} or {@link Outcome.Rejected}. Fails as in
-     *     {@link Proposals#propose}, or with a {@link NoStateMachineException}
+     *     {@link Proposals#propose}, or with a {@link MachineStateException}
      */
     public CompletableFuture<Outcome> submit(Bytes command, Proposals proposals) {
-        return parts == null
-                ? CompletableFuture.failedFuture(inactive())
-                : parts.submissions().submit(command, proposals);
+        return submissions.submit(command, proposals);
     }
 
     /**
@@ -156,17 +287,16 @@ public final class MachineHost implements AutoCloseable {
      *
      * @param after a future view of the oldest state that the query may read; this method closes the view
      * @param check a callback that runs first, on the state that the query reads; an exception from it fails the result
-     * @return {@link Outcome.MachineResult}, or {@link Outcome.Failed} with what the machine threw or with a
-     *     {@link QueryLimitException}. Fails as {@code after} does, with an {@link UnavailableException}, a
-     *     {@link NoStateMachineException}, or the store's {@link io.cairn.store.model.FaultException}
+     * @return {@link Outcome.MachineResult}, {@link Outcome.Rejected} while the members' data differs, or
+     *     {@link Outcome.Failed} with what the machine threw or with a {@link MachineFailure}. Fails as {@code after}
+     *     does, with an {@link UnavailableException}, a {@link MachineStateException}, or the store's
+     *     {@link io.cairn.store.model.FaultException}
      */
     public CompletableFuture<Outcome> query(
             Bytes query, CompletableFuture<View> after, ClientId client, Consumer<View> check) {
         return after.thenCompose(view -> {
             view.close();
-            return parts == null
-                    ? CompletableFuture.failedFuture(inactive())
-                    : parts.queries().run(query, client, check);
+            return queries.run(query, client, check).thenApply(this::explain);
         });
     }
 
@@ -176,7 +306,7 @@ public final class MachineHost implements AutoCloseable {
      */
     public Proposals explaining(Proposals proposals) {
         return (command, requester) -> {
-            boolean explained = replicated.store().versions().machine() == null;
+            boolean explained = !activation.isActive();
             CompletableFuture<Outcome> outcome = proposals.propose(command, requester);
             return explained ? outcome.thenApply(this::explain) : outcome;
         };
@@ -190,17 +320,40 @@ public final class MachineHost implements AutoCloseable {
     }
 
     private RuntimeException inactive() {
-        if (parts == null) {
-            return new NoStateMachineException(peer + " was started without a state machine");
-        }
-        Obstacle obstacle = parts.activation().obstacle();
+        Obstacle obstacle = activation.obstacle();
         // Without an obstacle, the machine has only just been activated.
         return obstacle == null ? new UnavailableException(UnavailableException.Reason.NOT_SENT) : obstacle.failure();
     }
 
+    /**
+     * Takes no more requests, and lets the apply thread leave a call that does not end. Call before the Raft node
+     * stops.
+     */
+    public void stop() {
+        supervisor.stop();
+        services.close();
+    }
+
+    /** Call once the Raft node is closed, since it applies entries until then. */
     @Override
     public void close() {
-        resources.close();
+        CloseStack.inOrder(this::stop, resources);
+    }
+
+    private final class QueryCode implements Queries.Machines {
+        @Override
+        public StateMachine resolve(@Nullable MachineCode code, Supplier<Bytes> jar) {
+            StateMachine machine = code == null ? own.instance() : queryCode.get(code, jar);
+            if (machine == null) {
+                throw inactive();
+            }
+            return machine;
+        }
+
+        @Override
+        public void discard() {
+            queryCode.discard();
+        }
     }
 
     /** A peer that joins or catches up learns of the cluster's machine from an entry or a snapshot. */

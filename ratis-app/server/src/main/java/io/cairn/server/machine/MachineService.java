@@ -7,29 +7,44 @@ import com.google.protobuf.ByteString;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.machine.QueryRequest;
 import io.cairn.api.machine.QueryResponse;
+import io.cairn.api.machine.SubmitAllRequest;
+import io.cairn.api.machine.SubmitAllResponse;
 import io.cairn.api.machine.SubmitRequest;
 import io.cairn.api.machine.SubmitResponse;
+import io.cairn.api.machine.SubmitResult;
 import io.cairn.common.Bytes;
 import io.cairn.consensus.ClientId;
 import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.EtcdError;
+import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.RequestIds;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.View;
+import io.cairn.store.command.Operation;
 import io.cairn.store.command.Operation.Submit;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.RequiredPermission;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** cairn.v1.Machine: commands and queries for the application's state machine. Never blocks. */
 public final class MachineService implements MachineGrpc.AsyncService, BindableService {
     private static final RequiredPermission MAY_QUERY = RequiredPermission.read(KeyRange.single(Submit.PERMISSION_KEY));
+
+    /** Room for a UUID with a prefix, or a SHA-256 in hexadecimal. */
+    private static final int IDEMPOTENCY_KEY_BYTES_MAX = 128;
+
+    /** Bounds the outcome that a session keeps for one request. */
+    private static final int COMMANDS_MAX = 256;
 
     private final ServiceContext context;
     private final Querying machine;
@@ -48,7 +63,16 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
     }
 
     public static Submit operation(SubmitRequest request) {
-        return new Submit(fromWire(request.getCommand()));
+        return new Submit(fromWire(request.getCommand()), request.getIdempotencyKey());
+    }
+
+    private static @Nullable EtcdError check(List<SubmitRequest> commands) {
+        if (commands.isEmpty() || commands.size() > COMMANDS_MAX) {
+            return EtcdError.COMMAND_COUNT;
+        }
+        boolean tooLong = commands.stream()
+                .anyMatch(command -> command.getIdempotencyKeyBytes().size() > IDEMPOTENCY_KEY_BYTES_MAX);
+        return tooLong ? EtcdError.IDEMPOTENCY_KEY : null;
     }
 
     public static SubmitResponse response(Outcome outcome) {
@@ -66,13 +90,38 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
 
     @Override
     public void submit(SubmitRequest request, StreamObserver<SubmitResponse> call) {
-        if (!context.rejectIfInvalid(call, null, request)) {
+        if (!context.rejectIfInvalid(call, check(List.of(request)), request)) {
             context.replies()
                     .write(
                             Caller.ofCall().propose(context.proposals(), operation(request)),
                             call,
                             MachineService::response);
         }
+    }
+
+    @Override
+    public void submitAll(SubmitAllRequest request, StreamObserver<SubmitAllResponse> call) {
+        if (!context.rejectIfInvalid(call, check(request.getCommandsList()), request)) {
+            var all = new Operation.SubmitAll(request.getCommandsList().stream()
+                    .map(MachineService::operation)
+                    .toList());
+            context.replies().write(Caller.ofCall().propose(context.proposals(), all), call, MachineService::responses);
+        }
+    }
+
+    private static SubmitAllResponse responses(Outcome submitted) {
+        SubmitAllResponse.Builder response = SubmitAllResponse.newBuilder();
+        for (Outcome outcome : ((Outcome.Submitted) submitted).outcomes()) {
+            try {
+                response.addResults(SubmitResult.newBuilder().setResult(result(Replies.accepted(outcome))));
+            } catch (StatusRuntimeException e) {
+                Status status = e.getStatus();
+                response.addResults(SubmitResult.newBuilder()
+                        .setCode(status.getCode().value())
+                        .setMessage(String.valueOf(status.getDescription())));
+            }
+        }
+        return response.build();
     }
 
     @Override

@@ -7,7 +7,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Writer;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
 import javax.tools.FileObject;
@@ -51,19 +51,11 @@ final class MachineSource {
     }
 
     private static String classPath() throws IOException {
-        List<String> jars = new ArrayList<>();
+        List<Path> jars = new ArrayList<>(JsonLibrary.locations().values());
         for (Class<?> shared : List.of(StateMachine.class, Bytes.class, Logger.class)) {
-            try {
-                jars.add(Path.of(shared.getProtectionDomain()
-                                .getCodeSource()
-                                .getLocation()
-                                .toURI())
-                        .toString());
-            } catch (URISyntaxException e) {
-                throw new IOException(e);
-            }
+            jars.add(JsonLibrary.location(shared));
         }
-        return String.join(File.pathSeparator, jars);
+        return jars.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
     }
 
     private static JavaFileObject input(String fileName, String source) {

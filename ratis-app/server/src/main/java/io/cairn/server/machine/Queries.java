@@ -3,18 +3,21 @@ package io.cairn.server.machine;
 import io.cairn.common.Bytes;
 import io.cairn.common.WarningThrottle;
 import io.cairn.common.concurrent.Clock;
-import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.UnavailableException.Reason;
 import io.cairn.consensus.propose.FairQueue;
 import io.cairn.consensus.propose.ProposalLimits;
-import io.cairn.server.rpc.QueryLimitException;
-import io.cairn.statemachine.Keys;
+import io.cairn.server.rpc.MachineStateException;
 import io.cairn.statemachine.StateMachine;
+import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.command.Outcome;
+import io.cairn.store.machine.MachineState;
+import io.cairn.store.machine.ReadBudget;
+import io.cairn.store.model.MachineCode;
+import io.cairn.store.model.MachineFailure;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -31,8 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the state machine's queries on dedicated threads, which clients share fairly. Java cannot stop a thread, so a
- * query that times out loses its access to the keys and its slot, and is left running. Thread-safe.
+ * Runs the state machine's queries on dedicated threads, which clients share fairly. A query that times out loses its
+ * access to the keys and its slot, and is cancelled. The code of an embedded state machine cannot be cancelled, and is
+ * left running. Thread-safe.
  */
 final class Queries implements AutoCloseable {
     /**
@@ -56,28 +60,42 @@ final class Queries implements AutoCloseable {
     private static final Duration SWEEP_INTERVAL = Duration.ofMillis(100);
     private static final Logger LOG = LoggerFactory.getLogger(Queries.class);
 
-    private final StateMachine machine;
-    private final Supplier<View> views;
+    /** Supplies the code that was active in a query's view. */
+    interface Machines {
+        /**
+         * Blocks while the code is loaded.
+         *
+         * @param code null if each peer runs its own instance
+         * @throws MachineStateException if there is none
+         */
+        StateMachine resolve(@Nullable MachineCode code, Supplier<Bytes> jar);
+
+        /** Called after a query was cut short. */
+        default void discard() {}
+    }
+
+    private final Machines machines;
+    private final Store store;
     private final int resultBytesMax;
     private final Clock clock;
     private final Scheduler scheduler;
-    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("cairn-query"));
+    private final ExecutorService threads =
+            Executors.newCachedThreadPool(MachineThread.factory("cairn-query", MachineThread.STACK_BYTES));
     private final WarningThrottle timeouts = new WarningThrottle();
     private final FairQueue<Call> waiting = new FairQueue<>();
     private final Set<Run> running = new HashSet<>();
     private final Set<Run> abandoned = new HashSet<>();
+    private boolean sweeping;
 
     private record Call(
             Bytes query, ClientId client, Consumer<View> check, long queuedNanos, CompletableFuture<Outcome> outcome) {}
 
-    /** @param views the views of the newest local state */
-    Queries(StateMachine machine, Supplier<View> views, int resultBytesMax, Clock clock, Scheduler scheduler) {
-        this.machine = machine;
-        this.views = views;
+    Queries(Machines machines, Store store, int resultBytesMax, Clock clock, Scheduler scheduler) {
+        this.machines = machines;
+        this.store = store;
         this.resultBytesMax = resultBytesMax;
         this.clock = clock;
         this.scheduler = scheduler;
-        scheduler.every(SWEEP_INTERVAL, this::sweep);
     }
 
     /** See {@link MachineHost#query}. */
@@ -87,6 +105,10 @@ final class Queries implements AutoCloseable {
         }
         if (waiting.size() >= (waiting.has(client) ? WAITING_MAX : 2 * WAITING_MAX)) {
             return CompletableFuture.failedFuture(new UnavailableException(Reason.TOO_MANY_REQUESTS));
+        }
+        if (!sweeping) {
+            sweeping = true;
+            scheduler.every(SWEEP_INTERVAL, this::sweep);
         }
         Call call = new Call(query, client, check, clock.nanoTime(), new CompletableFuture<>());
         waiting.add(client, call, 1);
@@ -125,7 +147,7 @@ final class Queries implements AutoCloseable {
         List<Call> starved;
         synchronized (this) {
             late = running.stream()
-                    .filter(run -> run.startedNanos - startedBefore <= 0)
+                    .filter(run -> run.asking && run.startedNanos - startedBefore <= 0)
                     .toList();
             late.forEach(running::remove);
             abandoned.addAll(late);
@@ -165,10 +187,14 @@ final class Queries implements AutoCloseable {
 
     private final class Run implements Runnable {
         private final Call call;
-        private final long startedNanos = clock.nanoTime();
+
+        /** Loading the code has a timeout of its own, so the time of the query begins only afterwards. */
+        private volatile boolean asking;
+
+        private volatile long startedNanos;
 
         /** Both are null unless the query is running. */
-        private @Nullable Thread thread;
+        private @Nullable MachineThread thread;
 
         private @Nullable QueryKeys keys;
 
@@ -194,10 +220,7 @@ final class Queries implements AutoCloseable {
                     call.check().accept(view);
                     return view.revision();
                 });
-                String refusal = refusal(call);
-                Outcome outcome = refusal == null
-                        ? ask(opened, revision)
-                        : new Outcome.Failed(revision, new QueryLimitException(refusal));
+                Outcome outcome = admit(opened, revision);
                 opened.checkStore();
                 return outcome;
             } finally {
@@ -205,16 +228,48 @@ final class Queries implements AutoCloseable {
             }
         }
 
-        private Outcome ask(Keys opened, long revision) {
+        private Outcome admit(QueryKeys opened, long revision) {
+            MachineState state = opened.read(View::machineState);
+            // After a stall the data is equal on all peers, so queries go on.
+            if (state.isDiverged()) {
+                return new Outcome.Rejected(revision, Outcome.Reason.MACHINE_SUSPENDED);
+            }
+            if (state.source() == MachineState.Source.RESTORED) {
+                return new Outcome.Rejected(revision, Outcome.Reason.NO_STATE_MACHINE);
+            }
+            String refusal = refusal(call);
+            if (refusal != null) {
+                return new Outcome.Failed(revision, new MachineFailure(refusal));
+            }
+            MachineCode code = state.active();
+            try {
+                return ask(
+                        machines.resolve(
+                                code,
+                                () -> opened.read(view -> view.machine().code().jar(Objects.requireNonNull(code)))),
+                        opened,
+                        revision);
+            } catch (MachineFailure unloadable) {
+                return new Outcome.Failed(revision, unloadable);
+            }
+        }
+
+        private Outcome ask(StateMachine machine, QueryKeys opened, long revision) {
+            Thread.currentThread().setContextClassLoader(machine.getClass().getClassLoader());
+            startedNanos = clock.nanoTime();
+            asking = true;
             try {
                 Bytes result = Objects.requireNonNull(machine.query(call.query(), opened), "query returned null");
+                opened.checkBudget();
                 if (result.length() > resultBytesMax) {
-                    throw new QueryLimitException("the result of the query has " + result.length()
+                    throw new MachineFailure("the result of the query has " + result.length()
                             + " bytes, and --max-request-bytes is " + resultBytesMax);
                 }
                 return new Outcome.MachineResult(revision, result);
+            } catch (VirtualMachineError cutShort) {
+                machines.discard();
+                return new Outcome.Failed(revision, cutShort);
             } catch (Throwable thrown) {
-                // Even an error of the JVM: a query changes nothing.
                 return new Outcome.Failed(revision, thrown);
             }
         }
@@ -223,8 +278,8 @@ final class Queries implements AutoCloseable {
             if (call.outcome().isDone()) {
                 throw new CancellationException();
             }
-            thread = Thread.currentThread();
-            keys = new QueryKeys(views.get());
+            thread = MachineThread.begin();
+            keys = new QueryKeys(store.view(), new ReadBudget(store.entryLimit()));
             return keys;
         }
 
@@ -235,11 +290,11 @@ final class Queries implements AutoCloseable {
         }
 
         void timeOut() {
-            QueryLimitException late =
-                    new QueryLimitException("the query timed out after " + TIMEOUT.toSeconds() + " s");
-            late.setStackTrace(stack());
+            MachineFailure late =
+                    new MachineFailure("the query timed out after " + TIMEOUT.toSeconds() + " s", stack());
+            machines.discard();
             if (call.outcome().complete(new Outcome.Failed(0, late))) {
-                timeouts.log(line -> LOG.warn(line, late), "a query of " + machine.name() + " timed out");
+                timeouts.log(line -> LOG.warn(line, late), "a query of the state machine timed out");
             }
             abandon();
         }
@@ -251,7 +306,7 @@ final class Queries implements AutoCloseable {
         synchronized void abandon() {
             if (thread != null && keys != null) {
                 keys.revoke();
-                thread.interrupt();
+                thread.cancel();
             }
         }
     }

@@ -4,6 +4,7 @@ import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Keys;
 import io.cairn.store.View;
+import io.cairn.store.machine.ReadBudget;
 import io.cairn.store.model.FaultException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,18 +25,20 @@ final class QueryKeys implements Keys {
     private static final int PAGE_BYTES_MAX = 256 << 10;
 
     private final View view;
+    private final ReadBudget budget;
     private int readers;
     private boolean revoked;
     private volatile @Nullable FaultException fault;
 
     /** Takes ownership of the view. */
-    QueryKeys(View view) {
+    QueryKeys(View view, ReadBudget budget) {
+        this.budget = budget;
         this.view = view;
     }
 
     @Override
     public @Nullable Bytes get(Bytes key) {
-        return read(open -> open.machineKeys().get(key));
+        return budget.charge(key, read(open -> open.machineKeys().get(key)));
     }
 
     @Override
@@ -44,6 +47,7 @@ final class QueryKeys implements Keys {
         for (int keys = FIRST_PAGE_KEYS; rest != null; keys = Math.min(2 * keys, PAGE_KEYS_MAX)) {
             Page page = page(rest, keys);
             for (Map.Entry<Bytes, Bytes> entry : page.entries) {
+                budget.charge(entry.getKey(), entry.getValue());
                 if (!visitor.test(entry.getKey(), entry.getValue())) {
                     return;
                 }
@@ -92,6 +96,11 @@ final class QueryKeys implements Keys {
         if (readers == 0) {
             view.close();
         }
+    }
+
+    /** See {@link ReadBudget#check}. */
+    void checkBudget() {
+        budget.check();
     }
 
     /** Throws what the store threw, even if the machine caught or wrapped it. */

@@ -1,112 +1,268 @@
 package io.cairn.server.machine;
 
 import io.cairn.common.Bytes;
-import io.cairn.statemachine.Rejection;
+import io.cairn.common.CloseStack;
+import io.cairn.common.WarningThrottle;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.server.integrity.ResultHashes;
+import io.cairn.server.machine.MachineJournal.Stall;
 import io.cairn.statemachine.StateMachine;
-import io.cairn.statemachine.Transaction;
-import io.cairn.store.model.CallId;
+import io.cairn.store.command.Versions;
+import io.cairn.store.machine.EntryAttempt;
+import io.cairn.store.machine.MachineDriver;
+import io.cairn.store.model.FaultException;
+import io.cairn.store.model.MachineCode;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives operators a way out of a command that stops or blocks every peer: names it, shows where it is stuck, and skips it
- * on request.
+ * Runs the state machine on a peer, and gets the peer past a call that does not end: see {@link StallVerdict}. Its
+ * methods are for the apply thread, unless they say otherwise.
  */
-public final class Supervisor implements StateMachine {
-    /**
-     * How often to look for a stuck command. All writes wait while a command runs, and a healthy one takes
-     * microseconds.
-     */
-    static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-
-    /** Enough to recognize a command in a message. */
-    private static final int BYTES_SHOWN = 64;
-
+final class Supervisor implements MachineDriver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
 
-    private record Running(CallId id, String kind, Bytes subject, Thread thread) {
-        String describe() {
-            Bytes shown =
-                    Bytes.unsafeWrap(Arrays.copyOf(subject.unsafeArray(), Math.min(subject.length(), BYTES_SHOWN)));
-            return "the " + kind + " '" + shown + "' in Raft log entry " + id.index();
-        }
+    /** A process may be killed in an entry by chance, but hardly twice in the same entry. */
+    private static final int DEATHS_MAX = 2;
 
-        String advice() {
-            return "if no peer gets past it, start all with a fixed state machine or with --skip-command=" + id
-                    + " (docs/state-machines.md)";
-        }
-    }
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    private final StateMachine machine;
-    private final Set<CallId> skipped;
-    private CallId next = new CallId(0, 0);
-    private volatile @Nullable Running running;
-    private @Nullable CallId seen;
-    private @Nullable CallId reported;
+    /** The other parts of the peer that the supervisor works with. */
+    record Context(
+            OwnMachine own,
+            CodeCache code,
+            MachineJournal journal,
+            ResultHashes results,
+            Supplier<CompletableFuture<MachineReports>> reports,
+            FailStop failStop) {}
 
-    public Supervisor(StateMachine machine, Set<CallId> skipped) {
-        this.machine = machine;
-        this.skipped = skipped;
-    }
+    private final Context peer;
+    private final MachineJournal journal;
+    private final MachineWorker worker;
+    private final MachineWorker patientWorker;
+    private final Clock clock;
+    private final WarningThrottle waiting = new WarningThrottle();
+    private volatile boolean stalled;
+    private volatile boolean awaitsOperator;
+    private volatile boolean stopping;
 
-    /** Announces the next command or timer. Apply thread only. */
-    public void begins(CallId id) {
-        next = id;
+    /**
+     * Whether the last call went to this peer's own instance, whose code may have changed since the entry first ran.
+     */
+    private volatile boolean ranOwn;
+
+    Supervisor(Context peer, MachineWorker.Limits limits, Clock clock) {
+        this.peer = peer;
+        this.journal = peer.journal();
+        this.worker = new MachineWorker(limits);
+        this.patientWorker = new MachineWorker(limits.raised());
+        this.clock = clock;
     }
 
     @Override
-    public Bytes apply(Bytes command, Transaction transaction) {
-        return supervise("command", command, () -> machine.apply(command, transaction));
+    public StateMachine resolve(Versions versions, @Nullable MachineCode code, Supplier<Bytes> jar) {
+        ranOwn = code == null;
+        StateMachine machine = code == null
+                ? MachineDriver.require(versions, peer.own().instance())
+                : peer.code().get(code, jar);
+        Thread.currentThread().setContextClassLoader(machine.getClass().getClassLoader());
+        return machine;
     }
 
     @Override
-    public void onTimer(Bytes id, Transaction transaction) {
-        supervise("timer", id, () -> {
-            machine.onTimer(id, transaction);
-            return id;
-        });
-    }
-
-    private Bytes supervise(String kind, Bytes subject, Supplier<Bytes> method) {
-        Running call = new Running(next, kind, subject, Thread.currentThread());
-        if (skipped.contains(next)) {
-            LOG.warn("skipping {}, as --skip-command says", call.describe());
-            throw new Rejection("an operator had this " + kind + " skipped");
+    public <T> EntryAttempt<T> execute(long index, Supplier<EntryAttempt<T>> attempts) {
+        if (journal.skipReason(index) != null) {
+            return skip(index, attempts);
         }
-        running = call;
+        String stall = earlierStall(index);
+        if (stall == null) {
+            EntryAttempt<T> attempt = attempts.get();
+            stall = run(worker, index, attempt);
+            if (stall == null) {
+                return attempt;
+            }
+        }
+        stalled = true;
         try {
-            return method.get();
-        } catch (VirtualMachineError e) {
-            throw new InternalError(e + " in " + call.describe() + "; " + call.advice(), e);
+            return recover(new Stall(index, stall), attempts);
+        } catch (IOException e) {
+            throw new FaultException("cannot record that the state machine has stalled: " + e.getMessage(), e);
         } finally {
-            running = null;
+            stalled = false;
         }
     }
 
-    /** Logs the stack of a call that was also running at the last check, once. Call every {@link #CHECK_INTERVAL}. */
-    void check() {
-        Running call = running;
-        if (call != null && call.id().equals(seen) && !call.id().equals(reported)) {
-            reported = call.id();
-            Throwable stack = new Throwable("the state machine is here");
-            stack.setStackTrace(call.thread().getStackTrace());
-            LOG.warn("{} has blocked all writes for more than a second; {}", call.describe(), call.advice(), stack);
+    private @Nullable String earlierStall(long index) {
+        if (journal.stall().index() == index) {
+            return journal.stall().reason();
         }
-        seen = call == null ? null : call.id();
+        return journal.deaths(index) < DEATHS_MAX
+                ? null
+                : "the peer's process ended twice while it ran the state machine, probably for lack of heap";
+    }
+
+    /** Returns null if the attempt has a result, and otherwise describes the stall. */
+    private @Nullable String run(MachineWorker on, long index, EntryAttempt<?> attempt) {
+        journal.begins(index);
+        String stall;
+        try {
+            stall = on.run(index, attempt);
+        } catch (FaultException fault) {
+            journal.ended(index, false);
+            throw fault;
+        }
+        EntryAttempt.Effects effects = stall == null ? attempt.effects() : null;
+        journal.ended(index, stall == null);
+        if (stall != null) {
+            peer.code().discard();
+        } else if (effects != null) {
+            record(index, effects);
+        }
+        return stall;
+    }
+
+    private void record(long index, EntryAttempt.Effects effects) {
+        if (ranOwn) {
+            if (journal.contradicts(index, effects)) {
+                throw refuse("the state machine has changed the past: replayed, Raft log entry " + index
+                        + ", which begins with " + effects.first()
+                        + ", has another effect than it had before. Start this peer with the code that it ran last. If the code is the same, it is not deterministic: delete "
+                        + journal.effectsFile() + " to accept the new effect");
+            }
+            journal.record(index, effects);
+        }
+        peer.results().record(index, effects);
+    }
+
+    private FaultException refuse(String message) {
+        peer.failStop().stop(message, new StartRefusedException(message));
+        return new FaultException(message);
+    }
+
+    private <T> EntryAttempt<T> recover(Stall stall, Supplier<EntryAttempt<T>> attempts) throws IOException {
+        long index = stall.index();
+        LOG.warn("in Raft log entry {}, {}; asking the other members", index, stall.reason());
+        journal.stalled(stall);
+        if (awaitVerdict(index) == StallVerdict.SKIP) {
+            journal.skip(index);
+        } else {
+            journal.stalled(Stall.NONE);
+        }
+        // An operator may have skipped the entry since the verdict, and cannot any more.
+        if (journal.skipReason(index) != null) {
+            return skip(index, attempts);
+        }
+        if (journal.deaths(index) <= DEATHS_MAX) {
+            LOG.warn("a member has applied Raft log entry {}: running it again, with more time and stack", index);
+            EntryAttempt<T> attempt = attempts.get();
+            if (run(patientWorker, index, attempt) == null) {
+                journal.sync();
+                return attempt;
+            }
+        }
+        throw fetchCopy(stall);
+    }
+
+    private StallVerdict awaitVerdict(long index) {
+        while (true) {
+            MachineReports reports = peer.reports().get().join();
+            StallVerdict verdict = StallVerdict.of(index, reports);
+            awaitsOperator = verdict == StallVerdict.WAIT && !reports.all(report -> true);
+            if (verdict != StallVerdict.WAIT) {
+                return verdict;
+            }
+            if (awaitsOperator) {
+                waiting.log(
+                        LOG::warn,
+                        "all writes wait, because a member that is down may have applied Raft log entry " + index
+                                + "; start it, or run `cairn machine skip`");
+            }
+            pause();
+        }
+    }
+
+    /** Stops this peer to fetch the data of a member that has applied the entry, as soon as there is one. */
+    private FaultException fetchCopy(Stall stall) {
+        long index = stall.index();
+        while (true) {
+            Set<Long> sources = peer.reports().get().join().that(report -> report.getApplied() >= index);
+            if (!sources.isEmpty()) {
+                return supersede(
+                        "this peer cannot apply Raft log entry " + index + ", which other members have applied",
+                        index,
+                        sources);
+            }
+            if (journal.passed() >= index) {
+                return refuse("this peer has applied Raft log entry " + index + " before, but now " + stall.reason()
+                        + ". Start it with the code and the memory that it had");
+            }
+            pause();
+        }
+    }
+
+    private FaultException supersede(String message, long index, Set<Long> sources) {
+        peer.failStop().stop(message, FailStop.OutvotedException.superseded(message, index, sources));
+        return new FaultException(message);
+    }
+
+    private void pause() {
+        try {
+            clock.sleep(POLL_INTERVAL);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new FaultException("interrupted while the state machine is stalled", e);
+        }
+        if (stopping) {
+            throw new FaultException("the peer is stopping");
+        }
+    }
+
+    private <T> EntryAttempt<T> skip(long index, Supplier<EntryAttempt<T>> attempts) {
+        String reason = Objects.requireNonNull(journal.skipReason(index));
+        LOG.warn("skipping the calls of Raft log entry {}, and suspending the state machine: {}", index, reason);
+        EntryAttempt<T> attempt = attempts.get();
+        attempt.skip(reason);
+        return attempt;
+    }
+
+    /** Only a member with the chosen copy gets past that entry, so a snapshot after it may come from any member. */
+    @Override
+    public void superseded(long index) {
+        throw supersede(
+                "the cluster has continued from another member's copy of the data",
+                index,
+                peer.reports().get().join().members());
     }
 
     @Override
-    public String name() {
-        return machine.name();
+    public boolean isStalled() {
+        return stalled;
+    }
+
+    /** See {@link MachineHost#awaitsOperator}. Thread-safe. */
+    boolean awaitsOperator() {
+        return awaitsOperator;
+    }
+
+    /** Lets the apply thread leave a call that does not end. Thread-safe. */
+    void stop() {
+        stopping = true;
+        worker.stop();
+        patientWorker.stop();
     }
 
     @Override
-    public int version() {
-        return machine.version();
+    public void close() {
+        stop();
+        CloseStack.inOrder(worker, patientWorker);
     }
 }

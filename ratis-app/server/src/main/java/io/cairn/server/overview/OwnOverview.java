@@ -26,7 +26,8 @@ public final class OwnOverview implements Supplier<PeerOverview> {
             "cairn.v1.Session/DeleteRange",
             "cairn.v1.Session/Txn",
             "cairn.v1.Log/Append",
-            "cairn.v1.Machine/Submit");
+            "cairn.v1.Machine/Submit",
+            "cairn.v1.Machine/SubmitAll");
     private static final List<String> PORTS = List.of("client", "peer");
     private static final double MICROS_PER_SECOND = 1e6;
 

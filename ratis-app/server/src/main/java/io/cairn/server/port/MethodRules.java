@@ -19,6 +19,7 @@ import io.cairn.api.etcd.election.ElectionGrpc;
 import io.cairn.api.etcd.lock.LockGrpc;
 import io.cairn.api.health.HealthGrpc;
 import io.cairn.api.log.LogGrpc;
+import io.cairn.api.machine.MachineAdminGrpc;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.session.SessionGrpc;
 import io.grpc.MethodDescriptor;
@@ -46,7 +47,16 @@ final class MethodRules {
     }
 
     private static final Map<String, Rule> RULES = Stream.of(
-                    keys(), logs(), leases(), lockAndElection(), cluster(), maintenance(), auth(), own(), traffic())
+                    keys(),
+                    logs(),
+                    leases(),
+                    lockAndElection(),
+                    cluster(),
+                    maintenance(),
+                    auth(),
+                    own(),
+                    traffic(),
+                    machineAdmin())
             .flatMap(rules -> rules.entrySet().stream())
             .collect(Collectors.toUnmodifiableMap(rule -> rule.getKey().getFullMethodName(), Map.Entry::getValue));
 
@@ -80,6 +90,7 @@ final class MethodRules {
                 entry(SessionGrpc.getDeleteRangeMethod(), HANDLER),
                 entry(SessionGrpc.getTxnMethod(), HANDLER),
                 entry(MachineGrpc.getSubmitMethod(), HANDLER),
+                entry(MachineGrpc.getSubmitAllMethod(), HANDLER),
                 entry(MachineGrpc.getQueryMethod(), HANDLER),
                 entry(WatchGrpc.getWatchMethod(), HANDLER));
     }
@@ -172,6 +183,11 @@ final class MethodRules {
                 entry(TrafficGrpc.getAuthorsMethod(), ADMIN),
                 entry(TrafficGrpc.getRevisionAtMethod(), USER),
                 entry(TrafficGrpc.getTimesOfMethod(), USER));
+    }
+
+    private static Map<MethodDescriptor<?, ?>, Rule> machineAdmin() {
+        return MachineAdminGrpc.getServiceDescriptor().getMethods().stream()
+                .collect(Collectors.toMap(method -> method, method -> ADMIN));
     }
 
     /** A backup contains all keys and the password hashes, and so does the Raft log. */

@@ -95,6 +95,17 @@ public enum EtcdError {
     NO_RECORDS("cairn: an append needs at least one record", Code.INVALID_ARGUMENT),
     NEGATIVE("cairn: a position, limit or duration must not be negative", Code.INVALID_ARGUMENT),
     NO_STATE_MACHINE("cairn: the cluster has no state machine", Code.FAILED_PRECONDITION),
+    MACHINE_SUSPENDED(
+            "cairn: the state machine is suspended, and this request needs it or data that it wrote; see `cairn machine status`",
+            Code.FAILED_PRECONDITION),
+    MACHINE_CHANGED(
+            "cairn: another request has changed the state machine meanwhile; see `cairn machine status`",
+            Code.FAILED_PRECONDITION),
+    IDEMPOTENCY_KEY(
+            "cairn: an idempotency key must have at most 128 bytes, and cannot be used in a transaction",
+            Code.INVALID_ARGUMENT),
+    ALREADY_APPLIED("cairn: the write was applied, but its answer was lost", Code.ALREADY_EXISTS),
+    COMMAND_COUNT("cairn: a request must have 1 to 256 commands", Code.INVALID_ARGUMENT),
     /** Not an etcd error: the command failed identically on every peer and was rolled back. */
     INTERNAL(Code.UNKNOWN, "internal error, the request changed nothing; see the log of the server");
 
@@ -185,6 +196,8 @@ public enum EtcdError {
             case PERMISSION_DENIED -> PERMISSION_DENIED;
             case TOO_LARGE -> ENTRY_TOO_LARGE;
             case NO_STATE_MACHINE -> NO_STATE_MACHINE;
+            case MACHINE_SUSPENDED -> MACHINE_SUSPENDED;
+            case MACHINE_CHANGED -> MACHINE_CHANGED;
             case ENTRY_FULL -> TOO_MANY_REQUESTS;
             case INTERNAL, MEMBER_JOINED -> INTERNAL;
         };

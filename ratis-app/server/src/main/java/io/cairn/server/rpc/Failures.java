@@ -7,6 +7,7 @@ import io.cairn.consensus.UnavailableException;
 import io.cairn.server.budget.SpoolException;
 import io.cairn.statemachine.Rejection;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.MachineFailure;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.CompletionException;
@@ -43,7 +44,7 @@ public final class Failures {
         if (cause instanceof TooStaleException stale) {
             return Status.UNAVAILABLE.withDescription(stale.getMessage()).asRuntimeException();
         }
-        if (cause instanceof NoStateMachineException missing) {
+        if (cause instanceof MachineStateException missing) {
             return Status.FAILED_PRECONDITION
                     .withDescription("cairn: " + missing.getMessage())
                     .asRuntimeException();
@@ -84,10 +85,8 @@ public final class Failures {
                     .withDescription("cairn: rejected: " + rejection.reason())
                     .asRuntimeException();
         }
-        String what = thrown instanceof QueryLimitException ? String.valueOf(thrown.getMessage()) : thrown.toString();
         return Status.UNKNOWN
-                .withDescription("cairn: the state machine failed: "
-                        + what.substring(0, Math.min(what.length(), Rejection.REASON_LENGTH_MAX)))
+                .withDescription("cairn: the state machine failed: " + MachineFailure.describe(thrown))
                 .asRuntimeException();
     }
 

@@ -4,6 +4,7 @@ import io.cairn.api.admin.AdminGrpc;
 import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.MaintenanceGrpc;
+import io.cairn.api.machine.MachineAdminGrpc;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
@@ -28,7 +29,11 @@ public final class Origin implements ServerInterceptor {
 
     /** Operator services. The others are too busy to afford the overhead. */
     private static final Set<String> AUDITED = Set.of(
-            AuthGrpc.SERVICE_NAME, ClusterGrpc.SERVICE_NAME, MaintenanceGrpc.SERVICE_NAME, AdminGrpc.SERVICE_NAME);
+            AuthGrpc.SERVICE_NAME,
+            ClusterGrpc.SERVICE_NAME,
+            MaintenanceGrpc.SERVICE_NAME,
+            AdminGrpc.SERVICE_NAME,
+            MachineAdminGrpc.SERVICE_NAME);
 
     private Origin() {}
 

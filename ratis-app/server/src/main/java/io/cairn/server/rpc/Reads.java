@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 public interface Reads {
     /**
      * A view that holds every write acknowledged before the call, on whichever peer; fails with
-     * {@link UnavailableException}. May complete on an RPC thread or the apply thread, so callbacks need their own executor.
+     * {@link UnavailableException}. May complete on an RPC thread or the apply thread, so callbacks need their own
+     * executor.
      */
     CompletableFuture<View> linearizable();
 
@@ -28,4 +29,12 @@ public interface Reads {
 
     /** The current local view: possibly stale, but always consistent. */
     View local();
+
+    /**
+     * Whether a call of the state machine keeps this peer from applying entries, so that only {@link #local} can
+     * succeed.
+     */
+    default boolean isStalled() {
+        return false;
+    }
 }

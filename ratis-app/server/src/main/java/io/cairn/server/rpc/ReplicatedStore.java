@@ -63,4 +63,9 @@ public record ReplicatedStore(Consensus consensus, Store store) implements Propo
     public View local() {
         return store.view();
     }
+
+    @Override
+    public boolean isStalled() {
+        return store.isStalled();
+    }
 }

@@ -20,8 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Responds to unary calls exactly once, whatever happens. A read combines a source of a view with an executor: {@link #replier}
- * for a lookup of one key, {@link #reader} or another {@link #lane} for anything longer. Thread-safe; never blocks.
+ * Responds to unary calls exactly once, whatever happens. A read combines a source of a view with an executor:
+ * {@link #replier} for a lookup of one key, {@link #reader} or another {@link #lane} for anything longer. Thread-safe;
+ * never blocks.
  */
 public final class Replies {
     /**
@@ -43,8 +44,8 @@ public final class Replies {
     }
 
     /**
-     * A single thread for the current call's replies. Its tasks must be quick and must not throw. A lookup of one key is cheaper
-     * there than a handoff to a read thread, but delays the thread's other calls if it hits the disk.
+     * A single thread for the current call's replies. Its tasks must be quick and must not throw. A lookup of one key
+     * is cheaper there than a handoff to a read thread, but delays the thread's other calls if it hits the disk.
      */
     public Executor replier() {
         return workers.replier();
@@ -94,6 +95,11 @@ public final class Replies {
         }
         if (outcome instanceof Outcome.MachineResult applied) {
             return applied.result().length();
+        }
+        if (outcome instanceof Outcome.Submitted submitted) {
+            return submitted.outcomes().stream()
+                    .mapToLong(Replies::returnedBytes)
+                    .sum();
         }
         if (outcome instanceof Outcome.Range range) {
             return bytes(range.kvs());
@@ -203,6 +209,9 @@ public final class Replies {
         if (outcome instanceof Outcome.Rejected rejected) {
             throw EtcdError.of(rejected.reason()).exception();
         }
+        if (outcome instanceof Outcome.AlreadyApplied) {
+            throw EtcdError.ALREADY_APPLIED.exception();
+        }
         if (outcome instanceof Outcome.WrongPosition wrong) {
             throw EtcdError.wrongPosition(wrong.log(), wrong.next());
         }
@@ -264,7 +273,9 @@ public final class Replies {
         }
     }
 
-    /** Fails the call with the client-facing status for the error. A cancelled call is closed too, to return its budget. */
+    /**
+     * Fails the call with the client-facing status for the error. A cancelled call is closed too, to return its budget.
+     */
     public void fail(StreamObserver<?> call, Throwable error) {
         RuntimeException status = failures.toStatus(error);
         try {

@@ -10,6 +10,7 @@ import io.cairn.consensus.metrics.MetricName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -104,5 +105,23 @@ class HealthRulesTest {
                         .map(found -> found.group(1)))
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.of(Rule.values()).map(Rule::label).toList());
+    }
+
+    @Test
+    void shouldFindWhatIsWrongWithTheStateMachine() {
+        status.getMachineBuilder()
+                .setSuspensionAgeMs(5000)
+                .setStalledIndex(7)
+                .setNondeterministicIndex(6)
+                .setDroppedTimerAgeMs(0);
+        assertThat(rules.judge(status.build()).getFindingsList())
+                .extracting(Finding::getRule)
+                .containsExactly("machine_suspended", "machine_stalled", "machine_nondeterministic", "timer_dropped");
+    }
+
+    @Test
+    void shouldForgetADroppedTimerAfterADay() {
+        status.getMachineBuilder().setDroppedTimerAgeMs(Duration.ofDays(1).toMillis());
+        assertThat(problems()).isEmpty();
     }
 }

@@ -3,7 +3,7 @@ package io.cairn.server.integrity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
@@ -14,12 +14,15 @@ import io.cairn.consensus.disk.Provenance;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.consensus.peer.PeerService;
+import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Store;
+import io.cairn.store.View;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.ClusterCommand;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Outcome;
+import io.cairn.store.machine.EntryAttempt;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.Configuration;
@@ -48,6 +51,12 @@ class DivergenceCheckTest {
     private static final Duration PROMISED = Duration.ofSeconds(2);
     private static final Duration LONG = Duration.ofMinutes(1);
 
+    /** Stores its command. */
+    private static final StateMachine MACHINE = (command, transaction) -> {
+        transaction.shared().put(Bytes.utf8("balance"), command);
+        return command;
+    };
+
     @TempDir
     Path directory;
 
@@ -60,6 +69,7 @@ class DivergenceCheckTest {
     private final List<Function<Node, Command>> log = new ArrayList<>();
 
     private int calls;
+    private boolean mayRepair = true;
     /** What the state machine returns on each peer, in the entries in which it runs. */
     private final Map<Long, Function<Node, Integer>> machine = new HashMap<>();
 
@@ -69,7 +79,7 @@ class DivergenceCheckTest {
         final PeerService service;
         final Provenance provenance;
         final CompletableFuture<Throwable> stopped = new CompletableFuture<>();
-        final ResultHashes results = new ResultHashes("Bank");
+        final ResultHashes results = new ResultHashes();
         boolean silent;
         int lag;
 
@@ -77,6 +87,7 @@ class DivergenceCheckTest {
             this.id = id;
             store = Store.open(directory.resolve("n" + id), new StoreOptions(1 << 20, 1 << 20));
             store.applyConfiguration(new EntryId(1, 1), new Configuration(members, List.of()));
+            store.use(MACHINE);
             service = new PeerService(id, () -> 1);
             PeerCalls peers = new PeerCalls(DivergenceCheckTest.this::send, id, () -> 1, String::valueOf);
             PeerNetwork network = new PeerNetwork(id, () -> new Configuration(members, List.of()), peers, service);
@@ -87,6 +98,7 @@ class DivergenceCheckTest {
                             new Witnesses(provenance, network),
                             (command, requester) -> propose(node -> command),
                             results,
+                            () -> mayRepair,
                             (what, cause) -> stopped.complete(cause),
                             time.newScheduler())
                     .start();
@@ -96,17 +108,20 @@ class DivergenceCheckTest {
             for (long index = store.lastEntry().index() + 1; index <= log.size() + 1 - lag; index++) {
                 Command command = log.get((int) index - 2).apply(this);
                 if (machine.containsKey(index)) {
-                    results.record(index, machine.get(index).apply(this), Bytes.utf8("account"));
+                    int result = machine.get(index).apply(this);
+                    int changes = command instanceof Command.MachineCommand ? result : 0;
+                    results.record(
+                            index,
+                            new EntryAttempt.Effects(
+                                    new EntryAttempt.Call(
+                                            EntryAttempt.Call.Kind.COMMAND,
+                                            Bytes.utf8(command instanceof Command.MachineCommand ? "pay" : "say")),
+                                    0,
+                                    changes,
+                                    result));
                 }
                 store.apply(new EntryId(1, index), new Batch(1, 1, 1, index - 1, List.of(command)));
             }
-        }
-
-        String divergence() {
-            return assertInstanceOf(
-                            FailStop.DivergedException.class,
-                            stopped.orTimeout(30, TimeUnit.SECONDS).join())
-                    .getMessage();
         }
 
         Set<Long> outvotedBy() {
@@ -343,30 +358,6 @@ class DivergenceCheckTest {
     }
 
     @Test
-    void shouldNameTheMachineAndTheFirstEntryWhoseResultDiffers() throws IOException {
-        cluster(3, 0);
-        long first = runMachine(2L);
-        diverge(2L);
-        runMachine(2L);
-        write(PROMISED);
-
-        assertThat(node(2).divergence())
-                .startsWith("the state machine Bank is not deterministic: Raft log entry " + first
-                        + ", which changed the key 'account' first");
-        write(LONG);
-        assertRunning(1, 3);
-    }
-
-    @Test
-    void shouldNoticeAResultThatDiffersThoughTheDataIsEqual() throws IOException {
-        cluster(3, 0);
-        runMachine(1L);
-        write(PROMISED);
-
-        assertThat(node(1).divergence()).contains("is not deterministic");
-    }
-
-    @Test
     void shouldRepairDataThatDiffersThoughTheResultsAreEqual() throws IOException {
         cluster(3, 0);
         runMachine();
@@ -377,46 +368,6 @@ class DivergenceCheckTest {
     }
 
     @Test
-    void shouldStopAllWithoutAnAlarmIfAllResultsDiffer() throws IOException {
-        cluster(3, 0);
-        runMachine(1L, 2L);
-        diverge(1L, 2L);
-        time.advance(PROMISED);
-
-        nodes.forEach(Node::divergence);
-        assertEquals(List.of(), alarms());
-    }
-
-    @Test
-    void shouldLetAVoterThatRestartsConfirmAResult() throws IOException {
-        cluster(3, 0);
-        away(true);
-        runMachine(2L);
-        diverge(2L);
-        write(Duration.ofSeconds(10));
-        assertRunning(1, 2);
-
-        away(false);
-        write(LONG);
-
-        node(2).divergence();
-        assertRunning(1, 3);
-        assertEquals(List.of(), alarms());
-    }
-
-    @Test
-    void shouldStopIfNoVoterSettlesADisputedResult() throws IOException {
-        cluster(3, 0);
-        away(true);
-        runMachine(2L);
-        diverge(2L);
-        time.advance(LONG);
-
-        node(1).divergence();
-        node(2).divergence();
-    }
-
-    @Test
     void shouldSendNothingWhileTheClusterIsIdle() throws IOException {
         cluster(3, 0);
         time.advance(PROMISED);
@@ -424,5 +375,89 @@ class DivergenceCheckTest {
         time.advance(LONG);
 
         assertEquals(0, calls);
+    }
+
+    /** The state machine writes a value of its own on each of these peers. */
+    private void divergeByMachine(Long... ids) {
+        runMachine(ids);
+        propose(node ->
+                new Command.MachineCommand(Bytes.utf8(List.of(ids).contains(node.id) ? "wrong " + node.id : "right")));
+    }
+
+    private void assertSuspended() {
+        assertTrue(node(1).store.machine().isDiverged());
+        assertEquals(
+                List.of("balance"), node(1).store.machine().suspension().fence().describe());
+        assertEquals(List.of(), alarms());
+        assertRunning(1, 2, 3);
+    }
+
+    @Test
+    void shouldReportTheFirstResultThatDiffersAndGoOnIfTheDataIsEqual() throws IOException {
+        cluster(3, 0);
+        long first = runMachine(1L, 2L);
+        write(PROMISED);
+        runMachine(1L, 2L);
+        write(LONG);
+
+        nodes.forEach(node -> assertEquals(
+                first, node.results.differenceAfter(0).orElseThrow().index()));
+        assertNull(node(1).store.machine().suspension());
+        assertRunning(1, 2, 3);
+    }
+
+    @Test
+    void shouldSuspendTheMachineIfNoMajorityHasTheSameData() throws IOException {
+        cluster(3, 0);
+        runMachine(1L, 2L);
+        write(PROMISED);
+        divergeByMachine(1L, 2L);
+        time.advance(PROMISED);
+        assertSuspended();
+
+        write(LONG);
+
+        assertSuspended();
+        try (View view = node(1).store.view()) {
+            assertThat(view.machine().reason()).contains("which begins with the command 'pay'");
+        }
+    }
+
+    @Test
+    void shouldSuspendTheMachineIfNoVoterBreaksTheTie() throws IOException {
+        cluster(3, 0);
+        away(true);
+        divergeByMachine(2L);
+        time.advance(LONG);
+        assertSuspended();
+    }
+
+    @Test
+    void shouldRepairThePeerOnWhichTheMachineIsOutvoted() throws IOException {
+        cluster(3, 0);
+        divergeByMachine(2L);
+        time.advance(PROMISED);
+        assertEquals(Set.of(1L, 3L), node(2).outvotedBy());
+        assertNull(node(1).store.machine().suspension());
+    }
+
+    @Test
+    void shouldSuspendTheMachineInsteadOfStoppingAPeerForGood() throws IOException {
+        mayRepair = false;
+        cluster(3, 0);
+        divergeByMachine(2L);
+        time.advance(LONG);
+        assertSuspended();
+    }
+
+    @Test
+    void shouldReportTheCommandOnTheOthersEvenIfTheOutvotedPeerStopsBeforeTheyAsk() throws IOException {
+        cluster(3, 0);
+        node(2).silent = true;
+        divergeByMachine(2L);
+        time.advance(PROMISED);
+
+        node(2).outvotedBy();
+        assertTrue(node(1).results.differenceAfter(0).orElseThrow().inData());
     }
 }

@@ -1,20 +1,30 @@
 package io.cairn.server.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.consensus.StartRefusedException;
+import io.cairn.json.JsonMachine;
+import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
+import io.cairn.store.model.MachineFailure;
+import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MachineFileTest {
     private static final String BODY =
@@ -53,7 +63,7 @@ class MachineFileTest {
         assertRefused(
                 "line 2: cannot find symbol", Files.writeString(directory.resolve("A.java"), "class A {\nB b; }"));
         assertRefused(
-                "creating A failed: java.lang.Error: no",
+                "creating A failed: java.lang.Error: no, at A.<init>(A.java:1)",
                 Files.writeString(
                         directory.resolve("A.java"),
                         "public class A" + BODY + "public A() { throw new Error(\"no\"); } }"));
@@ -68,6 +78,70 @@ class MachineFileTest {
                 "META-INF/services/" + StateMachine.class.getName(),
                 Bytes.utf8("A").toByteArray());
 
-        assertEquals("A", MachineFile.load(jar(files)).id().name());
+        assertEquals("A", MachineFile.load(jar(files)).code().name());
+    }
+
+    private MachineFile load(String source) throws Exception {
+        return MachineFile.load(Files.writeString(
+                directory.resolve("A.java"), "import io.cairn.common.*; import io.cairn.statemachine.*; " + source));
+    }
+
+    @Test
+    void shouldKeepAJarThatRunsWithoutThePeersJackson() throws Exception {
+        MachineFile bank = MachineFile.load(Path.of("../../conf/examples/Bank.java"));
+
+        StateMachine kept = new CodeCache(null).get(bank.code(), bank::packed);
+
+        assertNotSame(JsonMachine.class, kept.getClass().getSuperclass());
+        assertEquals(
+                JsonMachine.class.getName(), kept.getClass().getSuperclass().getName());
+        assertThrows(Rejection.class, () -> kept.query(Bytes.utf8("{\"acount\": 1}"), null));
+    }
+
+    @Test
+    void shouldPackTheSameJarFromTheSameFile() throws Exception {
+        String source = "public class A" + BODY + "}";
+        assertEquals(load(source).code(), load(source).code());
+    }
+
+    @Test
+    void shouldRefuseAJarWithAnotherDigest() throws Exception {
+        MachineFile one = load("public class A" + BODY + "}");
+        MachineFile other = load("public class A" + BODY + "int field; }");
+        assertThrows(MachineFailure.class, () -> new CodeCache(null).get(one.code(), other::packed));
+    }
+
+    @Test
+    void shouldCreateTheMachineWithItsOwnContextClassLoader() throws Exception {
+        MachineFile file = load("public class A" + BODY
+                + "final boolean own = Thread.currentThread().getContextClassLoader() == A.class.getClassLoader();"
+                + " public String name() { return \"\" + own; } }");
+        assertEquals("true", file.code().name());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "while (true) {}",
+                "while (true) { try { spin(99); } catch (Exception e) {} }",
+                "return spin(99);"
+            })
+    void shouldEndCodeThatIsCancelled(String endless) throws Exception {
+        StateMachine machine =
+                load("public class A implements StateMachine { Bytes spin(int n) { return n == 0 ? null : spin(n - 1) == null ? spin(n - 1) : null; }"
+                                + " public Bytes apply(Bytes c, Transaction t) { " + endless + " } }")
+                        .instance();
+        CompletableFuture<Thread> thread = new CompletableFuture<>();
+
+        assertThrows(
+                TimeoutException.class,
+                () -> MachineThread.call(
+                        () -> {
+                            thread.complete(Thread.currentThread());
+                            return machine.apply(Bytes.EMPTY, null);
+                        },
+                        Duration.ofMillis(50)));
+
+        Await.termination(Await.result(thread));
     }
 }

@@ -4,16 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.ClientId;
-import io.cairn.server.rpc.QueryLimitException;
 import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 import io.cairn.store.Store;
 import io.cairn.store.command.Outcome;
+import io.cairn.store.model.MachineFailure;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.testkit.Await;
 import java.io.IOException;
@@ -50,6 +51,13 @@ class QueriesTest {
         @Override
         public Bytes query(Bytes query, Keys keys) {
             started.put(query.text(), keys);
+            try {
+                while (query.text().equals("greedy")) {
+                    keys.get(Bytes.unsafeWrap(new byte[1000]));
+                }
+            } catch (RuntimeException ignored) {
+                return query;
+            }
             return query.text().equals(QUICK) ? query : released.join();
         }
     }
@@ -57,7 +65,7 @@ class QueriesTest {
     @BeforeEach
     void open(@TempDir Path directory) throws IOException {
         store = Store.open(directory, new StoreOptions(1 << 20, 1 << 20));
-        queries = new Queries(new Stubborn(), store::view, 100, time, time.newScheduler());
+        queries = new Queries((code, jar) -> new Stubborn(), store, 100, time, time.newScheduler());
     }
 
     @AfterEach
@@ -87,7 +95,7 @@ class QueriesTest {
     private static String text(CompletableFuture<Outcome> future) throws ExecutionException {
         Outcome outcome = Await.result(future);
         return outcome instanceof Outcome.Failed failed
-                ? assertInstanceOf(QueryLimitException.class, failed.cause()).getMessage()
+                ? assertInstanceOf(MachineFailure.class, failed.cause()).getMessage()
                 : ((Outcome.MachineResult) outcome).result().text();
     }
 
@@ -139,5 +147,10 @@ class QueriesTest {
         assertEquals("too many queries timed out and are still running; restart this peer", text(ask("bo", QUICK)));
         released.complete(Bytes.EMPTY);
         Await.passes(() -> assertEquals(QUICK, text(ask("bo", QUICK))));
+    }
+
+    @Test
+    void shouldFailAQueryThatReadsTooMuchEvenIfItCatchesTheException() throws ExecutionException {
+        assertTrue(text(ask("ana", "greedy")).startsWith("it read more than 4"));
     }
 }

@@ -1,93 +1,270 @@
 package io.cairn.server.machine;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.spi.ThrowableProxyUtil;
-import ch.qos.logback.core.read.ListAppender;
 import io.cairn.common.Bytes;
+import io.cairn.common.CloseStack;
+import io.cairn.common.DurableFiles;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.protocol.MachineReport;
+import io.cairn.server.integrity.ResultHashes;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
-import io.cairn.store.model.CallId;
-import java.util.ArrayList;
+import io.cairn.store.View;
+import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Operation;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Versions;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.FaultException;
+import io.cairn.testkit.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.io.TempDir;
 
+/** This peer has a real store and journal. The test reports for two other members. */
+@Tag("thorough")
 class SupervisorTest {
-    private final Logger logger = (Logger) LoggerFactory.getLogger(Supervisor.class);
-    private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
-    private final List<String> timers = new ArrayList<>();
-    private final Supervisor supervisor = new Supervisor(new Slow(), Set.of(new CallId(9, 2)));
+    private static final long INDEX = 3;
+    private static final MachineReport STALLED =
+            MachineReport.newBuilder().setStalled(INDEX).build();
+    private static final MachineReport APPLIED =
+            MachineReport.newBuilder().setPassed(INDEX).setApplied(INDEX).build();
+    private static final Configuration THREE = new Configuration(
+            List.of(new Participant(1, "a", true), new Participant(2, "b", true), new Participant(3, "c", true)),
+            List.of());
 
-    /** A command is the number of checks that it lasts. */
-    private final class Slow implements StateMachine {
-        @Override
-        public Bytes apply(Bytes command, Transaction transaction) {
-            for (int i = 0; i < Integer.parseInt(command.text()); i++) {
-                CompletableFuture.runAsync(supervisor::check, task -> new Thread(task).start())
-                        .join();
-            }
-            return command;
-        }
+    @TempDir
+    Path directory;
 
-        @Override
-        public void onTimer(Bytes id, Transaction transaction) {
-            timers.add(id.text());
-        }
-    }
+    private final Map<Long, MachineReport> others = new ConcurrentHashMap<>();
+    private final CompletableFuture<Throwable> stopped = new CompletableFuture<>();
+    private final AtomicInteger calls = new AtomicInteger();
+    private final CloseStack resources = new CloseStack();
+    private volatile Consumer<Transaction> code = transaction -> {};
+    private OneMember member;
+    private MachineJournal journal;
+    private Supervisor supervisor;
 
+    /** Starts the peer with an empty store, as after a crash that lost all that was not flushed. */
     @BeforeEach
-    void listen() {
-        logged.start();
-        logger.addAppender(logged);
+    void start() throws Exception {
+        resources.close();
+        DurableFiles.delete(directory.resolve("store"));
+        member = resources.push(new OneMember(directory));
+        journal = resources.push(new MachineJournal(directory));
+        StateMachine machine = (command, transaction) -> {
+            calls.incrementAndGet();
+            code.accept(transaction);
+            return command;
+        };
+        var context = new Supervisor.Context(
+                new OwnMachine(machine, null),
+                new CodeCache(null),
+                journal,
+                new ResultHashes(),
+                this::reports,
+                (what, cause) -> stopped.complete(cause));
+        supervisor = resources.push(new Supervisor(
+                context, new MachineWorker.Limits(Duration.ofSeconds(2), MachineThread.STACK_BYTES), Clock.SYSTEM));
+        member.store.drive(supervisor);
+        member.apply(new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(machine)));
     }
 
     @AfterEach
-    void stopListening() {
-        logger.detachAppender(logged);
+    void close() {
+        resources.close();
     }
 
-    private void apply(CallId id, int checks) {
-        supervisor.begins(id);
-        supervisor.apply(Bytes.utf8(Integer.toString(checks)), null);
+    private CompletableFuture<MachineReports> reports() {
+        Map<Long, MachineReport> all = new HashMap<>(others);
+        all.put(
+                1L,
+                MachineReport.newBuilder()
+                        .setStalled(journal.stall().index())
+                        .setPassed(journal.passed())
+                        .addAllSkipped(journal.skipped())
+                        .build());
+        return CompletableFuture.completedFuture(new MachineReports(1, THREE, new TreeSet<>(THREE.memberIds()), all));
     }
 
-    private void fire(CallId id) {
-        supervisor.begins(id);
-        supervisor.onTimer(Bytes.utf8(id.toString()), null);
+    private Outcome submit() {
+        return member.apply(new Operation.Submit(Bytes.utf8("work")));
+    }
+
+    private CompletableFuture<Outcome> submitAndStall() {
+        CompletableFuture<Outcome> outcome =
+                CompletableFuture.supplyAsync(this::submit, task -> new Thread(task).start());
+        Await.until("it stalls", () -> journal.stall().index() == INDEX && supervisor.isStalled());
+        return outcome;
+    }
+
+    private static void recurse(Transaction transaction) {
+        recurse(transaction);
+    }
+
+    private void assertSkipped(Outcome outcome, String reason) {
+        assertEquals(new Outcome.Rejected(1, Outcome.Reason.MACHINE_SUSPENDED), outcome);
+        try (View view = member.store.view()) {
+            assertThat(view.machine().reason()).contains(reason);
+            assertNull(view.machineKeys().get(Bytes.utf8("key")));
+        }
     }
 
     @Test
-    void shouldLogOnceWhereACommandIsStuck() {
-        apply(new CallId(7, 1), 1);
-        apply(new CallId(7, 2), 1);
-        supervisor.check();
-        assertEquals(List.of(), logged.list, "busy, but not stuck");
+    void shouldSkipACallThatNeverEndsOnAnyMember() {
+        others.putAll(Map.of(2L, STALLED, 3L, STALLED));
+        code = transaction -> {
+            transaction.put(Bytes.utf8("key"), Bytes.EMPTY);
+            assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
+        };
 
-        apply(new CallId(7, 3), 4);
-
-        assertEquals(1, logged.list.size());
-        String line = logged.list.get(0).getFormattedMessage();
-        assertTrue(line.startsWith("the command '4' in Raft log entry 7") && line.contains("--skip-command=7.3"), line);
-        String stack = ThrowableProxyUtil.asString(logged.list.get(0).getThrowableProxy());
-        assertTrue(stack.contains("Slow.apply"), stack);
+        assertSkipped(submit(), "the command 'work' stalled: it did not end within 2s");
+        assertInstanceOf(Outcome.Put.class, member.apply(Operation.Put.of(Bytes.utf8("other"), Bytes.EMPTY)));
     }
 
     @Test
-    void shouldSkipOnlyTheTimerThatIsNamed() {
-        fire(new CallId(9, 1));
-        assertThrows(Rejection.class, () -> fire(new CallId(9, 2)));
-        fire(new CallId(10, 2));
+    void shouldWaitForAMemberThatMayHaveAppliedTheEntry() throws Exception {
+        others.put(2L, STALLED);
+        code = SupervisorTest::recurse;
+        CompletableFuture<Outcome> outcome = submitAndStall();
+        Await.holds("it waits", Duration.ofMillis(500), () -> !outcome.isDone());
 
-        assertEquals(List.of("9.1", "10.2"), timers);
+        others.put(3L, STALLED);
+
+        assertSkipped(Await.result(outcome), "the command 'work' failed: java.lang.StackOverflowError");
+    }
+
+    @Test
+    void shouldSkipAgainInAReplayWithoutRunningTheCall() throws Exception {
+        others.putAll(Map.of(2L, STALLED, 3L, STALLED));
+        code = SupervisorTest::recurse;
+        submit();
+        others.clear();
+        start();
+
+        assertSkipped(submit(), "StackOverflowError");
+        assertEquals(1, calls.get());
+    }
+
+    /** Another member may have skipped the entry on the strength of this peer's report. */
+    @Test
+    void shouldNotRunAnEntryAfterARestartOnceItHasReportedAStall() throws Exception {
+        code = SupervisorTest::recurse;
+        CompletableFuture<Outcome> before = submitAndStall();
+        supervisor.stop();
+        assertThrows(ExecutionException.class, () -> Await.result(before));
+        code = transaction -> {};
+        start();
+        others.put(
+                2L,
+                MachineReport.newBuilder()
+                        .setPassed(INDEX + 1)
+                        .addSkipped(INDEX)
+                        .build());
+
+        assertSkipped(submit(), "StackOverflowError");
+    }
+
+    @Test
+    void shouldRunACallAgainThatAnotherMemberHasApplied() {
+        others.putAll(Map.of(2L, STALLED, 3L, APPLIED));
+        code = transaction -> {
+            if (calls.get() == 1) {
+                recurse(transaction);
+            }
+        };
+
+        assertInstanceOf(Outcome.MachineResult.class, submit());
+        assertEquals(MachineJournal.Stall.NONE, journal.stall());
+    }
+
+    @Test
+    void shouldFetchTheDataOfAMemberThatHasAppliedWhatThisPeerCannot() {
+        others.putAll(Map.of(2L, STALLED, 3L, APPLIED));
+        code = SupervisorTest::recurse;
+
+        assertThrows(FaultException.class, this::submit);
+
+        var cause = assertInstanceOf(FailStop.OutvotedException.class, stopped.getNow(null));
+        assertEquals(List.of(true, INDEX, Set.of(3L)), List.of(cause.isSuperseded(), cause.index(), cause.majority()));
+    }
+
+    @Test
+    void shouldNeverSkipAnEntryThatThisPeerHadApplied() throws Exception {
+        submit();
+        start();
+        others.putAll(Map.of(2L, STALLED, 3L, STALLED));
+        code = SupervisorTest::recurse;
+
+        assertThrows(FaultException.class, this::submit);
+
+        assertThat(stopped.getNow(null)).hasMessageContaining("has applied Raft log entry 3 before");
+    }
+
+    @Test
+    void shouldTakeTwoDeathsInOneEntryForAStall() throws Exception {
+        others.putAll(Map.of(2L, STALLED, 3L, STALLED));
+        for (int death = 0; death < 2; death++) {
+            journal.begins(INDEX);
+            start();
+        }
+
+        assertSkipped(submit(), "ended twice");
+        assertEquals(0, calls.get());
+    }
+
+    @Test
+    void shouldRefuseAReplayWithAnotherEffect() throws Exception {
+        code = transaction -> transaction.put(Bytes.utf8("key"), Bytes.utf8("deposit"));
+        submit();
+        start();
+        submit();
+        start();
+        code = transaction -> {
+            throw new Rejection("a stricter check");
+        };
+
+        assertThrows(FaultException.class, this::submit);
+
+        assertThat(stopped.getNow(null))
+                .isInstanceOf(StartRefusedException.class)
+                .hasMessageContaining("Raft log entry 3, which begins with the command 'work', has another effect");
+        assertEquals(INDEX - 1, member.store.lastEntry().index());
+    }
+
+    @Test
+    void shouldAcceptAnotherEffectOnceTheFileIsDeleted() throws Exception {
+        submit();
+        Files.delete(journal.effectsFile());
+        start();
+        code = transaction -> transaction.put(Bytes.utf8("key"), Bytes.EMPTY);
+
+        assertInstanceOf(Outcome.MachineResult.class, submit());
     }
 }

@@ -34,6 +34,9 @@ import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.UserAddOptions;
 import io.cairn.api.log.AppendRequest;
+import io.cairn.api.machine.MachineGrpc;
+import io.cairn.api.machine.SubmitAllRequest;
+import io.cairn.api.machine.SubmitRequest;
 import io.cairn.consensus.LeaderTransfer;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.MemberControl.MemberChangeException.Reason;
@@ -285,6 +288,16 @@ class ErrorTableIT {
                 }),
                 unavailable("UNKNOWN etcdserver: too many requests", UnavailableException.Reason.TOO_MANY_REQUESTS),
                 unavailable(wire(EtcdError.NOT_FINALIZED), UnavailableException.Reason.NOT_FINALIZED),
+                outcome(EtcdError.MACHINE_SUSPENDED, new Outcome.Rejected(1, Outcome.Reason.MACHINE_SUSPENDED)),
+                outcome(EtcdError.MACHINE_CHANGED, new Outcome.Rejected(1, Outcome.Reason.MACHINE_CHANGED)),
+                outcome(EtcdError.ALREADY_APPLIED, new Outcome.AlreadyApplied(1)),
+                row(
+                        wire(EtcdError.IDEMPOTENCY_KEY),
+                        t -> t.machine()
+                                .submit(SubmitRequest.newBuilder()
+                                        .setIdempotencyKey("k".repeat(129))
+                                        .build())),
+                row(wire(EtcdError.COMMAND_COUNT), t -> t.machine().submitAll(SubmitAllRequest.getDefaultInstance())),
                 row("FAILED_PRECONDITION cairn: the cluster has no state machine", t -> {
                     t.run.server.peer.respondWith(new Outcome.Rejected(1, Outcome.Reason.NO_STATE_MACHINE));
                     t.put(key());
@@ -391,6 +404,17 @@ class ErrorTableIT {
         Set<String> provoked = new TreeSet<>(Set.of(wire(EtcdError.CLIENT_API_VERSION)));
         rows().forEach(row -> provoked.add(row.expected()));
         assertEquals(String.join("\n", known), String.join("\n", provoked));
+    }
+
+    private static Row outcome(EtcdError expected, Outcome outcome) {
+        return row(wire(expected), t -> {
+            t.run.server.peer.respondWith(outcome);
+            t.put(key());
+        });
+    }
+
+    private MachineGrpc.MachineBlockingStub machine() {
+        return MachineGrpc.newBlockingStub(run.server.channel);
     }
 
     private AuthGrpc.AuthBlockingStub auth() {

@@ -43,6 +43,8 @@ import io.cairn.store.kv.HashResult;
 import io.cairn.store.kv.HistoryCursor;
 import io.cairn.store.kv.RevisionTimes;
 import io.cairn.store.logs.LogView;
+import io.cairn.store.machine.MachineRows;
+import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.CheckStatus;
@@ -405,6 +407,16 @@ public final class FakePeer
         @Override
         public Keys machineKeys() {
             throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public MachineRows machine() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public MachineState machineState() {
+            return MachineState.NONE;
         }
 
         @Override

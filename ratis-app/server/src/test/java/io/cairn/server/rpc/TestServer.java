@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.admin.MachineHealth;
 import io.cairn.api.admin.ProbePeersResponse;
 import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.KVGrpc;
@@ -165,6 +166,7 @@ public final class TestServer implements AutoCloseable {
                                 peer),
                         () -> CompletableFuture.completedFuture(ProbePeersResponse.getDefaultInstance()),
                         peer,
+                        view -> MachineHealth.getDefaultInstance(),
                         new HealthRules(registry)));
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try {

@@ -171,7 +171,7 @@ class TidyTest {
                 .matcher(Files.readString(Checkout.ROOT.resolve("ratis-app/pom.xml")))
                 .results()
                 .map(module -> "ratis-app/" + module.group(1));
-        return Stream.concat(Stream.of("statemachine/api", "statemachine/store"), inApp)
+        return Stream.concat(Stream.of("statemachine/api", "statemachine/json", "statemachine/store"), inApp)
                 .toList();
     }
 }

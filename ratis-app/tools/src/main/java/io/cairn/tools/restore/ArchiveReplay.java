@@ -4,21 +4,24 @@ import io.cairn.api.admin.CommittedEntries;
 import io.cairn.api.admin.CommittedEntry;
 import io.cairn.api.admin.RaftMember;
 import io.cairn.api.admin.RaftMembers;
-import io.cairn.statemachine.StateMachine;
+import io.cairn.server.machine.MachineFile;
+import io.cairn.server.machine.ReplayDriver;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.command.BatchCodec.MalformedBatchException;
 import io.cairn.store.command.Entry;
 import io.cairn.store.command.EntryCodec;
-import io.cairn.store.command.Versions;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.model.FaultException;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,12 +45,47 @@ record ArchiveReplay(Source source, long files, long lastRevision, long lastMill
     }
 
     /** Replays the archive onto the store. Reads all files, even if the moment is reached before the last file. */
-    void replay(Store store, @Nullable StateMachine machine, ToolListener listener) throws IOException {
+    void replay(Store store, @Nullable MachineFile machine, boolean runsKeptCode, ToolListener listener)
+            throws IOException {
+        Skipped skipped = new Skipped(new HashSet<>(), compare);
+        try (ReplayDriver driver = new ReplayDriver(machine, runsKeptCode, skipped)) {
+            store.drive(driver);
+            replay(store, skipped, listener);
+        } catch (FaultException e) {
+            throw new ToolException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** The entries that the archive marks as skipped. The peers have applied all others. */
+    private record Skipped(Set<Long> indexes, boolean compare) implements ReplayDriver.History {
+        @Override
+        public @Nullable String skipReason(long index) {
+            return indexes.contains(index)
+                    ? "a call stalled in Raft log entry " + index + " of the cluster that this one was restored from"
+                    : null;
+        }
+
+        @Override
+        public boolean wasApplied(long index) {
+            return true;
+        }
+
+        @Override
+        public void superseded(long index) {
+            if (compare) {
+                throw new FaultException("at entry " + index
+                        + ", the cluster continued from one peer's data, which a replay cannot reproduce;"
+                        + " begin with a later backup. To accept the difference, add --skip-hash-check");
+            }
+        }
+    }
+
+    private void replay(Store store, Skipped skipped, ToolListener listener) throws IOException {
         boolean reached = false;
         for (long done = 0; done < files; done++) {
             listener.progress("replaying the Raft log: " + done + " of " + files + " files done", 0, 1);
             CommittedEntries file = source.next();
-            reached = reached || !apply(file, store, machine);
+            reached = reached || !apply(file, store, skipped);
             collectGarbage(store);
         }
         if (store.timeMillis() > lastMillis) {
@@ -57,7 +95,7 @@ record ArchiveReplay(Source source, long files, long lastRevision, long lastMill
     }
 
     /** Applies the entries of a file. Returns false if the moment to restore is reached within the file. */
-    private boolean apply(CommittedEntries file, Store store, @Nullable StateMachine machine) {
+    private boolean apply(CommittedEntries file, Store store, Skipped skipped) {
         long index = file.getFirstIndex();
         for (CommittedEntry archived : file.getEntriesList()) {
             EntryId entryId = new EntryId(archived.getTerm(), index++);
@@ -68,7 +106,9 @@ record ArchiveReplay(Source source, long files, long lastRevision, long lastMill
                 if (entry.timeMillis() > lastMillis) {
                     return false;
                 }
-                requireMachine(store.versions(), machine);
+                if (archived.getSkipped()) {
+                    skipped.indexes().add(entryId.index());
+                }
                 store.applyUpTo(lastRevision, entryId, entry.timeMillis(), entry.batches());
             }
             if (store.revision() >= lastRevision) {
@@ -100,14 +140,6 @@ record ArchiveReplay(Source source, long files, long lastRevision, long lastMill
                 .toList();
     }
 
-    private static void requireMachine(Versions versions, @Nullable StateMachine given) {
-        Versions.Machine active = versions.machine();
-        if (active != null && versions.mismatchWith(given) != null) {
-            throw new ToolException("replaying the Raft log needs version " + active.version()
-                    + " of the state machine " + active.name() + ": give it with --state-machine=FILE");
-        }
-    }
-
     /**
      * Fails if the replayed state differs from the state that the file records. A store that is already past the entry
      * of that state is accepted, because the file may overlap the backup or another file.
@@ -119,7 +151,7 @@ record ArchiveReplay(Source source, long files, long lastRevision, long lastMill
                     && view.checksum() == file.getChecksum();
             if (!same && view.lastEntry().index() <= file.getStateIndex()) {
                 throw new ToolException("after entry " + file.getStateIndex() + ", the replay differs from what the"
-                        + " peer had. Give the --state-machine and --skip-command that it had, or begin with another"
+                        + " peer had. Its state machine may be nondeterministic, or not the one given; begin with another"
                         + " backup. To accept the difference, add --skip-hash-check");
             }
         }

@@ -7,6 +7,8 @@ import io.cairn.consensus.bootstrap.RestoredData;
 import io.cairn.consensus.bootstrap.RestoredData.Contents;
 import io.cairn.store.Store;
 import io.cairn.store.View;
+import io.cairn.store.machine.MachineState;
+import io.cairn.store.model.MachineCode;
 import io.cairn.store.offline.Seed;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.tools.ToolException;
@@ -70,14 +72,16 @@ final class NewDataDirectories implements AutoCloseable {
      * Copies the source into each directory.
      *
      * @param highestRevision the highest revision of the backups beside the source; 0 if there are none
+     * @param runsKeptCode see {@link ReplayMachine#runsKeptCode}
      */
-    List<RestoredMember> fill(StoreFiles source, long highestRevision) throws IOException {
+    List<RestoredMember> fill(StoreFiles source, long highestRevision, boolean runsKeptCode) throws IOException {
         long each = DurableFiles.totalSize(source.files());
         long done = 0;
         for (Map.Entry<String, RestoreTarget> member : targets.entrySet()) {
             listener.progress("restoring the directory of " + member.getKey(), done, each * targets.size());
             Path store = member.getValue().store();
             source.verifyCopy(Seed.copy(source.files(), store), store);
+            Seed.restoreMachine(store, runsKeptCode);
             done += each;
         }
         RestoredData data = new RestoredData(
@@ -106,7 +110,21 @@ final class NewDataDirectories implements AutoCloseable {
                 listener.warn("logs and timers go on from the restored state: later positions are given out again, and"
                         + " timers that fired later fire again. Restart the programs that read logs");
             }
+            warnOfIdleMachine(view.machineState());
             return new Contents(source.clusterId(), view.lastEntry().index(), view.revision(), view.stateHash());
+        }
+    }
+
+    private void warnOfIdleMachine(MachineState state) {
+        if (state.source() == MachineState.Source.RESTORED) {
+            MachineCode code = state.kept().get(0).code();
+            listener.warn("the backup has the state machine " + code
+                    + ", which runs once all peers are started with that file as --state-machine, or after `cairn machine activate "
+                    + MachineCode.abbreviate(code.checksum()) + "`");
+        }
+        if (state.suspension() != null) {
+            listener.warn(
+                    "the state machine is suspended in the restored state; see `cairn machine status` once the peers run");
         }
     }
 

@@ -5,7 +5,8 @@ import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.bootstrap.DataDirectory;
 import io.cairn.consensus.bootstrap.DirectoryReset;
 import io.cairn.consensus.bootstrap.PersistedSettings;
-import io.cairn.server.machine.Supervisor;
+import io.cairn.server.machine.MachineFile;
+import io.cairn.server.machine.ReplayDriver;
 import io.cairn.store.model.FaultException;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
@@ -14,6 +15,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers from the data directories of stopped peers after a majority is permanently lost. Each method blocks, reads
@@ -23,7 +25,8 @@ import java.util.Optional;
 public record Recovery(ToolListener listener) {
     /**
      * @param lost what the new cluster lacks, in one line
-     * @param majority whether the directories are a majority of the old voters, so that starting their peers would be enough
+     * @param majority whether the directories are a majority of the old voters, so that starting their peers would be
+     *     enough
      */
     public record Plan(DirectoryReport from, String lost, boolean majority) {
         /** The number of Raft entries that the recovery applies to the stored state. */
@@ -60,14 +63,14 @@ public record Recovery(ToolListener listener) {
 
     /** Creates the data directories of a new cluster, with every entry of the chosen directory's Raft log applied. */
     public Result commit(RecoveryRequest request) throws IOException {
-        Supervisor machine = request.machine().load();
+        MachineFile machine = request.machine().load();
         NewDataDirectories.requireEmpty(request.cluster());
         try (Survivors survivors = Survivors.read(request.directories(), listener)) {
             Plan plan = new RecoveryChoice(survivors, request).plan();
             try (NewDataDirectories members = NewDataDirectories.open(request.cluster(), listener)) {
                 Path scratch = members.workspace().resolveSibling("replay");
-                ReplayedState state = ReplayedState.of(survivors.in(plan.from().path()), machine, scratch, listener);
-                Result result = new Result(plan, state.revision(), members.fill(state, 0));
+                ReplayedState state = replay(survivors, survivors.in(plan.from().path()), machine, scratch);
+                Result result = new Result(plan, state.revision(), members.fill(state, 0, true));
                 DurableFiles.delete(scratch);
                 return result;
             }
@@ -76,8 +79,18 @@ public record Recovery(ToolListener listener) {
         }
     }
 
+    /** The kept code may run: a peer's own directory is as trustworthy as the peer. */
+    private ReplayedState replay(Survivors survivors, Survivor from, @Nullable MachineFile machine, Path scratch)
+            throws IOException {
+        try (SurvivingHistory history = SurvivingHistory.open(survivors.all(), from, listener);
+                ReplayDriver driver = new ReplayDriver(machine, true, history)) {
+            return ReplayedState.of(from, driver, scratch, listener);
+        }
+    }
+
     /**
-     * Moves the files of a stopped peer aside, so that it fetches the data from the others at its next start. Deletes nothing.
+     * Moves the files of a stopped peer aside, so that it fetches the data from the others at its next start. Deletes
+     * nothing.
      *
      * @param clusterId the id of a cluster that the caller has found to have a majority without this peer
      */

@@ -2,43 +2,37 @@ package io.cairn.tools.restore;
 
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.server.machine.MachineFile;
-import io.cairn.server.machine.Supervisor;
-import io.cairn.store.model.CallId;
 import io.cairn.tools.ToolException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine that runs the commands of a replayed Raft log. It must be the one that the peers ran. It runs on
- * the calling thread, which needs as much stack as the peers gave it.
+ * Which code may run the state machine's commands in a replay, and in the new cluster. Whoever can write a backup can
+ * put code into it, so a restore runs that code only if it is told to.
  *
- * @param file the peers' {@code --state-machine} file; empty if the cluster has no state machine
- * @param skipped the peers' {@code --skip-command} values, each of the form INDEX.N
+ * @param file the operator's own copy of the state machine. It is enough for a replay if the cluster ran only that
+ *     file, or an embedded state machine
+ * @param runsKeptCode whether the code that the cluster kept may run. If not, the new cluster runs it once its peers
+ *     are started with the same file, or once an operator activates it
  */
-public record ReplayMachine(Optional<Path> file, List<String> skipped) {
-    public static final ReplayMachine NONE = new ReplayMachine(Optional.empty(), List.of());
+public record ReplayMachine(Optional<Path> file, boolean runsKeptCode) {
+    /** No code may run. */
+    public static final ReplayMachine NONE = new ReplayMachine(Optional.empty(), false);
 
-    public ReplayMachine {
-        skipped = List.copyOf(skipped);
-    }
+    /** The code in the backup may run. */
+    public static final ReplayMachine KEPT = new ReplayMachine(Optional.empty(), true);
 
+    /** Only the code in this file may run. */
     public static ReplayMachine of(Path file) {
-        return new ReplayMachine(Optional.of(file), List.of());
+        return new ReplayMachine(Optional.of(file), false);
     }
 
     @Nullable
-    Supervisor load() {
-        if (file.isEmpty()) {
-            return null;
-        }
+    MachineFile load() {
         try {
-            return new Supervisor(
-                    MachineFile.load(file.get()).code(),
-                    skipped.stream().map(CallId::parse).collect(Collectors.toSet()));
-        } catch (StartRefusedException | IllegalArgumentException e) {
+            return file.isEmpty() ? null : MachineFile.load(file.get());
+        } catch (StartRefusedException e) {
             throw new ToolException(String.valueOf(e.getMessage()), e);
         }
     }

@@ -2,9 +2,10 @@ package io.cairn.tools.restore;
 
 import io.cairn.consensus.disk.OwnerOnly;
 import io.cairn.consensus.raft.EntryConsumer;
-import io.cairn.server.machine.Supervisor;
+import io.cairn.server.machine.MachineFile;
 import io.cairn.store.Store;
 import io.cairn.store.command.Entry;
+import io.cairn.store.machine.MachineDriver;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.offline.FormatConverter;
@@ -33,7 +34,7 @@ record ReplayedState(Snapshot snapshot, Instant time) implements StoreFiles {
      *
      * @param scratch a working directory that does not exist yet; the caller deletes it
      */
-    static ReplayedState of(Survivor from, @Nullable Supervisor machine, Path scratch, ToolListener listener)
+    static ReplayedState of(Survivor from, MachineDriver machine, Path scratch, ToolListener listener)
             throws IOException {
         OwnerOnly.create(scratch);
         Path directory = scratch.resolve("store");
@@ -43,7 +44,8 @@ record ReplayedState(Snapshot snapshot, Instant time) implements StoreFiles {
             Seed.copy(base.files(), directory);
         }
         listener.progress("applying the Raft log of " + from.name(), 0, 1);
-        try (Store store = open(directory, machine)) {
+        try (Store store = Store.open(directory, StoreOptions.DEFAULTS)) {
+            store.drive(machine);
             if (from.isContiguous()) {
                 from.readRaftLog(new Replay(store, from.end()));
             }
@@ -54,7 +56,12 @@ record ReplayedState(Snapshot snapshot, Instant time) implements StoreFiles {
 
     /** @param scratch a working directory that does not exist yet; the caller deletes it */
     static ReplayedState of(
-            SavedBackup from, ArchiveReplay archive, @Nullable Supervisor machine, Path scratch, ToolListener listener)
+            SavedBackup from,
+            ArchiveReplay archive,
+            @Nullable MachineFile machine,
+            boolean runsKeptCode,
+            Path scratch,
+            ToolListener listener)
             throws IOException {
         Path directory = OwnerOnly.create(scratch).resolve("store");
         listener.progress("copying the backup", 0, 1);
@@ -64,19 +71,11 @@ record ReplayedState(Snapshot snapshot, Instant time) implements StoreFiles {
                     "an unreleased build made this backup, and this build cannot replay its archive."
                             + " Name the backup itself to restore it without the Raft log, or restore with that build and save a new backup");
         }
-        try (Store store = open(directory, machine)) {
-            archive.replay(store, machine, listener);
+        try (Store store = Store.open(directory, StoreOptions.DEFAULTS)) {
+            archive.replay(store, machine, runsKeptCode, listener);
             listener.progress("saving the state", 0, 1);
             return write(store, scratch, from.clusterId());
         }
-    }
-
-    private static Store open(Path directory, @Nullable Supervisor machine) throws IOException {
-        Store store = Store.open(directory, StoreOptions.DEFAULTS);
-        if (machine != null) {
-            store.use(machine, machine::begins);
-        }
-        return store;
     }
 
     /** Snapshots the open store: a failed flush is reported here, but not when RocksDB flushes on close. */

@@ -2,7 +2,7 @@ package io.cairn.tools.restore;
 
 import io.cairn.common.DurableFiles;
 import io.cairn.server.etcd.snapshotfile.SnapshotReader;
-import io.cairn.server.machine.Supervisor;
+import io.cairn.server.machine.MachineFile;
 import io.cairn.tools.Moment;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
@@ -88,7 +88,12 @@ public final class Restorer {
                 var reading = new SnapshotReader.Options(options.checkHash(), cluster.continuesHistory());
                 try (NewDataDirectories members = NewDataDirectories.open(cluster, listener);
                         RestoreInput input = RestoreInput.open(found.path(), members.workspace(), reading, listener)) {
-                    return new Result(members.fill(input, highestRevision(found)), Optional.empty());
+                    return new Result(
+                            members.fill(
+                                    input,
+                                    highestRevision(found),
+                                    options.machine().runsKeptCode()),
+                            Optional.empty());
                 }
             });
         }
@@ -106,12 +111,14 @@ public final class Restorer {
         }
 
         private Result replay(RestoreSource found, ArchiveReplay archive) throws IOException {
-            Supervisor machine = options.machine().load();
+            MachineFile machine = options.machine().load();
             try (NewDataDirectories members = NewDataDirectories.open(cluster, listener);
                     SavedBackup saved = SavedBackup.of(found.path())) {
                 Path scratch = members.workspace().resolveSibling("replay");
-                ReplayedState state = ReplayedState.of(saved, archive, machine, scratch, listener);
-                List<RestoredMember> restored = members.fill(state, highestRevision(found));
+                ReplayedState state = ReplayedState.of(
+                        saved, archive, machine, options.machine().runsKeptCode(), scratch, listener);
+                List<RestoredMember> restored = members.fill(
+                        state, highestRevision(found), options.machine().runsKeptCode());
                 DurableFiles.delete(scratch);
                 listener.info("replayed the Raft log of cluster " + Long.toHexString(state.clusterId())
                         + " up to revision " + state.revision() + " at " + state.time());

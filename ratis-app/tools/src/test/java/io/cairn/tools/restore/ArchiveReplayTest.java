@@ -17,11 +17,14 @@ import io.cairn.store.command.BatchCodec;
 import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.EntryCodec;
+import io.cairn.store.command.MachineControl;
+import io.cairn.store.command.Operation;
 import io.cairn.store.command.Operation.Put;
 import io.cairn.store.command.Versions;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.model.MachineCode;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
@@ -102,7 +105,7 @@ class ArchiveReplayTest {
 
     private void replay(long lastRevision, long lastMillis) throws IOException {
         new ArchiveReplay(files.iterator()::next, files.size(), lastRevision, lastMillis, true)
-                .replay(store, null, ToolListener.NONE);
+                .replay(store, null, false, ToolListener.NONE);
     }
 
     private void assertRefused(long lastMillis, String reason) {
@@ -154,9 +157,46 @@ class ArchiveReplayTest {
     @Test
     void shouldAskForTheStateMachine() throws IOException {
         entry(1000, new Command.Upgrade(ClusterVersion.latest(), new Versions.Machine("Bank", 2)));
-        entry(2000, PUT);
+        undecided(new Operation.Submit(Bytes.EMPTY));
         archive(2, 2000);
         assertRefused(ArchiveReplay.NO_LIMIT, "version 2 of the state machine Bank: give it with --state-machine");
+    }
+
+    /** Adds an entry that the peer of this test, which has no state machine, does not apply. */
+    private void undecided(Command command) {
+        Batch batch = new Batch(MEMBER, 1, 1, log.size(), List.of(command));
+        entry(ByteString.copyFrom(EntryCodec.encode(2000, List.of(BatchCodec.encode(batch)))));
+    }
+
+    private void activateKeptCode() {
+        Bytes digest = Bytes.utf8("digest");
+        entry(
+                1000,
+                new MachineControl.StoreCode(digest, 0, digest),
+                new MachineControl.ActivateCode(new MachineCode("Bank", 1, "abc", digest, digest.length()), true));
+    }
+
+    @Test
+    void shouldNotRunTheCodeOfABackupUnasked() throws IOException {
+        activateKeptCode();
+        undecided(new Operation.Submit(Bytes.EMPTY));
+        archive(1, 2000);
+        assertRefused(
+                ArchiveReplay.NO_LIMIT,
+                "needs the state machine Bank abc: give that file with --state-machine=FILE, or add --run-code");
+    }
+
+    @Test
+    void shouldSkipWhatTheClusterSkipped() throws IOException {
+        activateKeptCode();
+        undecided(new Operation.Submit(Bytes.EMPTY));
+        log.set(2, log.get(2).toBuilder().setSkipped(true).build());
+        archive(1, 2000);
+
+        new ArchiveReplay(files.iterator()::next, 1, ArchiveReplay.NO_LIMIT, ArchiveReplay.NO_LIMIT, false)
+                .replay(store, null, false, ToolListener.NONE);
+
+        assertEquals(List.of(3L), store.machine().skipped());
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.cairn.store.command.Command.MachineCommand;
 import io.cairn.store.command.Command.PublishEntryLimit;
 import io.cairn.store.command.Command.PublishMember;
 import io.cairn.store.command.Command.UserCommand;
+import io.cairn.store.command.MachineControl;
 import io.cairn.store.command.Outcome.Reason;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.engine.State;
@@ -55,8 +56,8 @@ public final class Access {
     }
 
     /**
-     * Whether the command comes from a peer or the embedding application. Membership changes and upgrades come from
-     * operators, but are authorized before they are proposed.
+     * Whether the command comes from a peer or the embedding application. Membership changes, upgrades and changes of
+     * the state machine come from operators, but are authorized before they are proposed.
      */
     private static boolean isInternal(Command command) {
         if (command instanceof SetAlarm set) {
@@ -64,6 +65,7 @@ public final class Access {
         }
         return command instanceof LeaseExpire
                 || command instanceof MachineCommand
+                || command instanceof MachineControl
                 || command instanceof Command.Tick
                 || command instanceof Command.Upgrade
                 || command instanceof PublishMember

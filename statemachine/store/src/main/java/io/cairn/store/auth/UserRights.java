@@ -75,7 +75,7 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
         if (operation instanceof Operation.LogWrite write) {
             return mayWrite(KeyRange.single(Bytes.utf8(write.log())));
         }
-        if (operation instanceof Operation.Submit) {
+        if (operation instanceof Operation.Submit || operation instanceof Operation.SubmitAll) {
             return mayWrite(KeyRange.single(Operation.Submit.PERMISSION_KEY));
         }
         Txn txn = (Txn) operation;

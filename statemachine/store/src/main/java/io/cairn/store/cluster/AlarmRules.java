@@ -26,15 +26,8 @@ public final class AlarmRules {
         return clusterMetadata.alarmed(Alarm.Type.NOSPACE) && Growth.of(command) > 0 ? Reason.NO_SPACE : null;
     }
 
-    /**
-     * Whether timers may fire. A timer that failed for lack of space would be lost, so timers wait for alarms to clear.
-     */
+    /** Whether timers may fire and data may expire. Both can free space, so only a CORRUPT alarm suspends them. */
     public static boolean allowsTimers(ClusterMetadata clusterMetadata) {
-        return clusterMetadata.alarms().isEmpty();
-    }
-
-    /** Whether expired records may be trimmed. Trimming frees space, so only a CORRUPT alarm suspends it. */
-    public static boolean allowsExpiry(ClusterMetadata clusterMetadata) {
         return !clusterMetadata.alarmed(Alarm.Type.CORRUPT);
     }
 

@@ -15,4 +15,21 @@ public record Batch(long origin, long incarnation, long nonce, long sequence, Li
     public Batch {
         commands = List.copyOf(commands);
     }
+
+    /** Whether any command may call the state machine. */
+    public boolean callsMachine() {
+        return commands.stream()
+                .map(Batch::unwrapped)
+                .anyMatch(command -> command instanceof Command.MachineCommand
+                        || command instanceof Operation operation
+                                && operation.contains(Operation.Submit.class::isInstance));
+    }
+
+    /** Returns the command without its user and its session. */
+    public static Command unwrapped(Command command) {
+        if (command instanceof Command.UserCommand user) {
+            return unwrapped(user.command());
+        }
+        return command instanceof Command.SessionWrite session ? session.write() : command;
+    }
 }

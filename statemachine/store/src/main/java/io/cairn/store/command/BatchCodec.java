@@ -30,9 +30,10 @@ import java.util.List;
  *          | 14 member:fixed64 bytes:varint
  *          | 50 nonce:fixed64 | 51 slot:varint nonce:fixed64 sequence:varint operation      (no range)
  *          | 20..28, 40, 41: see AuthCodec | 30..38: see ClusterCodec
- *          | 60 upgrade | 61 | 62..65 as operations
+ *          | 60 upgrade | 61 | 62..67 as operations | 70..74: see MachineControlCodec
  * operation= 1 put | 2 deleteRange | 3 range | 4 txn
  *          | 62 log expected:varint records | 63 log before:varint | 64 log retention | 65 body
+ *          | 66 body key | 67 count (body key)*              (no 67 in a txn)
  * upgrade  = cluster:varint machine:varint name?              (no name after machine version 0)
  * retention= records:varint bytes:varint ageMillis:varint
  * put      = flags:byte key value lease:varint           flags: 1 prevKv, 2 ignoreValue, 4 ignoreLease
@@ -120,6 +121,9 @@ public final class BatchCodec {
         if (command instanceof Command.Upgrade upgrade && upgrade.machine() != null) {
             return COMMAND_OVERHEAD + sizeOf(List.of(upgrade.machine().name()));
         }
+        if (command instanceof MachineControl control) {
+            return MachineControlCodec.size(control);
+        }
         if (command instanceof AuthCommand auth) {
             return AuthCodec.size(auth);
         }
@@ -145,7 +149,11 @@ public final class BatchCodec {
             return COMMAND_OVERHEAD + sizeOf(List.of(write.log())) + records;
         }
         if (operation instanceof Operation.Submit submit) {
-            return COMMAND_OVERHEAD + submit.body().length();
+            return COMMAND_OVERHEAD + submit.body().length() + 3L * submit.key().length();
+        }
+        if (operation instanceof Operation.SubmitAll all) {
+            return COMMAND_OVERHEAD
+                    + all.commands().stream().mapToLong(BatchCodec::sizeOf).sum();
         }
         Txn txn = (Txn) operation;
         long size = COMMAND_OVERHEAD;

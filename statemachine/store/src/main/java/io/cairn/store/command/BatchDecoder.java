@@ -87,6 +87,8 @@ final class BatchDecoder {
             case Tag.SESSION_WRITE -> sessionWrite();
             case Tag.APPEND, Tag.TRIM, Tag.RETAIN -> logWrite(tag);
             case Tag.SUBMIT -> new Operation.Submit(in.readBytes());
+            case Tag.SUBMIT_WITH_KEY -> submitWithKey();
+            case Tag.SUBMIT_ALL -> submitAll();
             case Tag.TICK -> new Command.Tick();
             case Tag.UPGRADE -> upgrade();
             default -> other(tag);
@@ -106,6 +108,10 @@ final class BatchDecoder {
         if (auth != null) {
             return auth;
         }
+        MachineControl control = MachineControlCodec.read(tag, in);
+        if (control != null) {
+            return control;
+        }
         ClusterCommand cluster = ClusterCodec.read(tag, in);
         if (cluster == null) {
             throw new UnknownCommandException("command with unknown tag " + tag);
@@ -122,8 +128,23 @@ final class BatchDecoder {
             case Tag.TXN -> txn(depth + 1);
             case Tag.APPEND, Tag.TRIM, Tag.RETAIN -> logWrite(tag);
             case Tag.SUBMIT -> new Operation.Submit(in.readBytes());
+            case Tag.SUBMIT_WITH_KEY -> submitWithKey();
+            case Tag.SUBMIT_ALL -> {
+                if (depth > 0) {
+                    throw new UnknownCommandException("separate commands in a transaction");
+                }
+                yield submitAll();
+            }
             default -> throw new UnknownCommandException("operation with unknown tag " + tag);
         };
+    }
+
+    private Operation.Submit submitWithKey() {
+        return new Operation.Submit(in.readBytes(), in.readText());
+    }
+
+    private Operation.SubmitAll submitAll() {
+        return new Operation.SubmitAll(in.readList(this::submitWithKey));
     }
 
     private Command upgrade() throws UnknownCommandException {

@@ -61,6 +61,8 @@ final class BatchEncoder {
             publishMember(member);
         } else if (command instanceof ClusterCommand cluster) {
             ClusterCodec.write(out, cluster);
+        } else if (command instanceof MachineControl control) {
+            MachineControlCodec.write(out, control);
         } else if (command instanceof LeaseGrant grant) {
             out.writeByte(Tag.LEASE_GRANT).writeFixed64(grant.id()).writeVarint(grant.ttlSeconds());
         } else if (command instanceof LeaseRevoke revoke) {
@@ -110,7 +112,18 @@ final class BatchEncoder {
         } else if (operation instanceof Operation.Retain retain) {
             retain.retention().write(out.writeByte(Tag.RETAIN).writeText(retain.log()));
         } else if (operation instanceof Operation.Submit submit) {
+            submit(submit);
+        } else if (operation instanceof Operation.SubmitAll all) {
+            out.writeByte(Tag.SUBMIT_ALL).writeVarint(all.commands().size());
+            all.commands().forEach(submit -> out.writeBytes(submit.body()).writeText(submit.key()));
+        }
+    }
+
+    private void submit(Operation.Submit submit) {
+        if (submit.key().isEmpty()) {
             out.writeByte(Tag.SUBMIT).writeBytes(submit.body());
+        } else {
+            out.writeByte(Tag.SUBMIT_WITH_KEY).writeBytes(submit.body()).writeText(submit.key());
         }
     }
 

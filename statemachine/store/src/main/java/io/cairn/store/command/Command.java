@@ -15,6 +15,8 @@ public sealed interface Command
                 Txn,
                 Operation.LogWrite,
                 Operation.Submit,
+                Operation.SubmitAll,
+                MachineControl,
                 Command.Tick,
                 Command.Upgrade,
                 Command.Compact,
@@ -81,8 +83,8 @@ public sealed interface Command
     }
 
     /**
-     * The embedding program's command for its {@link io.cairn.statemachine.StateMachine}. Unlike an {@link Operation.Submit}, it
-     * needs no permission, so it must never be made from a client's request.
+     * The embedding program's command for its {@link io.cairn.statemachine.StateMachine}. Unlike an
+     * {@link Operation.Submit}, it needs no permission, so it must never be made from a client's request.
      *
      * @param mayPut false if the command was submitted while the store had no space; it is then rejected if it adds
      *     data
@@ -99,7 +101,7 @@ public sealed interface Command
     /**
      * Raises the active versions; see {@link Versions#raisedTo}. Every member must support them.
      *
-     * @param machine the state machine version to activate; null to leave it unchanged
+     * @param machine the version of an embedded state machine to activate; null to leave it unchanged
      */
     record Upgrade(int clusterVersion, Versions.@Nullable Machine machine) implements Command {
         // This is not a compact constructor, because javac would then leave the annotation out of the class file, where

@@ -28,12 +28,7 @@ public record Entry(long timeMillis, List<Batch> batches) {
     }
 
     private static boolean appends(Command command) {
-        if (command instanceof Command.UserCommand user) {
-            return appends(user.command());
-        }
-        if (command instanceof Command.SessionWrite session) {
-            return appends(session.write());
-        }
-        return command instanceof Operation operation && operation.contains(inner -> inner instanceof Operation.Append);
+        return Batch.unwrapped(command) instanceof Operation operation
+                && operation.contains(inner -> inner instanceof Operation.Append);
     }
 }

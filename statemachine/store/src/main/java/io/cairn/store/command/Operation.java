@@ -162,10 +162,28 @@ public sealed interface Operation {
     /**
      * A client's command for the {@link io.cairn.statemachine.StateMachine}. If the state machine throws, the whole
      * command fails, including any enclosing transaction.
+     *
+     * @param key the idempotency key; empty for none
      */
-    record Submit(Bytes body) implements Command, Operation {
+    record Submit(Bytes body, String key) implements Command, Operation {
         /** Commands need the permission to write this key, and queries the permission to read it. */
         public static final Bytes PERMISSION_KEY = Bytes.utf8("cairn:machine");
+
+        public Submit(Bytes body) {
+            this(body, "");
+        }
+    }
+
+    /** Runs commands in order. Each succeeds or fails by itself, so this cannot be part of a transaction. */
+    record SubmitAll(List<Submit> commands) implements Command, Operation {
+        public SubmitAll {
+            commands = List.copyOf(commands);
+        }
+
+        @Override
+        public boolean contains(Predicate<Operation> matches) {
+            return matches.test(this) || commands.stream().anyMatch(matches);
+        }
     }
 
     /**

@@ -52,6 +52,12 @@ public sealed interface Outcome {
      */
     record Failed(long revision, Throwable cause) implements Outcome {}
 
+    /**
+     * @param outcomes a {@link MachineResult}, {@link Failed}, {@link Rejected} or {@link AlreadyApplied} for each
+     *     command, in order. Commands that did not fit into the entry have not run, and are left out at the end
+     */
+    record Submitted(long revision, List<Outcome> outcomes) implements Outcome {}
+
     record SessionOpened(long revision, long slot) implements Outcome {}
 
     /**
@@ -130,6 +136,10 @@ public sealed interface Outcome {
         ENTRY_FULL,
         /** A client submitted a command, and the cluster has no active state machine. */
         NO_STATE_MACHINE,
+        /** The state machine is suspended, and the request needs it or touches what it may have made differ. */
+        MACHINE_SUSPENDED,
+        /** The state machine is not in the state that a {@link MachineControl} was made for. */
+        MACHINE_CHANGED,
         /** A bug that every peer hits identically. The command was rolled back; later commands still run. */
         INTERNAL
     }

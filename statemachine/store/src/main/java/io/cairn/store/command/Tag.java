@@ -28,6 +28,14 @@ final class Tag {
     static final int TRIM = 63;
     static final int RETAIN = 64;
     static final int SUBMIT = 65;
+    static final int SUBMIT_WITH_KEY = 66;
+    static final int SUBMIT_ALL = 67;
+
+    static final int STORE_CODE = 70;
+    static final int ACTIVATE_CODE = 71;
+    static final int SUSPEND = 72;
+    static final int CHOOSE_COPY = 73;
+    static final int RESUME = 74;
 
     static final int ADD_MEMBER = 30;
     static final int CLAIM_MEMBER = 31;

@@ -3,6 +3,7 @@ package io.cairn.store.engine;
 import io.cairn.common.Bytes;
 import io.cairn.store.row.Family;
 import io.cairn.store.row.KeyValueRow;
+import io.cairn.store.row.LocalRows;
 import io.cairn.store.row.RowKeys;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * covers only the puts that were current at that revision, because each peer garbage-collects the other changes at its
  * own pace.
  *
- * <p>A peer whose hash differs from the majority's discards its store, so only a new cluster version may change what is hashed.
+ * <p>A peer whose hash differs from the majority's discards its store, so only a new cluster version may change what is
+ * hashed.
  */
 public final class StateHash {
     /**
@@ -64,7 +66,7 @@ public final class StateHash {
                     return key;
                 }
                 byte[] value = rows.value();
-                if (counts(family, key, value, index)) {
+                if (!LocalRows.includes(family, key) && counts(family, key, value, index)) {
                     add(key);
                     add(value);
                 }

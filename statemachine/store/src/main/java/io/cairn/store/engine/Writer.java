@@ -5,6 +5,7 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.store.engine.Overlay.Change;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.row.Family;
+import io.cairn.store.row.LocalRows;
 import io.cairn.store.row.RowKeys;
 import io.cairn.store.row.RowKeys.IndexValue;
 import io.cairn.store.row.TableOverlay;
@@ -114,7 +115,9 @@ public final class Writer implements AutoCloseable {
 
     /** @param value null deletes the row */
     private void set(Database database, Family family, byte[] key, byte @Nullable [] value) throws RocksDBException {
-        checksum.add(family, key, value);
+        if (!LocalRows.includes(family, key)) {
+            checksum.add(family, key, value);
+        }
         if (value == null) {
             batch.delete(database.handle(family), key);
         } else {

@@ -68,6 +68,14 @@ public record EntryLimit(long bytes) {
     }
 
     /**
+     * How much one command or query of the state machine may read. What is read may be held in several forms at once,
+     * by a command and by several queries, so this is a small part of the limit.
+     */
+    public long readBytes() {
+        return bytes / 6;
+    }
+
+    /**
      * The part of the limit that revoking or expiring a lease may use. Deleting the lease's keys may use all of this
      * part, so the rest is reserved for the later commands in the entry.
      */

@@ -15,6 +15,8 @@ import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.timer.Timers;
 import java.time.Instant;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,7 @@ public final class CommandTransaction implements Transaction {
     private final MachineCall call;
     private final Shared shared;
     private final MutableKeys keys;
+    private final SortedSet<String> logs = new TreeSet<>();
 
     CommandTransaction(Context entry, Versions versions, String user, MachineCall call) {
         this.entry = entry;
@@ -81,7 +84,9 @@ public final class CommandTransaction implements Transaction {
     @Override
     public long append(String log, Bytes record) {
         LogInfo.checkName(log);
-        return call.get(() -> entry.logs().append(log, record));
+        long position = call.get(() -> entry.logs().append(log, record));
+        logs.add(log);
+        return position;
     }
 
     @Override
@@ -130,6 +135,16 @@ public final class CommandTransaction implements Transaction {
         return false;
     }
 
+    /** The last change of each shared key, in key order. */
+    Iterable<Overlay.Change> sharedChanges() {
+        return shared.changes.newest();
+    }
+
+    /** The names of the logs that were appended to, in order. */
+    SortedSet<String> logs() {
+        return logs;
+    }
+
     /** Makes the changes of shared keys part of the entry. */
     void commit() {
         Overlay state = entry.state();
@@ -164,7 +179,7 @@ public final class CommandTransaction implements Transaction {
 
         @Override
         public @Nullable Bytes get(Bytes key) {
-            return call.get(() -> new OwnKeyReader(table).get(key));
+            return call.read(new OwnKeyReader(table), key);
         }
 
         @Override
@@ -181,7 +196,7 @@ public final class CommandTransaction implements Transaction {
 
         @Override
         public void delete(Bytes key) {
-            if (get(key) != null) {
+            if (call.get(() -> new OwnKeyReader(table).get(key)) != null) {
                 charge(EntryBudget.changeOf(key));
                 table.delete(UserDataRows.MACHINE_KEY.key(key));
             }
@@ -198,7 +213,7 @@ public final class CommandTransaction implements Transaction {
 
         @Override
         public @Nullable Bytes get(Bytes key) {
-            return call.get(() -> new SharedKeyReader(changes).get(key));
+            return call.read(new SharedKeyReader(changes), key);
         }
 
         @Override

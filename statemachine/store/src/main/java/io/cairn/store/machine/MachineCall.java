@@ -33,6 +33,14 @@ final class MachineCall {
 
     private volatile boolean ended;
 
+    private final EntryAttempt<?> attempt;
+    private final ReadBudget reads;
+
+    MachineCall(EntryAttempt<?> attempt, ReadBudget reads) {
+        this.attempt = attempt;
+        this.reads = reads;
+    }
+
     /**
      * Returns the machine's result.
      *
@@ -40,12 +48,16 @@ final class MachineCall {
      * @throws CommandRefusedException if the state machine exceeded the entry's memory budget
      * @throws FaultException if the store or the JVM failed, which other peers may not see
      */
-    Bytes run(Supplier<Bytes> machine) {
+    Bytes run(EntryAttempt.Call call, Supplier<Bytes> machine) {
         Bytes result;
         try {
-            result = Objects.requireNonNull(machine.get(), "apply returned null");
+            result = Objects.requireNonNull(attempt.call(call, machine), "apply returned null");
+            reads.check();
         } catch (Throwable thrown) {
+            // The state machine may have caught the exception that tells an abandoned attempt to end.
+            attempt.checkAbandoned();
             checkJvm(thrown);
+            attempt.returned();
             checkStore();
             // The submitter receives the cause. An exception may be the command's fault, but an Error indicates a
             // defect, so only an Error is logged at error level.
@@ -55,17 +67,18 @@ final class MachineCall {
         } finally {
             ended = true;
         }
+        attempt.returned();
         checkStore();
         return result;
     }
 
-    private static void checkJvm(Throwable thrown) {
+    private void checkJvm(Throwable thrown) {
         Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
                 .filter(VirtualMachineError.class::isInstance)
                 .findFirst()
                 .ifPresent(error -> {
-                    throw new FaultException("the JVM could not run the state machine: " + error, thrown);
+                    throw attempt.stalled(error);
                 });
     }
 
@@ -87,7 +100,7 @@ final class MachineCall {
             throw new IllegalStateException("the command of this transaction has returned");
         }
         try {
-            return step.get();
+            return attempt.read(step);
         } catch (CommandRefusedException rejected) {
             rejection = rejected;
             throw rejected;
@@ -107,10 +120,17 @@ final class MachineCall {
         });
     }
 
+    /** Like {@link #get}, for a read that counts against the budget. */
+    @Nullable
+    Bytes read(Keys keys, Bytes key) {
+        return reads.charge(key, get(() -> keys.get(key)));
+    }
+
     /** Like {@link #get}, for a scan, which calls back into the machine. */
     void scan(Keys keys, KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
         execute(() -> keys.scan(range, (key, value) -> {
             try {
+                reads.charge(key, value);
                 return visitor.test(key, value);
             } catch (RuntimeException thrown) {
                 visitorFailure = thrown;

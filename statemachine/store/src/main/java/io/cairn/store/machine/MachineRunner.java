@@ -3,79 +3,139 @@ package io.cairn.store.machine;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
+import io.cairn.store.command.Operation.Submit;
 import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Versions;
 import io.cairn.store.entry.CommandRefusedException;
 import io.cairn.store.entry.EntryBudget;
-import io.cairn.store.model.CallId;
-import io.cairn.store.model.FaultException;
+import io.cairn.store.machine.EntryAttempt.Call;
+import io.cairn.store.model.MachineFailure;
 import io.cairn.store.row.TableOverlay;
-import java.util.function.BiFunction;
+import io.cairn.store.timer.Timers;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the state machine's commands and timers in one entry. Failures are thrown as by {@link MachineCall#run}. */
 public final class MachineRunner {
-    private final @Nullable StateMachine machine;
+    private final MachineRules rules;
+    private final EntryAttempt<?> attempt;
     private final CommandTransaction.Context entry;
     private final EntryBudget budget;
-    private final long index;
-    private final Consumer<CallId> calls;
-    private int called;
+    private final TableOverlay table;
+    private final IdempotencyKeys keys;
+    private final EffectRecorder effects;
 
-    /** @param machine null if this peer has none */
+    private @Nullable StateMachine machine;
+
+    /** The state for which {@link #machine} was resolved. */
+    private @Nullable MachineState resolvedFor;
+
+    /**
+     * Who calls the state machine, and under which conditions.
+     *
+     * @param user empty if unauthenticated
+     * @param mayGrow false to reject the call if it needs space
+     * @param inTransaction whether other operations fail with the call
+     */
+    public record Origin(String user, boolean mayGrow, boolean inTransaction) {}
+
     public MachineRunner(
-            @Nullable StateMachine machine,
-            long index,
-            Consumer<CallId> calls,
-            CommandTransaction.Context entry,
-            EntryBudget budget) {
-        this.machine = machine;
-        this.index = index;
-        this.calls = calls;
+            MachineRules rules, EntryAttempt<?> attempt, CommandTransaction.Context entry, EntryBudget budget) {
+        this.rules = rules;
+        this.attempt = attempt;
         this.entry = entry;
         this.budget = budget;
+        this.table = entry.state().userData();
+        this.keys = new IdempotencyKeys(table, budget::take);
+        this.effects = new EffectRecorder(table);
     }
 
-    /** @param mayGrow false to reject the command if it needs space */
-    public Outcome apply(Versions versions, String user, Bytes command, boolean mayGrow) {
-        Bytes result = run(versions, user, mayGrow, (own, transaction) -> own.apply(command, transaction));
+    /** Call before anything else in the entry. */
+    public void begin() {
+        String reason = attempt.skipReason();
+        if (reason != null) {
+            rules.skip(reason);
+        }
+    }
+
+    /** Call after everything else in the entry. */
+    public void end() {
+        effects.reportTo(attempt);
+    }
+
+    public IdempotencyKeys idempotencyKeys() {
+        return keys;
+    }
+
+    public Outcome apply(Submit command, Origin origin) {
+        Outcome.Reason obstacle = rules.obstacle();
+        if (obstacle != null) {
+            throw new CommandRefusedException(obstacle);
+        }
+        Bytes result = command.key().isEmpty() ? null : keys.result(origin.user(), command);
+        if (result == null) {
+            result = run(
+                    new Call(Call.Kind.COMMAND, command.body()),
+                    origin,
+                    returned -> remember(command, origin, returned));
+        }
         return new Outcome.MachineResult(entry.state().revision(), result);
     }
 
-    public void fire(Versions versions, Bytes timer) {
-        run(versions, "", true, (own, transaction) -> {
-            own.onTimer(timer, transaction);
-            return Bytes.EMPTY;
-        });
+    private void remember(Submit command, Origin origin, Bytes result) {
+        if (!command.key().isEmpty()) {
+            keys.remember(origin.user(), command, result, entry.nowMillis());
+        }
     }
 
-    private Bytes run(
-            Versions versions, String user, boolean mayGrow, BiFunction<StateMachine, Transaction, Bytes> method) {
-        StateMachine own = require(versions);
-        calls.accept(new CallId(index, ++called));
-        MachineCall call = new MachineCall();
-        CommandTransaction transaction = new CommandTransaction(entry, versions, user, call);
-        try (TableOverlay.Step changes = entry.state().userData().step()) {
-            Bytes result = call.run(() -> method.apply(own, transaction));
+    public void fire(Bytes timer, boolean mayGrow) {
+        run(new Call(Call.Kind.TIMER, timer), new Origin("", mayGrow, false), returned -> {});
+    }
+
+    /** Records a timer that failed and will not run again, and returns the description of its failure. */
+    public String dropped(Bytes timer, Outcome outcome) {
+        String failure = outcome instanceof Outcome.Failed failed
+                ? MachineFailure.describe(failed.cause())
+                : "it was refused as " + ((Outcome.Rejected) outcome).reason();
+        long count = new MachineRows(table).dropped().count() + 1;
+        MachineRows.put(table, new MachineRows.DroppedTimers(count, timer, entry.nowMillis(), failure));
+        return failure;
+    }
+
+    /** @param withResult makes further changes that belong to the call */
+    private Bytes run(Call call, Origin origin, Consumer<Bytes> withResult) {
+        StateMachine own = machine();
+        effects.begins(call);
+        MachineCall access = new MachineCall(attempt, new ReadBudget(budget.limit()));
+        CommandTransaction transaction = new CommandTransaction(entry, rules.versions(), origin.user(), access);
+        try (TableOverlay.Step changes = table.step()) {
+            Bytes result = access.run(call, () -> invoke(own, call, transaction));
             budget.take(result.length());
+            withResult.accept(result);
             // Replacing or deleting the machine's own data needs no space, since it has no history.
-            if (!mayGrow && (transaction.putsSharedKey() || changes.growth() > 0)) {
+            long freed = call.kind() == Call.Kind.TIMER ? Timers.sizeOf(call.subject()) : 0;
+            if (!origin.mayGrow() && (transaction.putsSharedKey() || changes.growth() > freed)) {
                 throw new CommandRefusedException(Outcome.Reason.NO_SPACE);
             }
             transaction.commit();
+            effects.returned(result, changes, transaction, origin.inTransaction());
             return result;
         }
     }
 
-    private StateMachine require(Versions versions) {
-        String mismatch = versions.mismatchWith(machine);
-        if (mismatch != null) {
-            throw new FaultException(mismatch);
+    private static Bytes invoke(StateMachine machine, Call call, Transaction transaction) {
+        if (call.kind() == Call.Kind.COMMAND) {
+            return machine.apply(call.subject(), transaction);
         }
-        if (machine == null) {
-            throw new FaultException(
-                    "the Raft log has a command for a state machine, and this peer was started without its state machine");
+        machine.onTimer(call.subject(), transaction);
+        return Bytes.EMPTY;
+    }
+
+    /** The code may change between two commands of one entry. */
+    @SuppressWarnings("ReferenceEquality") // An unchanged state is the same object.
+    private StateMachine machine() {
+        if (machine == null || resolvedFor != rules.state() || rules.state().active() == null) {
+            machine = rules.resolve(attempt);
+            resolvedFor = rules.state();
         }
         return machine;
     }

@@ -9,7 +9,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the keys that only the state machine can reach. */
-public record OwnKeyReader(RowTable table) implements Keys {
+record OwnKeyReader(RowTable table) implements Keys {
     @Override
     public @Nullable Bytes get(Bytes key) {
         byte[] row = table.row(UserDataRows.MACHINE_KEY.key(key));

@@ -6,9 +6,12 @@ import io.cairn.store.cluster.DedupTable;
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.LineageRow;
 import io.cairn.store.engine.MetaRows;
+import io.cairn.store.engine.Overlay;
 import io.cairn.store.engine.Rows;
 import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.engine.Writer;
+import io.cairn.store.machine.MachineRows;
+import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.Configuration;
@@ -84,6 +87,34 @@ public final class Seed {
         Database database = Database.open(live, StoreOptions.DEFAULTS, false);
         try {
             return initialize(database, live, cluster);
+        } finally {
+            database.release();
+        }
+    }
+
+    /**
+     * Prepares the state machine of a copied store for a new cluster; see {@link MachineState#restored}.
+     *
+     * @return the state afterwards
+     */
+    public static MachineState restoreMachine(Path directory, boolean runsCode) throws IOException {
+        Path live = Generations.open(directory).live();
+        Database database = Database.open(live, StoreOptions.DEFAULTS, false);
+        try (Writer writer = new Writer();
+                ReadOptions lookups = new ReadOptions()) {
+            Rows rows = new Rows(database, lookups, null, 0, 0);
+            MachineState before = new MachineRows(rows.userData()).state();
+            MachineState after = before.restored(runsCode);
+            if (!after.equals(before)) {
+                Overlay changes = new Overlay(rows);
+                MachineRows.put(changes.userData(), after);
+                StoreMetadata metadata = MetaRows.read(rows);
+                writer.write(database, changes, metadata, metadata);
+                database.flush();
+            }
+            return after;
+        } catch (RocksDBException e) {
+            throw new IOException("cannot write the store in " + live + ": " + e.getMessage(), e);
         } finally {
             database.release();
         }

@@ -89,6 +89,11 @@ public final class TableOverlay implements RowTable {
             top = new Layer(before);
         }
 
+        /** The rows that this step has changed. An empty value marks a deleted row. */
+        public Map<Bytes, Optional<byte[]>> changes() {
+            return top.changes;
+        }
+
         /** The bytes that this step added, minus the bytes that it removed. Costs one lookup per change. */
         public long growth() {
             long bytes = 0;

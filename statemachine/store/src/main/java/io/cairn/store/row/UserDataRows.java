@@ -25,7 +25,19 @@ public enum UserDataRows {
     /** The state machine's own keys, with their plain values. */
     MACHINE_KEY('k'),
     /** The state machine's timers; see {@link Timers}. */
-    MACHINE_TIMER('t');
+    MACHINE_TIMER('t'),
+    /** The chunks of the state machine's jars; see {@code CodeRows}. */
+    MACHINE_CODE('c'),
+    /** Which code runs, whether it is suspended, and what it has written; see {@code MachineRows}. */
+    MACHINE_STATE('m'),
+    /** What a peer notes about the state machine in its own words; see {@code MachineRows}. */
+    MACHINE_NOTE('n'),
+    /** The idempotency keys of recent commands; see {@code IdempotencyKeys}. */
+    IDEMPOTENCY_KEY('i'),
+    /** The results of these commands. */
+    IDEMPOTENT_RESULT('o'),
+    /** The timers that remove idempotency keys; see {@link Timers}. */
+    IDEMPOTENCY_EXPIRY('x');
 
     private final byte prefix;
 

@@ -7,6 +7,7 @@ import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.LogInfo;
+import io.cairn.store.model.MachineFailure;
 import io.cairn.store.model.Retention;
 import io.cairn.store.row.KeyValueRow;
 import java.util.List;
@@ -21,9 +22,15 @@ final class OutcomeCodec {
     private static final int TRIMMED = 6;
     private static final int WRONG_POSITION = 7;
     private static final int RESULT = 8;
-    private static final int REJECTED = 9;
+    private static final int REJECTED = 11;
+    private static final int FAILED = 12;
+    private static final int REFUSED = 13;
+    private static final int SUBMITTED = 14;
+    private static final int ALREADY_APPLIED = 15;
 
-    private static final int FAILED = 10;
+    // Backups of unreleased builds have these two, which lack the text.
+    private static final int OLD_REJECTED = 9;
+    private static final int OLD_FAILED = 10;
 
     /** Upper bound on the tag, numbers and lengths of one outcome or key. */
     private static final int OVERHEAD = 64;
@@ -33,10 +40,8 @@ final class OutcomeCodec {
     /** Returns an upper bound on an outcome's encoded size, without encoding it. */
     static long size(Outcome outcome) {
         long size = OVERHEAD + payload(outcome);
-        if (outcome instanceof Outcome.Txn txn) {
-            for (Outcome inner : txn.outcomes()) {
-                size += size(inner);
-            }
+        for (Outcome inner : parts(outcome)) {
+            size += size(inner);
         }
         for (KeyValue kv : keys(outcome)) {
             size += OVERHEAD + kv.key().length() + kv.value().length();
@@ -44,7 +49,17 @@ final class OutcomeCodec {
         return size;
     }
 
+    private static List<Outcome> parts(Outcome outcome) {
+        if (outcome instanceof Outcome.Submitted submitted) {
+            return submitted.outcomes();
+        }
+        return outcome instanceof Outcome.Txn txn ? txn.outcomes() : List.of();
+    }
+
     private static long payload(Outcome outcome) {
+        if (outcome instanceof Outcome.Failed) {
+            return 3L * Rejection.REASON_LENGTH_MAX;
+        }
         if (outcome instanceof Outcome.MachineResult applied) {
             return applied.result().length();
         }
@@ -88,20 +103,27 @@ final class OutcomeCodec {
             out.writeByte(RESULT).writeVarint(applied.revision()).writeBytes(applied.result());
         } else if (outcome instanceof Outcome.Failed failed) {
             write(out, failed);
+        } else if (outcome instanceof Outcome.Rejected rejected) {
+            out.writeByte(REFUSED)
+                    .writeVarint(rejected.revision())
+                    .writeText(rejected.reason().name());
+        } else if (outcome instanceof Outcome.Submitted submitted) {
+            out.writeByte(SUBMITTED)
+                    .writeVarint(submitted.revision())
+                    .writeVarint(submitted.outcomes().size());
+            submitted.outcomes().forEach(inner -> write(out, inner));
+        } else if (outcome instanceof Outcome.AlreadyApplied applied) {
+            out.writeByte(ALREADY_APPLIED).writeVarint(applied.revision());
         } else {
             throw new IllegalArgumentException("no operation has the outcome " + outcome.getClass());
         }
     }
 
-    /**
-     * The failure's message is not stored, since it may differ between peers, which would make their rows differ; see
-     * {@link RecentRejections}.
-     */
     private static void write(ByteWriter out, Outcome.Failed failed) {
-        if (failed.cause() instanceof Rejection) {
-            out.writeByte(REJECTED).writeVarint(failed.revision());
+        if (failed.cause() instanceof Rejection rejection) {
+            out.writeByte(REJECTED).writeVarint(failed.revision()).writeText(rejection.reason());
         } else {
-            out.writeByte(FAILED).writeVarint(failed.revision());
+            out.writeByte(FAILED).writeVarint(failed.revision()).writeText(MachineFailure.describe(failed.cause()));
         }
     }
 
@@ -132,8 +154,13 @@ final class OutcomeCodec {
                                 in.readText(), in.readVarint(), in.readVarint(), in.readVarint(), Retention.read(in)));
             case WRONG_POSITION -> new Outcome.WrongPosition(revision, in.readText(), in.readVarint());
             case RESULT -> new Outcome.MachineResult(revision, in.readBytes());
-            case REJECTED -> new Outcome.Failed(revision, new Rejection(RecentRejections.FORGOTTEN));
-            case FAILED -> new Outcome.Failed(revision, new RuntimeException("an exception in an earlier attempt"));
+            case REJECTED -> new Outcome.Failed(revision, new Rejection(in.readText()));
+            case FAILED -> new Outcome.Failed(revision, new MachineFailure(in.readText()));
+            case REFUSED -> new Outcome.Rejected(revision, Outcome.Reason.valueOf(in.readText()));
+            case SUBMITTED -> new Outcome.Submitted(revision, in.readList(() -> read(in)));
+            case ALREADY_APPLIED -> new Outcome.AlreadyApplied(revision);
+            case OLD_REJECTED, OLD_FAILED ->
+                new Outcome.Failed(revision, new MachineFailure("it failed before a restore"));
             default -> throw new IllegalArgumentException("outcome with unknown tag " + tag);
         };
     }

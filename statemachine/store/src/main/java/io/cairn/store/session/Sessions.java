@@ -3,11 +3,14 @@ package io.cairn.store.session;
 import io.cairn.common.Bytes;
 import io.cairn.store.command.Command.OpenSession;
 import io.cairn.store.command.Command.RequestId;
+import io.cairn.store.command.Command.SessionWrite;
+import io.cairn.store.command.Operation;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.engine.MetaRows;
 import io.cairn.store.engine.Overlay;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
+import io.cairn.store.row.LocalRows;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * session.next     varint: the slot that is taken next
  * session.SLOT     nonce:fixed64 user sequence:varint outcome?     see {@link OutcomeCodec}
+ * local.session.SLOT   nonce:fixed64 user sequence:varint outcome     instead, if the state machine made the outcome
  * </pre>
  */
 public final class Sessions {
@@ -35,11 +39,9 @@ public final class Sessions {
 
     private final Overlay state;
     private final LongConsumer budget;
-    private final RecentRejections rejections;
 
     /** @param budget a callback that is charged with the heap bytes that a row is about to use; may throw */
-    public Sessions(Overlay state, LongConsumer budget, RecentRejections rejections) {
-        this.rejections = rejections;
+    public Sessions(Overlay state, LongConsumer budget) {
         this.state = state;
         this.budget = budget;
     }
@@ -58,25 +60,60 @@ public final class Sessions {
      *
      * @param apply the function that applies the write; it throws to reject the write, which is then not recorded
      */
-    public Outcome write(RequestId id, String user, Supplier<Outcome> apply) {
-        Row row = load(id.slot());
+    public Outcome write(SessionWrite write, String user, Supplier<Outcome> apply) {
+        RequestId id = write.id();
+        Row row = load(key(id.slot()));
         if (row == null || !row.admits(id, user)) {
             return new Outcome.SessionExpired(state.revision());
         }
         if (id.sequence() == row.sequence()) {
-            return row.outcome() == null
-                    ? new Outcome.AlreadyApplied(state.revision())
-                    : rejections.explain(id, row.outcome());
+            Outcome first = row.outcome() == null ? localOutcome(id) : row.outcome();
+            return first == null ? new Outcome.AlreadyApplied(state.revision()) : first;
+        }
+        if (((Operation) write.write()).contains(Operation.Submit.class::isInstance)) {
+            return submit(write, user, apply);
         }
         Outcome outcome = apply.get();
         boolean fits = OutcomeCodec.size(outcome) <= OUTCOME_BYTES_MAX;
         save(id.slot(), new Row(id.nonce(), user, id.sequence(), fits ? outcome : null));
-        rejections.remember(id, outcome);
         return outcome;
     }
 
-    private @Nullable Row load(long slot) {
-        byte[] row = state.meta().row(key(slot));
+    /**
+     * Keeps the outcome in one of the {@link LocalRows}, whose size must not count against the budget. The budget is
+     * charged first, because the commands of a {@link Operation.SubmitAll} cannot be undone together.
+     */
+    private Outcome submit(SessionWrite write, String user, Supplier<Outcome> apply) {
+        RequestId id = write.id();
+        byte[] row = new Row(id.nonce(), user, id.sequence(), null).encode();
+        budget.accept(row.length);
+        Outcome outcome = apply.get();
+        state.meta().put(key(id.slot()), row);
+        state.meta().put(localKey(id.slot()), new Row(id.nonce(), user, id.sequence(), kept(outcome)).encode());
+        return outcome;
+    }
+
+    /** Leaves out each result that is too large, but never how a command ended. */
+    private static Outcome kept(Outcome outcome) {
+        if (outcome instanceof Outcome.Submitted batch) {
+            return new Outcome.Submitted(
+                    batch.revision(),
+                    batch.outcomes().stream().map(Sessions::kept).toList());
+        }
+        return OutcomeCodec.size(outcome) <= OUTCOME_BYTES_MAX
+                ? outcome
+                : new Outcome.AlreadyApplied(outcome.revision());
+    }
+
+    private @Nullable Outcome localOutcome(RequestId id) {
+        budget.accept(OUTCOME_BYTES_MAX);
+        byte[] stored = state.meta().row(localKey(id.slot()));
+        Row row = stored == null ? null : MetaRows.parse(stored, Row::read);
+        return row != null && row.nonce() == id.nonce() && row.sequence() == id.sequence() ? row.outcome() : null;
+    }
+
+    private @Nullable Row load(Bytes key) {
+        byte[] row = state.meta().row(key);
         if (row == null) {
             return null;
         }
@@ -92,6 +129,10 @@ public final class Sessions {
 
     private static Bytes key(long slot) {
         return Bytes.utf8("session." + slot);
+    }
+
+    private static Bytes localKey(long slot) {
+        return Bytes.utf8(LocalRows.META_PREFIX + "session." + slot);
     }
 
     private record Row(

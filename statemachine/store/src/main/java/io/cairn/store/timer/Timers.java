@@ -11,8 +11,6 @@ import io.cairn.store.row.UserDataRows;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +22,14 @@ import org.jspecify.annotations.Nullable;
  * 'i' id                   due:fixed64
  * 'q' due:fixed64 id       (empty)
  * 'n'                      due:fixed64: no timer is due earlier. Scans begin there, after the deleted rows
+ * 'w'                      the key of a 'q' row: the timers up to it wait for space
  * </pre>
  */
 public final class Timers {
     public static final long NEVER = Long.MAX_VALUE;
 
     private static final Bytes NEXT = Bytes.utf8("n");
+    private static final Bytes WAITING = Bytes.utf8("w");
     private static final int QUEUE_PREFIX_BYTES = 2 + Long.BYTES;
 
     private final TableOverlay table;
@@ -50,12 +50,18 @@ public final class Timers {
         return time(table.row(kind.key(NEXT)));
     }
 
-    /** Whether the entry may have changed {@link #nextDue} of any kind. */
+    /** Like {@link #nextDue}, but ignores the timers that wait for space. Costs a scan. */
+    public static long nextDueWithoutSpace(RowTable table, UserDataRows kind) {
+        List<Timer> first = new Timers(new TableOverlay(table), kind, bytes -> {}).dueWithoutSpace(NEVER - 1, 1);
+        return first.isEmpty() ? NEVER : first.get(0).dueMillis();
+    }
+
+    /** Whether the entry may have changed when the next timer of any kind is due. */
     public static boolean isNextDueChangedBy(TableOverlay entry) {
-        Map<Bytes, Optional<byte[]>> rows = entry.changes();
-        return !rows.isEmpty()
-                && (rows.containsKey(UserDataRows.MACHINE_TIMER.key(NEXT))
-                        || rows.containsKey(UserDataRows.LOG_EXPIRY.key(NEXT)));
+        return entry.changes().keySet().stream()
+                .anyMatch(key -> UserDataRows.MACHINE_TIMER.includes(key)
+                        || UserDataRows.LOG_EXPIRY.includes(key)
+                        || UserDataRows.IDEMPOTENCY_EXPIRY.includes(key));
     }
 
     private static long time(byte @Nullable [] row) {
@@ -90,6 +96,31 @@ public final class Timers {
         return first(nowMillis + 1, limit);
     }
 
+    /** Like {@link #due}, but without the timers that wait for space. */
+    public List<Timer> dueWithoutSpace(long nowMillis, int limit) {
+        byte[] waiting = table.row(kind.key(WAITING));
+        Bytes start = queueKey(nextDue(table, kind), Bytes.EMPTY);
+        Bytes after = waiting == null ? start : Bytes.unsafeWrap(waiting).next();
+        return first(after.compareTo(start) > 0 ? after : start, nowMillis + 1, limit);
+    }
+
+    /** Puts back a timer that needs space. It is not tried again until {@link #stopWaiting}. */
+    public void waitForSpace(Timer timer) {
+        restore(timer);
+        table.put(kind.key(WAITING), queueKey(timer.dueMillis(), timer.id()).unsafeArray());
+    }
+
+    public void stopWaiting() {
+        if (table.row(kind.key(WAITING)) != null) {
+            table.delete(kind.key(WAITING));
+        }
+    }
+
+    /** The bytes of a timer's two rows. */
+    public static long sizeOf(Bytes id) {
+        return 2L * (QUEUE_PREFIX_BYTES + id.length());
+    }
+
     /** Removes a due timer. Returns false if it has been cancelled or moved since it was listed. */
     public boolean take(Timer timer) {
         boolean pending = time(table.row(idKey(timer.id()))) == timer.dueMillis();
@@ -112,7 +143,11 @@ public final class Timers {
     }
 
     private List<Timer> first(long beforeMillis, int limit) {
-        KeyRange range = new KeyRange(queueKey(nextDue(table, kind), Bytes.EMPTY), queueKey(beforeMillis, Bytes.EMPTY));
+        return first(queueKey(nextDue(table, kind), Bytes.EMPTY), beforeMillis, limit);
+    }
+
+    private List<Timer> first(Bytes start, long beforeMillis, int limit) {
+        KeyRange range = new KeyRange(start, queueKey(beforeMillis, Bytes.EMPTY));
         return table.first(range, limit).stream()
                 .map(row -> row.getKey().unsafeArray())
                 .map(key -> new Timer(

@@ -2,7 +2,6 @@ package io.cairn.store.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
@@ -13,6 +12,7 @@ import io.cairn.store.command.Command;
 import io.cairn.store.command.Command.Compact;
 import io.cairn.store.command.Command.LeaseGrant;
 import io.cairn.store.row.Family;
+import io.cairn.store.row.LocalRows;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,9 +74,12 @@ class StateHashTest {
         };
     }
 
-    /** After garbage collection, a client can read every row that is left, also the index and the state at the compaction. */
+    /**
+     * After garbage collection, a client can read every row that is left, also the index and the state at the
+     * compaction.
+     */
     @Test
-    void shouldChangeWithTheLossOfAnyRow() throws IOException, RocksDBException {
+    void shouldChangeWithTheLossOfAnyRowThatIsNotLocal() throws IOException, RocksDBException {
         try (Fixture peer = new Fixture(directory)) {
             fill(peer);
             int whole = hash(peer);
@@ -84,7 +87,10 @@ class StateHashTest {
                 List<byte[][]> rows = rows(peer, family);
                 assertFalse(rows.isEmpty(), family.name());
                 for (byte[][] row : rows) {
-                    assertNotEquals(whole, hashWithout(peer, family, row), family + " " + Bytes.unsafeWrap(row[0]));
+                    assertEquals(
+                            LocalRows.includes(family, row[0]),
+                            whole == hashWithout(peer, family, row),
+                            family + " " + Bytes.unsafeWrap(row[0]));
                 }
             }
         }
@@ -122,7 +128,7 @@ class StateHashTest {
     void shouldBeTheSameInEveryBuild() throws IOException {
         try (Fixture peer = new Fixture(directory)) {
             fill(peer);
-            assertEquals(639775451, hash(peer));
+            assertEquals(-165925625, hash(peer));
         }
     }
 

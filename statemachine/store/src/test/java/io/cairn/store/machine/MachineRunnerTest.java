@@ -30,6 +30,7 @@ import io.cairn.store.command.Outcome.Reason;
 import io.cairn.store.command.Versions;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.MachineFailure;
 import io.cairn.store.model.Principal;
 import io.cairn.store.row.UserDataRows;
 import java.io.IOException;
@@ -335,14 +336,17 @@ class MachineRunnerTest {
     }
 
     @Test
-    void shouldHoldTimersAndAllowOnlyCommandsThatDoNotGrowWithoutSpace() {
+    void shouldAllowOnlyCallsThatDoNotGrowWithoutSpace() {
         activate();
         submit(transaction -> {
             transaction.put(A, A);
             transaction.schedule(A, Instant.ofEpochMilli(2000));
         });
+        timer = (id, transaction) -> {
+            transaction.put(B, Bytes.unsafeWrap(new byte[100]));
+            transaction.append("fired", id);
+        };
         fixture.apply(noSpace(true));
-
         assertInstanceOf(Outcome.MachineResult.class, submit(transaction -> transaction.put(A, B)));
         assertEquals(new Outcome.Rejected(1, Reason.NO_SPACE), submit(transaction -> transaction.put(B, B)));
         assertEquals(List.of(), firedBy(5000));
@@ -350,5 +354,118 @@ class MachineRunnerTest {
 
         fixture.apply(noSpace(false));
         assertEquals(List.of("a"), firedBy(5000));
+    }
+
+    @Test
+    void shouldFireATimerThatFreesSpaceWhileAnotherWaitsForIt() {
+        activate();
+        submit(transaction -> {
+            transaction.put(B, B);
+            transaction.schedule(A, Instant.ofEpochMilli(2000));
+            transaction.schedule(B, Instant.ofEpochMilli(3000));
+        });
+        timer = (id, transaction) -> {
+            if (id.equals(A)) {
+                transaction.put(A, Bytes.unsafeWrap(new byte[1000]));
+            } else {
+                transaction.delete(B);
+            }
+        };
+        fixture.apply(noSpace(true));
+
+        firedBy(5000);
+        assertNull(stored(A));
+        assertNull(stored(B));
+
+        fixture.apply(noSpace(false));
+        firedBy(5000);
+        assertEquals(1000, stored(A).length());
+    }
+
+    @Test
+    void shouldRecordADroppedTimerWithItsLine() {
+        activate();
+        submit(transaction -> transaction.schedule(A, Instant.EPOCH));
+        timer = (id, transaction) -> {
+            throw new MachineFailure(
+                    "no",
+                    new StackTraceElement("java.util.Map", "get", "Map.java", 1),
+                    new StackTraceElement("Shop", "onTimer", "Shop.java", 17));
+        };
+
+        firedBy(2000);
+
+        try (View view = fixture.store.view()) {
+            assertEquals(
+                    new MachineRows.DroppedTimers(1, A, 2000, "no, at Shop.onTimer(Shop.java:17)"),
+                    view.machine().dropped());
+        }
+    }
+
+    @Test
+    void shouldFailACommandThatReadsTooMuchEvenIfItCatchesTheException() {
+        activate();
+        submit(transaction -> transaction.put(A, Bytes.unsafeWrap(new byte[1 << 20])));
+
+        Outcome outcome = submit(transaction -> {
+            transaction.put(B, B);
+            assertThrows(
+                    MachineFailure.class,
+                    () -> IntStream.range(0, 5)
+                            .forEach(again -> transaction.scan(KeyRange.all(), (key, value) -> true)));
+        });
+
+        assertInstanceOf(MachineFailure.class, ((Outcome.Failed) outcome).cause());
+        assertNull(stored(B));
+    }
+
+    @Test
+    void shouldEndABatchBeforeTheFirstCommandThatDoesNotFit() {
+        activate();
+        fixture.apply(new Command.PublishEntryLimit(Fixture.ORIGIN, 100_000));
+        command = transaction -> transaction.put(A, Bytes.unsafeWrap(new byte[40_000]));
+
+        var submitted = (Outcome.Submitted) fixture.applyOne(
+                new Operation.SubmitAll(List.of(new Submit(A), new Submit(B), new Submit(A), new Submit(B))));
+
+        assertEquals(List.of(new Outcome.MachineResult(1, A), new Outcome.MachineResult(1, B)), submitted.outcomes());
+    }
+
+    @Test
+    void shouldDropATimerWhoseExceptionCannotBePrinted() {
+        activate();
+        submit(transaction -> transaction.schedule(A, Instant.EPOCH));
+        timer = (id, transaction) -> {
+            throw new Unprintable();
+        };
+
+        firedBy(2000);
+
+        try (View view = fixture.store.view()) {
+            assertEquals(Unprintable.class.getName(), view.machine().dropped().failure());
+        }
+    }
+
+    private static final class Unprintable extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public String toString() {
+            throw new IllegalStateException("a bug in the exception");
+        }
+    }
+
+    @Test
+    void shouldRememberHowEachCommandOfABatchEndedEvenIfOneResultIsLarge() {
+        activate();
+        fixture.apply(new OpenSession(7));
+        Submit large = new Submit(Bytes.unsafeWrap(new byte[20_000]));
+        SessionWrite batch =
+                new SessionWrite(new RequestId(0, 7, 1), new Operation.SubmitAll(List.of(large, new Submit(A))));
+        fixture.apply(batch);
+
+        assertEquals(
+                new Outcome.Submitted(1, List.of(new Outcome.AlreadyApplied(1), new Outcome.MachineResult(1, A))),
+                fixture.applyOne(batch));
     }
 }

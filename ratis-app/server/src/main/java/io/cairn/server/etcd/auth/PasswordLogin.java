@@ -36,12 +36,15 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens)
 
     /**
      * Checks the password and issues a token, or fails with the client-facing error. Sees every earlier password
-     * change, made through any peer, unless this peer has no leader: then the peer's local state is used, so that
-     * operators can diagnose an outage. A token for a former password is accepted only against a state in which that
-     * password was current, and never to change keys, users or members.
+     * change, made through any peer, unless this peer has no leader or its state machine has stalled: then the peer's
+     * local state is used, so that operators can diagnose an outage. A token for a former password is accepted only
+     * against a state in which that password was current, and never to change keys, users or members.
      */
     CompletableFuture<Granted> authenticate(Requester requester, String user, String password) {
         Function<View, Credentials> query = view -> credentials(view, user);
+        if (context.reads().isStalled()) {
+            return checkLocally(query, requester, user, password);
+        }
         if (context.peer().leaderId() != 0) {
             return check(context.replies().query(context.reads().linearizable(), query), requester, user, password);
         }

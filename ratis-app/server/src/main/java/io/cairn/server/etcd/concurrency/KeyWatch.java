@@ -77,6 +77,7 @@ final class KeyWatch implements WatchListener {
                     case NO_USER -> EtcdError.USER_NAME_EMPTY.exception();
                     case LOGGED_OUT -> EtcdError.INVALID_TOKEN.exception();
                     case DENIED -> EtcdError.PERMISSION_DENIED.exception();
+                    case FENCED -> EtcdError.MACHINE_SUSPENDED.exception();
                     case EMPTY_RANGE, DUPLICATE_ID, COMPACTED, TOO_MANY ->
                         new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS);
                 });

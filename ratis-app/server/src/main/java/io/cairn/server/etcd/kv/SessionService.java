@@ -13,6 +13,7 @@ import io.cairn.api.session.SessionGrpc;
 import io.cairn.consensus.Requester;
 import io.cairn.server.metrics.KvCounts;
 import io.cairn.server.rpc.Caller;
+import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.RequestIds;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.space.PhysicalCompaction;
@@ -33,8 +34,6 @@ import java.util.concurrent.CompletableFuture;
 /** cairn.v1.Session: the writes of the KV service, applied once however often they are sent. Never blocks. */
 public final class SessionService implements SessionGrpc.AsyncService, BindableService {
     private static final Status EXPIRED = Status.ABORTED.withDescription("cairn: the session has expired");
-    private static final Status APPLIED =
-            Status.ALREADY_EXISTS.withDescription("cairn: the write was applied, but its answer was lost");
 
     private final ServiceContext context;
     private final KvService keys;
@@ -110,7 +109,7 @@ public final class SessionService implements SessionGrpc.AsyncService, BindableS
             throw EXPIRED.asRuntimeException();
         }
         if (outcome instanceof Outcome.AlreadyApplied) {
-            throw APPLIED.asRuntimeException();
+            throw EtcdError.ALREADY_APPLIED.exception();
         }
         return outcome;
     }

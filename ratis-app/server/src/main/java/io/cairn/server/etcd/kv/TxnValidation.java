@@ -71,7 +71,8 @@ final class TxnValidation {
                 case REQUEST_APPEND -> LogMessages.check(op.getRequestAppend());
                 case REQUEST_TRIM -> LogMessages.check(op.getRequestTrim());
                 case REQUEST_RETAIN -> LogMessages.check(op.getRequestRetain());
-                case REQUEST_SUBMIT -> null;
+                case REQUEST_SUBMIT ->
+                    op.getRequestSubmit().getIdempotencyKey().isEmpty() ? null : EtcdError.IDEMPOTENCY_KEY;
                 case REQUEST_NOT_SET -> EtcdError.KEY_NOT_FOUND;
             };
             if (error != null) {

@@ -96,6 +96,7 @@ final class WatchDispatcher {
         return switch (reason) {
             case NO_USER -> Rejection.NO_USER;
             case LOGGED_OUT -> Rejection.LOGGED_OUT;
+            case MACHINE_SUSPENDED -> Rejection.FENCED;
             default -> Rejection.DENIED;
         };
     }

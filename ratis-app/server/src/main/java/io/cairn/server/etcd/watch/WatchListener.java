@@ -65,6 +65,8 @@ public interface WatchListener {
         LOGGED_OUT,
         /** The user may not read all keys of the range. */
         DENIED,
+        /** The range has keys that may differ between peers while the state machine is suspended. */
+        FENCED,
         /** The range ends where it begins, or before. */
         EMPTY_RANGE,
         /** The id is already in use on this stream. */

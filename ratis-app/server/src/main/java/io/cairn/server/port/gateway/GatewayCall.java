@@ -87,7 +87,9 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     void start(Channel channel) {
         List<Message> requests;
         try {
-            requests = ProtoJson.requests(route, body());
+            requests = route.verbatim()
+                    ? List.of(MachineBodies.request(route, body()))
+                    : ProtoJson.requests(route, body());
         } catch (StatusRuntimeException rejected) {
             end(rejected.getStatus());
             return;
@@ -99,7 +101,8 @@ final class GatewayCall extends ClientCall.Listener<Response> {
         ClientCall<Message, Response> started = channel.newCall(route.spoolingMethod(), options());
         call = started;
         started.start(this, headers());
-        requests.forEach(started::sendMessage);
+        requests.forEach(request -> started.sendMessage(
+                MachineBodies.withKey(request, exchange.request().headers())));
         if (route.endsWithBody()) {
             started.halfClose();
         }
@@ -188,13 +191,17 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     private void writeEnd(Status status, @Nullable Response last) {
         try {
             if (status.isOk()) {
-                write(status, last == null ? out -> {} : last::print);
+                write(status, last == null ? out -> {} : printer(last));
             } else {
                 writeError(status);
             }
         } catch (IOException | RuntimeException e) {
             writeError(failure(e));
         }
+    }
+
+    private Printer printer(Response response) {
+        return route.verbatim() ? out -> MachineBodies.print(response, out) : response::print;
     }
 
     private void writeError(Status status) {

@@ -10,23 +10,29 @@ import io.grpc.MethodDescriptor.PrototypeMarshaller;
  * @param endsWithBody whether the call is half-closed after the body. A watch is not: its client sends one body, and
  *     then only listens
  * @param waits whether the call may wait indefinitely for a response
+ * @param verbatim whether the body is the state machine's command or query itself, and the response its result
  */
-record Route(MethodDescriptor<Message, Message> method, boolean endsWithBody, boolean waits) {
+record Route(MethodDescriptor<Message, Message> method, boolean endsWithBody, boolean waits, boolean verbatim) {
     /** Every method of a service has protobuf messages on both sides, which its descriptor does not show. */
     @SuppressWarnings("unchecked")
     static Route to(MethodDescriptor<?, ?> method) {
         return new Route(
                 (MethodDescriptor<Message, Message>) method,
                 true,
-                !method.getType().serverSendsOneMessage());
+                !method.getType().serverSendsOneMessage(),
+                false);
     }
 
     Route keptOpen() {
-        return new Route(method, false, waits);
+        return new Route(method, false, waits, verbatim);
     }
 
     Route waiting() {
-        return new Route(method, endsWithBody, true);
+        return new Route(method, endsWithBody, true, verbatim);
+    }
+
+    Route asVerbatim() {
+        return new Route(method, endsWithBody, waits, true);
     }
 
     /** Whether the client may send many messages. */

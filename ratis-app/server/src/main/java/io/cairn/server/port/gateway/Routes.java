@@ -68,6 +68,12 @@ final class Routes {
     private void machine() {
         add("machine/submit", MachineGrpc.getSubmitMethod());
         add("machine/query", MachineGrpc.getQueryMethod());
+        routes.put(
+                PREFIX + "machine/submit/json",
+                Route.to(MachineGrpc.getSubmitMethod()).asVerbatim());
+        routes.put(
+                PREFIX + "machine/query/json",
+                Route.to(MachineGrpc.getQueryMethod()).asVerbatim());
     }
 
     private void lease() {

@@ -53,6 +53,8 @@ class KvErrorsIT {
             "UNKNOWN etcdserver: internal error, the request changed nothing; see the log of the server";
     private static final Map<Reason, String> REJECTED = Map.ofEntries(
             Map.entry(Reason.NO_STATE_MACHINE, "FAILED_PRECONDITION cairn: the cluster has no state machine"),
+            Map.entry(Reason.MACHINE_SUSPENDED, "FAILED_PRECONDITION " + EtcdError.MACHINE_SUSPENDED.text()),
+            Map.entry(Reason.MACHINE_CHANGED, "FAILED_PRECONDITION " + EtcdError.MACHINE_CHANGED.text()),
             Map.entry(Reason.KEY_NOT_FOUND, "INVALID_ARGUMENT etcdserver: key not found"),
             Map.entry(Reason.LEASE_NOT_FOUND, "NOT_FOUND etcdserver: requested lease not found"),
             Map.entry(Reason.LEASE_EXISTS, "FAILED_PRECONDITION etcdserver: lease already exists"),

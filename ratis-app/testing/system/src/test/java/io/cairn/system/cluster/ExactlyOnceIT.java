@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.client.CairnClient;
-import io.cairn.client.Codec;
+import io.cairn.common.Codec;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;

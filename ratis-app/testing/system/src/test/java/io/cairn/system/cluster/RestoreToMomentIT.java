@@ -1,7 +1,6 @@
 package io.cairn.system.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
@@ -35,7 +34,6 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -134,13 +132,7 @@ class RestoreToMomentIT {
         assertEquals(atTime, restore("--at=" + time).get("state_hash").getAsString());
         assertEquals(latest, restore().get("state_hash").getAsString());
 
-        assertTrue(refusal().contains("CountingMachine: give it with --state-machine=FILE"));
-        String skipping = IntStream.range(1, 200)
-                .mapToObj(index -> index + ".1")
-                .collect(Collectors.joining(",", "--skip-command=", ""));
-        assertTrue(refusal(machine, skipping).contains("the replay differs"));
-        assertNotEquals(
-                latest, restore(skipping, "--skip-hash-check").get("state_hash").getAsString());
+        assertTrue(refusal().contains("give that file with --state-machine=FILE, or add --run-code"));
 
         List<Path> files = archived();
         Files.write(files.get(files.size() - 1), new byte[5]);

@@ -1,10 +1,12 @@
-package io.cairn.client;
+package io.cairn.common;
 
-import io.cairn.common.Bytes;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** Converts values to and from bytes for {@link Kv#typed}. Runs on the calling thread; exceptions reach the caller. */
+/**
+ * Converts values to and from bytes, for typed keys, commands and results. Runs on the calling thread; exceptions reach
+ * the caller.
+ */
 public interface Codec<V> {
     /** Stores strings as UTF-8. */
     Codec<String> STRING = text(Function.identity(), Function.identity());

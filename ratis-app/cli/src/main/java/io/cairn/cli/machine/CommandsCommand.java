@@ -1,0 +1,61 @@
+package io.cairn.cli.machine;
+
+import io.cairn.cli.command.CliCommand;
+import io.cairn.cli.text.ConsoleListener;
+import io.cairn.cli.text.ExitCode;
+import io.cairn.cli.text.Json;
+import io.cairn.cli.text.Table;
+import io.cairn.client.CairnClient;
+import io.cairn.tools.commands.CommandLog;
+import io.cairn.tools.commands.LoggedCommand;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "commands",
+        description = {
+            "Lists the most recent commands in the Raft log, with their index, time and user",
+            "Includes commands that were rejected or sent twice. Prints no password or hash of one."
+        })
+public final class CommandsCommand extends CliCommand {
+    @Option(names = "--limit", paramLabel = "N", description = "default: 20")
+    private int limit = 20;
+
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            description = "read the directory of a stopped peer, whose last commands may not be committed")
+    private @Nullable Path dataDir;
+
+    @Override
+    protected int run() throws IOException {
+        Table table = new Table("index", "time", "user", "command");
+        List<Json> json = new ArrayList<>();
+        for (LoggedCommand command : read()) {
+            table.row(command.index(), command.time(), command.user().isEmpty() ? "-" : command.user(), command.text());
+            json.add(new Json()
+                    .put("index", command.index())
+                    .put("time", command.time())
+                    .put("user", command.user())
+                    .put("command", command.text()));
+        }
+        output(json, table);
+        return ExitCode.OK;
+    }
+
+    private List<LoggedCommand> read() throws IOException {
+        if (dataDir != null) {
+            try (ConsoleListener listener = new ConsoleListener(console())) {
+                return CommandLog.ofDirectory(dataDir, limit, listener);
+            }
+        }
+        try (CairnClient client = globals().connect()) {
+            return CommandLog.ofCluster(client, limit, globals().commandTimeout());
+        }
+    }
+}

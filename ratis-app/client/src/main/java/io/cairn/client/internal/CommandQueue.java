@@ -1,0 +1,93 @@
+package io.cairn.client.internal;
+
+import io.cairn.api.machine.MachineGrpc;
+import io.cairn.api.machine.SubmitAllRequest;
+import io.cairn.api.machine.SubmitRequest;
+import io.cairn.api.machine.SubmitResult;
+import io.cairn.common.Bytes;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Joins a client's commands for the state machine into batches, and keeps their order. Thread-safe. */
+public final class CommandQueue {
+    /**
+     * The bytes counted for each command in addition to its length, so that a batch has at most the 256 that peers
+     * accept.
+     */
+    private static final int COMMAND_OVERHEAD = WriteQueues.BATCH_BYTES_MAX / 256;
+
+    /** Sends one request, and retries it as far as that is safe. */
+    public interface Sender {
+        <Q, A> CompletableFuture<A> write(
+                MethodDescriptor<Q, A> method, Q request, SessionPool.Series series, Deadline deadline);
+    }
+
+    private final WriteQueues<SubmitRequest, Bytes> queue;
+
+    public CommandQueue(Duration timeout, Supplier<SessionPool.Series> newSeries, Sender sender) {
+        this.queue = new WriteQueues<>(timeout, newSeries, new Commands(sender));
+    }
+
+    /**
+     * Queues a command, as {@link WriteQueues#add} does.
+     *
+     * @param idempotencyKey empty for none
+     */
+    public CompletableFuture<Bytes> add(Bytes command, String idempotencyKey, boolean blocking) {
+        return queue.add(
+                "",
+                SubmitRequest.newBuilder()
+                        .setCommand(Wire.toWire(command))
+                        .setIdempotencyKey(idempotencyKey)
+                        .build(),
+                blocking);
+    }
+
+    private record Commands(Sender sender) implements WriteQueues.Protocol<SubmitRequest, Bytes> {
+        /** Peers reject the whole request for a longer key. */
+        private static final int KEY_BYTES_MAX = 128;
+
+        @Override
+        public long bytes(SubmitRequest command) {
+            return (long) command.getSerializedSize() + COMMAND_OVERHEAD;
+        }
+
+        @Override
+        public boolean isConditional(SubmitRequest command) {
+            return command.getIdempotencyKeyBytes().size() > KEY_BYTES_MAX;
+        }
+
+        @Override
+        public CompletableFuture<List<CompletableFuture<Bytes>>> send(
+                String queue, List<SubmitRequest> batch, SessionPool.Series series, Deadline deadline) {
+            if (batch.size() == 1) {
+                return sender.write(MachineGrpc.getSubmitMethod(), batch.get(0), series, deadline)
+                        .thenApply(response ->
+                                List.of(CompletableFuture.completedFuture(Wire.fromWire(response.getResult()))));
+            }
+            return sender.write(
+                            MachineGrpc.getSubmitAllMethod(),
+                            SubmitAllRequest.newBuilder().addAllCommands(batch).build(),
+                            series,
+                            deadline)
+                    .thenApply(response -> response.getResultsList().stream()
+                            .map(Commands::result)
+                            .toList());
+        }
+
+        /**
+         * A command that has an error of its own has changed nothing, unless the error says that its result was lost.
+         */
+        private static CompletableFuture<Bytes> result(SubmitResult result) {
+            if (result.getCode() == Status.Code.OK.value()) {
+                return CompletableFuture.completedFuture(Wire.fromWire(result.getResult()));
+            }
+            Status status = Status.fromCodeValue(result.getCode()).withDescription(result.getMessage());
+            return CompletableFuture.failedFuture(Errors.of(status, true, false, ""));
+        }
+    }
+}

@@ -1,0 +1,331 @@
+package io.cairn.client.internal;
+
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
+import io.cairn.client.CairnException.Kind;
+import io.grpc.Context;
+import io.netty.util.concurrent.FastThreadLocalThread;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Joins a client's writes into batches. Each queue has one batch in flight, which keeps the order of calls.
+ * Thread-safe.
+ *
+ * @param <W> a write, such as a write
+ * @param <R> its result
+ */
+final class WriteQueues<W, R> {
+    /**
+     * The maximum size of a batch. A larger request takes an extra round trip, since it exceeds the peers' flow control
+     * window.
+     */
+    static final int BATCH_BYTES_MAX = 256 << 10;
+
+    /**
+     * The total capacity of the queues, in batches. It is small enough that even a slow cluster processes all queued
+     * batches within the timeout.
+     */
+    static final int BATCHES_MAX = 16;
+
+    /** The longest wait for threads that are about to write again; see {@link WriteQueue#gather}. */
+    static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /**
+     * The maximum number of idle queues that are tracked as in doubt, equal to the cluster's session limit. A bound is
+     * needed because a program may use each name only once, so that no later write resolves the doubt.
+     */
+    private static final int IN_DOUBT_MAX = 16_384;
+
+    /** Whether this thread is running the callbacks of writes. */
+    private static final ThreadLocal<Boolean> IN_CALLBACK = ThreadLocal.withInitial(() -> false);
+
+    /** One kind of write. */
+    interface Protocol<W, R> {
+        /** The size that counts against the limits of a batch and of the queues. */
+        long bytes(W write);
+
+        /** Whether the write could make its whole batch fail, so that it must be sent alone. */
+        boolean isConditional(W write);
+
+        /**
+         * Sends one batch, and retries it as far as that is safe.
+         *
+         * @return a completed future for each of the first writes, and at least for one. The other writes were not
+         *     applied
+         */
+        CompletableFuture<List<CompletableFuture<R>>> send(
+                String queue, List<W> batch, SessionPool.Series series, Deadline deadline);
+    }
+
+    /** See {@link #add}. */
+    private record Write<W, R>(
+            W request, long bytes, boolean blocking, Deadline deadline, CompletableFuture<R> result) {}
+
+    private final Duration timeout;
+    private final Supplier<SessionPool.Series> newSeries;
+    private final Protocol<W, R> protocol;
+
+    private final Lock lock = new ReentrantLock();
+    private final Condition space = lock.newCondition();
+
+    /** The queues with a batch in flight. */
+    private final Map<String, WriteQueue> queues = new HashMap<>();
+
+    /** The idle queues with a batch that may still be applied, oldest first. */
+    private final Map<String, SessionPool.Series> inDoubt = new LinkedHashMap<>();
+
+    private long queuedBytes;
+
+    /**
+     * The current batch size limit. When the cluster rejects a batch as too large, it drops to half of that batch's
+     * size.
+     */
+    private long batchBytes = BATCH_BYTES_MAX;
+
+    WriteQueues(Duration timeout, Supplier<SessionPool.Series> newSeries, Protocol<W, R> protocol) {
+        this.timeout = timeout;
+        this.newSeries = newSeries;
+        this.protocol = protocol;
+    }
+
+    /**
+     * Queues a write, and blocks while there is no space for it.
+     *
+     * @param blocking whether the calling thread will wait for the result
+     * @throws IllegalStateException if {@code blocking} is set and the calling thread must not block
+     */
+    CompletableFuture<R> add(String name, W request, boolean blocking) {
+        if (blocking && !mayBlock()) {
+            throw new IllegalStateException("a callback must not wait for a write; use async()");
+        }
+        Write<W, R> write = new Write<>(
+                request, protocol.bytes(request), blocking, Deadline.after(timeout), new PendingCall<>(true));
+        try {
+            enqueue(name, write).run();
+        } catch (CairnException notQueued) {
+            write.result.completeExceptionally(notQueued);
+        }
+        return write.result;
+    }
+
+    /** Queues the write, and returns a task that the caller must run outside the lock. */
+    private Runnable enqueue(String name, Write<W, R> write) {
+        lock.lock();
+        try {
+            awaitSpace(write.deadline);
+            queuedBytes += write.bytes;
+            boolean idle = !queues.containsKey(name);
+            WriteQueue queue = queues.computeIfAbsent(name, WriteQueue::new);
+            Runnable rest = queue.add(write);
+            return idle ? queue::drain : rest;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** A network thread or a callback must not block, because the same thread may have to send the next batch. */
+    private static boolean mayBlock() {
+        return !(Thread.currentThread() instanceof FastThreadLocalThread) && !IN_CALLBACK.get();
+    }
+
+    private void awaitSpace(Deadline deadline) {
+        try {
+            while (queuedBytes >= BATCHES_MAX * batchBytes) {
+                if (!mayBlock() || space.awaitNanos(deadline.left().toNanos()) <= 0) {
+                    throw CallQueue.overloaded();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CairnException(Kind.CANCELLED, Applied.NO, "interrupted while waiting", e);
+        }
+    }
+
+    private static void asCallback(Runnable task) {
+        boolean nested = IN_CALLBACK.get();
+        IN_CALLBACK.set(true);
+        try {
+            task.run();
+        } finally {
+            IN_CALLBACK.set(nested);
+        }
+    }
+
+    private final class WriteQueue {
+        private final String name;
+        private final SessionPool.Series series;
+        private final Deque<Write<W, R>> waiting = new ArrayDeque<>();
+
+        /** The number of threads that the last batch has woken and that have not written again. */
+        private int awaited;
+
+        private CompletableFuture<Void> gathered = CompletableFuture.completedFuture(null);
+
+        WriteQueue(String name) {
+            this.name = name;
+            this.series = Objects.requireNonNullElseGet(inDoubt.remove(name), newSeries);
+        }
+
+        /** Call with the lock held, and run the result without it. */
+        Runnable add(Write<W, R> write) {
+            waiting.add(write);
+            CompletableFuture<Void> all = gathered;
+            return write.blocking && awaited > 0 && --awaited == 0 ? () -> all.complete(null) : () -> {};
+        }
+
+        /**
+         * Sends batches until the queue is empty. Uses a loop, since batches that fail at once would otherwise recurse
+         * and overflow the stack.
+         */
+        private void drain() {
+            for (List<Write<W, R>> batch = take(); !batch.isEmpty(); batch = take()) {
+                CompletableFuture<Void> done = send(batch);
+                if (!done.isDone()) {
+                    done.thenRun(this::drain);
+                    return;
+                }
+            }
+        }
+
+        /**
+         * Completes when the threads of a batch have written again, or after half its round trip. Without this wait,
+         * threads that write in a loop would stay split into two groups that take turns. Call this before waking the
+         * threads.
+         */
+        private CompletableFuture<Void> gather(List<Write<W, R>> batch, long tookNanos) {
+            lock.lock();
+            try {
+                awaited = (int) batch.stream().filter(Write::blocking).count();
+                if (awaited == 0 || awaited + waiting.size() == 1) {
+                    return CompletableFuture.completedFuture(null);
+                }
+                gathered = new CompletableFuture<>();
+                return gathered.completeOnTimeout(
+                        null, Math.min(tookNanos / 2, GATHER_NANOS_MAX), TimeUnit.NANOSECONDS);
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /** Removes the next batch. If there is none, removes this queue. */
+        private List<Write<W, R>> take() {
+            lock.lock();
+            try {
+                List<Write<W, R>> batch = new ArrayList<>();
+                long bytes = 0;
+                while (!waiting.isEmpty() && (batch.isEmpty() || joins(batch.get(0), bytes, waiting.element()))) {
+                    Write<W, R> next = waiting.remove();
+                    queuedBytes -= next.bytes;
+                    if (!next.result.isDone()) {
+                        batch.add(next);
+                        bytes += next.bytes;
+                    }
+                }
+                space.signalAll();
+                if (batch.isEmpty()) {
+                    retire();
+                }
+                return batch;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        private void retire() {
+            queues.remove(name);
+            if (series.isInDoubt()) {
+                inDoubt.put(name, series);
+            }
+            if (inDoubt.size() > IN_DOUBT_MAX) {
+                inDoubt.remove(inDoubt.keySet().iterator().next());
+            }
+        }
+
+        /**
+         * Whether {@code next} can join the batch. A write that could fail for its own reason is sent alone: a
+         * conditional one, or one that is about to time out.
+         */
+        private boolean joins(Write<W, R> first, long bytes, Write<W, R> next) {
+            return !protocol.isConditional(first.request)
+                    && !protocol.isConditional(next.request)
+                    && bytes + next.bytes <= batchBytes
+                    && !CallQueue.isLate(first.deadline, timeout);
+        }
+
+        private CompletableFuture<Void> send(List<Write<W, R>> batch) {
+            List<W> requests = batch.stream().map(Write::request).toList();
+            // A batch must not inherit the gRPC deadline or cancellation of whichever caller sends it.
+            Context previous = Context.ROOT.attach();
+            try {
+                long since = System.nanoTime();
+                return protocol.send(name, requests, series, batch.get(0).deadline)
+                        .handle((response, failure) -> {
+                            CompletableFuture<Void> ready =
+                                    gather(failure == null ? batch : List.of(), System.nanoTime() - since);
+                            asCallback(() -> end(batch, response, Calls.cause(failure)));
+                            return ready;
+                        })
+                        .thenCompose(ready -> ready);
+            } finally {
+                Context.ROOT.detach(previous);
+            }
+        }
+
+        private void end(List<Write<W, R>> batch, List<CompletableFuture<R>> results, @Nullable Throwable failure) {
+            if (failure == null) {
+                putBack(batch.subList(results.size(), batch.size()), Long.MAX_VALUE);
+                for (int i = 0; i < results.size(); i++) {
+                    CompletableFuture<R> result = batch.get(i).result;
+                    results.get(i).whenComplete((value, rejection) -> {
+                        if (rejection == null) {
+                            result.complete(value);
+                        } else {
+                            result.completeExceptionally(rejection);
+                        }
+                    });
+                }
+            } else if (batch.size() > 1
+                    && failure instanceof CairnException known
+                    && known.kind() == Kind.TOO_LARGE
+                    && known.applied() == Applied.NO) {
+                // A write that is too large by itself ends up in its own batch.
+                putBack(batch, bytes(batch) / 2);
+            } else {
+                batch.forEach(write -> write.result.completeExceptionally(failure));
+            }
+        }
+
+        private long bytes(List<Write<W, R>> batch) {
+            return batch.stream().mapToLong(Write::bytes).sum();
+        }
+
+        /** Puts writes back at the head of the queue, and lowers the size of batches to the given limit. */
+        private void putBack(List<Write<W, R>> batch, long batchBytesMax) {
+            lock.lock();
+            try {
+                batchBytes = Math.min(batchBytes, batchBytesMax);
+                queuedBytes += bytes(batch);
+                for (int i = batch.size() - 1; i >= 0; i--) {
+                    waiting.addFirst(batch.get(i));
+                }
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.cairn.client.replica;
+
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
+import io.cairn.client.CairnException.Kind;
+import io.cairn.common.Bytes;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The name and the version of a {@link MemoryState}. As a record in the log of commands, it says which code the
+ * commands after it need.
+ */
+record StateId(String name, int version) {
+    /** Before the first such record. */
+    static final StateId NONE = new StateId("", 0);
+
+    /** Begins with a byte that no text has. */
+    private static final Bytes PREFIX = Bytes.utf8("\0cairn state ");
+
+    private static final Pattern FORMAT = Pattern.compile("(?s)\0cairn state ([1-9][0-9]{0,8}) (.*)");
+
+    static StateId of(MemoryState state) {
+        StateId id = new StateId(state.name(), state.version());
+        if (decode(id.encode()).isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the version of " + id.name + " must be from 1 to 999,999,999, not " + id.version);
+        }
+        return id;
+    }
+
+    /** Returns empty if the record is a command. */
+    static Optional<StateId> decode(Bytes record) {
+        if (!record.startsWith(PREFIX)) {
+            return Optional.empty();
+        }
+        Matcher parts = FORMAT.matcher(record.text());
+        return parts.matches()
+                ? Optional.of(new StateId(parts.group(2), Integer.parseInt(parts.group(1))))
+                : Optional.empty();
+    }
+
+    Bytes encode() {
+        return Bytes.utf8(PREFIX.text() + version + " " + name);
+    }
+
+    /** The first name holds for good, and the version only rises. */
+    StateId raisedTo(StateId next) {
+        return equals(NONE) || (name.equals(next.name) && next.version > version) ? next : this;
+    }
+
+    /**
+     * @throws CairnException FAILED_PRECONDITION if a state with this id must not apply the log, or load its snapshots
+     */
+    void requireReads(StateId active, String log) {
+        if (!active.equals(NONE) && (!name.equals(active.name) || version < active.version)) {
+            String message = "the log " + log + " needs " + active + ", and this replica has " + this;
+            throw new CairnException(Kind.FAILED_PRECONDITION, Applied.NO, message, null);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "version " + version + " of " + name;
+    }
+}

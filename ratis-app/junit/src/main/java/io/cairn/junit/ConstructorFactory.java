@@ -1,0 +1,23 @@
+package io.cairn.junit;
+
+import io.cairn.statemachine.StateMachine;
+import java.lang.reflect.Constructor;
+
+/** Calls the constructor without parameters of a class, however private. */
+record ConstructorFactory(String className) implements MachineFactory {
+    @Override
+    public StateMachine get() {
+        try {
+            Constructor<?> constructor = Class.forName(
+                            className, true, Thread.currentThread().getContextClassLoader())
+                    .getDeclaredConstructor();
+            constructor.setAccessible(true);
+            return (StateMachine) constructor.newInstance();
+        } catch (NoSuchMethodException e) {
+            throw new IllegalArgumentException(
+                    className + " needs a constructor without parameters; a nested class must be static", e);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException("cannot create a " + className, e);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.cairn.junit;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.StateMachine;
+import io.cairn.statemachine.Transaction;
+import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call of a state machine, with all that it needs to run again in another JVM. Byte strings are kept as text with one
+ * character for each byte, which can be serialized and sorts alike.
+ *
+ * @param method apply, onTimer or query
+ * @param own the state machine's keys that the call read, as they were before it; null for a key that did not exist
+ * @param shared the same for the shared keys
+ * @param positions the position of the first record that the call appended to each log
+ */
+record RecordedCall(
+        String method,
+        String argument,
+        Instant time,
+        String user,
+        int version,
+        TreeMap<String, @Nullable String> own,
+        TreeMap<String, @Nullable String> shared,
+        TreeMap<String, Long> positions)
+        implements Serializable {
+    static final String APPLY = "apply";
+    static final String ON_TIMER = "onTimer";
+    static final String QUERY = "query";
+
+    /** Returns a call that has read nothing yet. */
+    static RecordedCall of(String method, Bytes argument, Instant time, String user, int version) {
+        return new RecordedCall(
+                method, text(argument), time, user, version, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+    }
+
+    static String text(Bytes bytes) {
+        return new String(bytes.unsafeArray(), StandardCharsets.ISO_8859_1);
+    }
+
+    static Bytes bytes(String text) {
+        return Bytes.unsafeWrap(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    Bytes invoke(StateMachine machine, Transaction transaction) {
+        return switch (method) {
+            case APPLY -> Objects.requireNonNull(machine.apply(bytes(argument), transaction), "apply returned null");
+            case QUERY -> Objects.requireNonNull(machine.query(bytes(argument), transaction), "query returned null");
+            default -> {
+                machine.onTimer(bytes(argument), transaction);
+                yield Bytes.EMPTY;
+            }
+        };
+    }
+
+    @Override
+    public String toString() {
+        return method + "(" + bytes(argument) + ")";
+    }
+}

@@ -1,0 +1,155 @@
+package io.cairn.junit;
+
+import static io.cairn.junit.RecordedCall.text;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.MutableKeys;
+import io.cairn.statemachine.Rejection;
+import io.cairn.statemachine.Transaction;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** Forwards a call to another transaction, and records what the call reads and changes. */
+final class RecordingTransaction implements Transaction {
+    private final Transaction transaction;
+    private final RecordedCall call;
+    private final RecordingKeys own;
+    private final RecordingKeys shared;
+    private final Map<Bytes, @Nullable Bytes> timers = new TreeMap<>();
+    private final Map<Bytes, Bytes> records = new TreeMap<>();
+
+    /** @param call receives what is read */
+    RecordingTransaction(Transaction transaction, RecordedCall call) {
+        this.transaction = transaction;
+        this.call = call;
+        this.own = new RecordingKeys(transaction, call.own(), new TreeMap<>());
+        this.shared = new RecordingKeys(transaction.shared(), call.shared(), new TreeMap<>());
+    }
+
+    /**
+     * Describes a call that has returned. The changes are sorted, since the order of writes makes no difference to the
+     * store.
+     */
+    String effect(Bytes result) {
+        StringBuilder effect = new StringBuilder("returned '" + result + "'");
+        BiConsumer<Bytes, @Nullable Bytes> change = (name, value) ->
+                effect.append(value == null ? ", removed " + name : ", set " + name + " to '" + value + "'");
+        own.last.forEach(change);
+        shared.last.forEach(change);
+        timers.forEach(change);
+        records.forEach(change);
+        return effect.toString();
+    }
+
+    /**
+     * Leaves out the message of an exception other than a rejection, since it may contain an object's identity hash.
+     */
+    static String effect(Throwable thrown) {
+        return "threw "
+                + (thrown instanceof Rejection ? thrown : thrown.getClass().getName());
+    }
+
+    @Override
+    public @Nullable Bytes get(Bytes key) {
+        return own.get(key);
+    }
+
+    @Override
+    public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+        own.scan(range, visitor);
+    }
+
+    @Override
+    public void put(Bytes key, Bytes value) {
+        own.put(key, value);
+    }
+
+    @Override
+    public void delete(Bytes key) {
+        own.delete(key);
+    }
+
+    @Override
+    public MutableKeys shared() {
+        return shared;
+    }
+
+    @Override
+    public long append(String log, Bytes record) {
+        long position = transaction.append(log, record);
+        call.positions().putIfAbsent(log, position);
+        records.put(Bytes.utf8(log + "@" + position), record);
+        return position;
+    }
+
+    @Override
+    public Instant time() {
+        return transaction.time();
+    }
+
+    @Override
+    public String user() {
+        return transaction.user();
+    }
+
+    @Override
+    public int version() {
+        return transaction.version();
+    }
+
+    @Override
+    public void schedule(Bytes id, Instant at) {
+        transaction.schedule(id, at);
+        timers.put(id, Bytes.utf8(at.toString()));
+    }
+
+    @Override
+    public void cancel(Bytes id) {
+        transaction.cancel(id);
+        timers.put(id, null);
+    }
+
+    /** @param last the last value of each key that was changed; null if it was deleted */
+    private record RecordingKeys(
+            MutableKeys keys, Map<String, @Nullable String> before, Map<Bytes, @Nullable Bytes> last)
+            implements MutableKeys {
+        @Override
+        public @Nullable Bytes get(Bytes key) {
+            Bytes value = keys.get(key);
+            if (!last.containsKey(key)) {
+                before.putIfAbsent(text(key), value == null ? null : text(value));
+            }
+            return value;
+        }
+
+        /** A scan shows the keys as they were when it began, even those that its visitor has changed since. */
+        @Override
+        public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+            Set<Bytes> changed = Set.copyOf(last.keySet());
+            keys.scan(range, (key, value) -> {
+                if (!changed.contains(key)) {
+                    before.putIfAbsent(text(key), text(value));
+                }
+                return visitor.test(key, value);
+            });
+        }
+
+        @Override
+        public void put(Bytes key, Bytes value) {
+            keys.put(key, value);
+            last.put(key, value);
+        }
+
+        @Override
+        public void delete(Bytes key) {
+            keys.delete(key);
+            last.put(key, null);
+        }
+    }
+}

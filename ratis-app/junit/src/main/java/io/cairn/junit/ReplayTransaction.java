@@ -1,0 +1,122 @@
+package io.cairn.junit;
+
+import static io.cairn.junit.RecordedCall.bytes;
+import static io.cairn.junit.RecordedCall.text;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.MutableKeys;
+import io.cairn.statemachine.Transaction;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a call what a {@link RecordedCall} has read. It keeps the changes of keys, and drops all others. */
+class ReplayTransaction implements Transaction {
+    /** The call read a key that the recorded call did not, so it has taken another path. */
+    static final class UnrecordedRead extends Error {
+        private static final long serialVersionUID = 1L;
+
+        UnrecordedRead(Bytes key) {
+            super("read the key '" + key + "', which the other did not");
+        }
+    }
+
+    private final RecordedCall call;
+    private final MutableKeys own;
+    private final MutableKeys shared;
+    private final Map<String, Long> appended = new HashMap<>();
+
+    ReplayTransaction(RecordedCall call) {
+        this.call = call;
+        this.own = new RecordedKeys(new TreeMap<>(call.own()));
+        this.shared = new RecordedKeys(new TreeMap<>(call.shared()));
+    }
+
+    @Override
+    public @Nullable Bytes get(Bytes key) {
+        return own.get(key);
+    }
+
+    @Override
+    public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+        own.scan(range, visitor);
+    }
+
+    @Override
+    public void put(Bytes key, Bytes value) {
+        own.put(key, value);
+    }
+
+    @Override
+    public void delete(Bytes key) {
+        own.delete(key);
+    }
+
+    @Override
+    public MutableKeys shared() {
+        return shared;
+    }
+
+    @Override
+    public long append(String log, Bytes record) {
+        return call.positions().getOrDefault(log, 0L) + appended.merge(log, 1L, Long::sum) - 1;
+    }
+
+    @Override
+    public Instant time() {
+        return call.time();
+    }
+
+    @Override
+    public String user() {
+        return call.user();
+    }
+
+    @Override
+    public int version() {
+        return call.version();
+    }
+
+    @Override
+    public void schedule(Bytes id, Instant at) {}
+
+    @Override
+    public void cancel(Bytes id) {}
+
+    private record RecordedKeys(TreeMap<String, @Nullable String> values) implements MutableKeys {
+        @Override
+        public @Nullable Bytes get(Bytes key) {
+            if (!values.containsKey(text(key))) {
+                throw new UnrecordedRead(key);
+            }
+            String value = values.get(text(key));
+            return value == null ? null : bytes(value);
+        }
+
+        @Override
+        public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+            for (Map.Entry<String, @Nullable String> entry :
+                    new TreeMap<>(values.tailMap(text(range.start()))).entrySet()) {
+                Bytes key = bytes(entry.getKey());
+                String value = entry.getValue();
+                if (!range.contains(key) || (value != null && !visitor.test(key, bytes(value)))) {
+                    return;
+                }
+            }
+        }
+
+        @Override
+        public void put(Bytes key, Bytes value) {
+            values.put(text(key), text(value));
+        }
+
+        @Override
+        public void delete(Bytes key) {
+            values.put(text(key), null);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.cairn.server.machine;
+
+import io.cairn.common.ByteSize;
+import io.cairn.common.Bytes;
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Requester;
+import io.cairn.store.Store;
+import io.cairn.store.View;
+import io.cairn.store.command.MachineControl.ActivateCode;
+import io.cairn.store.command.MachineControl.StoreCode;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.model.MachineCode;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Puts the code of a file into the Raft log, a chunk at a time, and activates it. Thread-safe; never blocks. */
+record CodeUpload(Store store, Proposals proposals) {
+    /** Why the members have too little memory for this code; null if they have enough. */
+    @Nullable
+    String obstacle(MachineFile file) {
+        // While one jar replaces another, a peer has both on its heap.
+        long limit = store.entryLimit().bytes() / 2;
+        return file.unpackedBytes() <= limit
+                ? null
+                : "unpacked, " + file.code() + " has " + ByteSize.format(file.unpackedBytes())
+                        + ", and the members have room for " + ByteSize.format(limit)
+                        + "; raise --memory-limit on all of them";
+    }
+
+    /** Completes with the outcome of the {@link ActivateCode}. */
+    CompletableFuture<Outcome> activate(MachineFile file, boolean automatic) {
+        CompletableFuture<?> stored = CompletableFuture.completedFuture(null);
+        for (int chunk = 0; chunk < file.code().chunks(); chunk++) {
+            int number = chunk;
+            stored = stored.thenCompose(previous -> store(file, number, automatic));
+        }
+        return stored.thenCompose(
+                last -> proposals.propose(new ActivateCode(file.code(), automatic), Requester.CLUSTER));
+    }
+
+    /** Leaves out what another member has just stored, since all members activate the first code at the same time. */
+    private CompletableFuture<?> store(MachineFile file, int number, boolean automatic) {
+        int from = number * MachineCode.CHUNK_BYTES;
+        byte[] jar = file.packed().unsafeArray();
+        Bytes chunk =
+                Bytes.unsafeWrap(Arrays.copyOfRange(jar, from, Math.min(jar.length, from + MachineCode.CHUNK_BYTES)));
+        try (View view = store.view()) {
+            if ((automatic && view.machineState().active() != null)
+                    || Objects.equals(
+                            chunk, view.machine().code().chunk(file.code().digest(), number))) {
+                return CompletableFuture.completedFuture(null);
+            }
+        }
+        return proposals.propose(new StoreCode(file.code().digest(), number, chunk), Requester.CLUSTER);
+    }
+}

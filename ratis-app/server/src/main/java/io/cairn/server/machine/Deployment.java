@@ -1,0 +1,196 @@
+package io.cairn.server.machine;
+
+import io.cairn.consensus.Requester;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.peer.PeerNetwork;
+import io.cairn.protocol.MachineFileRequest;
+import io.cairn.protocol.MachineFileResponse;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerRequest.CallCase;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.server.rpc.MachineStateException;
+import io.cairn.server.rpc.ReplicatedStore;
+import io.cairn.server.rpc.Replies;
+import io.cairn.store.Store;
+import io.cairn.store.View;
+import io.cairn.store.command.MachineControl;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Versions;
+import io.cairn.store.machine.MachineState;
+import io.cairn.store.model.MachineCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the code of a running cluster. The code comes from this peer's own file or from the store, never from the
+ * caller. Calls fail with {@link MachineStateException} if they changed nothing. Thread-safe; never blocks.
+ */
+final class Deployment {
+    /** Reading and hashing the largest file takes a fraction of this, even behind a compilation. */
+    private static final Duration FILE_TIMEOUT = Duration.ofSeconds(20);
+
+    /** @param previous the code that was active before; null if there was none */
+    record Change(MachineCode code, @Nullable MachineCode previous) {}
+
+    private final OwnMachine own;
+    private final ReplicatedStore replicated;
+    private final PeerNetwork network;
+    private final Supplier<CompletableFuture<MachineReports>> reports;
+    private final Executor blocking;
+
+    /** Starts serving the other members' requests. */
+    Deployment(
+            OwnMachine own,
+            ReplicatedStore replicated,
+            Supplier<CompletableFuture<MachineReports>> reports,
+            Executor blocking) {
+        this.reports = reports;
+        this.own = own;
+        this.replicated = replicated;
+        this.network = replicated.consensus().replica().network();
+        this.blocking = blocking;
+        network.service()
+                .serve(
+                        CallCase.MACHINE_FILE,
+                        request -> readFile().thenApply(PeerResponse.newBuilder()::setMachineFile));
+    }
+
+    private CompletableFuture<MachineFileResponse> readFile() {
+        Path path = own.path();
+        if (path == null) {
+            return CompletableFuture.completedFuture(MachineFileResponse.getDefaultInstance());
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return MachineFileResponse.newBuilder()
+                                .setChecksum(MachineFile.checksum(path))
+                                .build();
+                    } catch (IOException e) {
+                        return MachineFileResponse.newBuilder()
+                                .setError(path + ": " + e.getMessage())
+                                .build();
+                    }
+                },
+                blocking);
+    }
+
+    /** The files of those of the members that respond. Never fails. */
+    CompletableFuture<Map<Long, MachineFileResponse>> files(Set<Long> members) {
+        Map<Long, MachineFileResponse> files = new ConcurrentHashMap<>();
+        CompletableFuture<?>[] queries = members.stream()
+                .map(member -> fileOf(member).thenAccept(file -> files.put(member, file)))
+                .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(queries).handle((done, failure) -> Map.copyOf(files));
+    }
+
+    private CompletableFuture<MachineFileResponse> fileOf(long member) {
+        PeerRequest.Builder request = PeerRequest.newBuilder().setMachineFile(MachineFileRequest.getDefaultInstance());
+        return member == network.ownId()
+                ? readFile()
+                : network.calls().call(member, request, FILE_TIMEOUT).thenApply(PeerResponse::getMachineFile);
+    }
+
+    /**
+     * Activates this peer's file. The other members' files must be the same, so that the result does not depend on
+     * which peer is asked. A member that is down gets the code from the Raft log.
+     */
+    CompletableFuture<Change> reload() {
+        return CompletableFuture.supplyAsync(this::load, blocking)
+                .thenCompose(file -> reports.get()
+                        .thenCompose(up -> files(up.received().keySet()))
+                        .thenCompose(files -> {
+                            files.forEach((member, theirs) -> requireSame(file.code(), member, theirs));
+                            return change(file.code(), () -> upload().activate(file, false));
+                        }));
+    }
+
+    /** A peer with an embedded state machine stops if kept code is activated. */
+    private void requireNotEmbedded() {
+        Store store = replicated.store();
+        if (own.isEmbedded()
+                || (store.versions().machine() != null && store.machine().source() == MachineState.Source.PEERS)) {
+            throw new MachineStateException(
+                    "the state machine is embedded, so its code changes with the program; see `cairn upgrade finalize`");
+        }
+    }
+
+    private MachineFile load() {
+        requireNotEmbedded();
+        Versions.Machine active = replicated.store().versions().machine();
+        Path path = own.path();
+        if (path == null) {
+            throw new MachineStateException(name(network.ownId())
+                    + " was started without --state-machine; restart it with that flag, or ask another peer");
+        }
+        try {
+            MachineFile file = MachineFile.load(path);
+            if (active != null && !active.name().equals(file.code().name())) {
+                throw new MachineStateException(
+                        "the cluster runs the state machine " + active.name() + ", and " + path + " has "
+                                + file.code().name() + "; to rename the class, override name() to return the old name");
+            }
+            String obstacle = upload().obstacle(file);
+            if (obstacle != null) {
+                throw new MachineStateException(obstacle);
+            }
+            return file;
+        } catch (StartRefusedException e) {
+            throw new MachineStateException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private CodeUpload upload() {
+        return new CodeUpload(replicated.store(), replicated);
+    }
+
+    private void requireSame(MachineCode code, long member, MachineFileResponse theirs) {
+        if (!theirs.getError().isEmpty()) {
+            throw new MachineStateException(name(member) + " cannot read " + theirs.getError());
+        }
+        if (!theirs.getChecksum().isEmpty() && !theirs.getChecksum().equals(code.checksum())) {
+            throw new MachineStateException("the members' files differ: " + name(member) + " has "
+                    + MachineCode.abbreviate(theirs.getChecksum()) + ", and " + name(network.ownId()) + " has "
+                    + MachineCode.abbreviate(code.checksum()) + "; copy the same file to all of them");
+        }
+    }
+
+    private String name(long member) {
+        try (View view = replicated.local()) {
+            return MachineMessages.name(view.members(), member);
+        }
+    }
+
+    /** Activates the kept code whose checksum begins with these digits. */
+    CompletableFuture<Change> activate(String checksum) {
+        requireNotEmbedded();
+        List<MachineCode> matching = replicated.store().machine().kept().stream()
+                .map(MachineState.Kept::code)
+                .filter(code -> !checksum.isEmpty() && code.checksum().startsWith(checksum))
+                .toList();
+        if (matching.size() != 1) {
+            throw new MachineStateException("the cluster keeps " + (matching.isEmpty() ? "no code" : "several jars")
+                    + " with that checksum; `cairn machine status` lists them");
+        }
+        MachineCode code = matching.get(0);
+        return change(code, () -> replicated.propose(new MachineControl.ActivateCode(code, false), Requester.CLUSTER));
+    }
+
+    /** Leaves active code alone, since activating it again would end a suspension that it has caused. */
+    private CompletableFuture<Change> change(MachineCode code, Supplier<CompletableFuture<Outcome>> activation) {
+        Change change = new Change(code, replicated.store().machine().active());
+        if (change.previous() != null && change.previous().checksum().equals(code.checksum())) {
+            return CompletableFuture.completedFuture(change);
+        }
+        return activation.get().thenApply(Replies::accepted).thenApply(activated -> change);
+    }
+}

@@ -1,0 +1,127 @@
+package io.cairn.server.machine;
+
+import io.cairn.api.machine.ActivateRequest;
+import io.cairn.api.machine.ActivateResponse;
+import io.cairn.api.machine.MachineAdminGrpc;
+import io.cairn.api.machine.MachineKeysRequest;
+import io.cairn.api.machine.MachineKeysResponse;
+import io.cairn.api.machine.MachineStatusRequest;
+import io.cairn.api.machine.MachineStatusResponse;
+import io.cairn.api.machine.MachineTimersRequest;
+import io.cairn.api.machine.MachineTimersResponse;
+import io.cairn.api.machine.ReloadRequest;
+import io.cairn.api.machine.ResumeRequest;
+import io.cairn.api.machine.ResumeResponse;
+import io.cairn.api.machine.SkipRequest;
+import io.cairn.api.machine.SkipResponse;
+import io.cairn.server.rpc.Audit;
+import io.cairn.server.rpc.Caller;
+import io.cairn.server.rpc.MachineStateException;
+import io.cairn.server.rpc.Reads;
+import io.cairn.server.rpc.Replies;
+import io.cairn.server.rpc.ServiceContext;
+import io.cairn.store.View;
+import io.cairn.store.command.RequiredPermission;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** cairn.v1.MachineAdmin: deploys, inspects and recovers the state machine. Never blocks. */
+public final class MachineAdminService extends MachineAdminGrpc.MachineAdminImplBase {
+    private final ServiceContext context;
+    private final Replies replies;
+    private final MachineHost host;
+
+    public MachineAdminService(ServiceContext context, MachineHost host) {
+        this.context = context;
+        this.replies = context.replies();
+        this.host = host;
+    }
+
+    /** The newest state if this peer can get it within a second. Operators need this service most when it cannot. */
+    private CompletableFuture<View> recent() {
+        Reads reads = context.reads();
+        return reads.isStalled()
+                ? CompletableFuture.completedFuture(reads.local())
+                : reads.fresh(Duration.ZERO).exceptionally(failure -> reads.local());
+    }
+
+    @Override
+    public void status(MachineStatusRequest request, StreamObserver<MachineStatusResponse> call) {
+        CompletableFuture<MachineStatusResponse> status = replies.query(recent(), MachineMessages::status)
+                .thenApply(known -> known.setInactive(host.inactivity()))
+                .thenCompose(known -> host.recovery()
+                        .reports()
+                        .thenCompose(reports -> host.deployment()
+                                .files(reports.received().keySet())
+                                .thenApply(files -> MachineMessages.withMembers(known, reports, files))));
+        replies.later(status, call, found -> found);
+    }
+
+    @Override
+    public void reload(ReloadRequest request, StreamObserver<ActivateResponse> call) {
+        deploy(call, host.deployment()::reload);
+    }
+
+    @Override
+    public void activate(ActivateRequest request, StreamObserver<ActivateResponse> call) {
+        deploy(call, () -> host.deployment().activate(request.getChecksum()));
+    }
+
+    private void deploy(
+            StreamObserver<ActivateResponse> call, Supplier<CompletableFuture<Deployment.Change>> deployment) {
+        Audit audit = Audit.ofCall();
+        replies.later(asAdmin(deployment), call, change -> {
+            audit.changed("the active code: " + change.code());
+            return MachineMessages.change(change);
+        });
+    }
+
+    @Override
+    public void resume(ResumeRequest request, StreamObserver<ResumeResponse> call) {
+        Audit audit = Audit.ofCall();
+        replies.write(asAdmin(() -> host.recovery().resume(request.getFrom())), call, outcome -> {
+            audit.changed("the state machine was resumed"
+                    + (request.getFrom().isEmpty() ? "" : " from " + request.getFrom()));
+            return ResumeResponse.getDefaultInstance();
+        });
+    }
+
+    /**
+     * Checks the permission on a linearizable view, because it is not checked at apply time and the local state may
+     * lack recent changes to users.
+     */
+    private <T> CompletableFuture<T> asAdmin(Supplier<CompletableFuture<T>> change) {
+        if (context.reads().isStalled()) {
+            return CompletableFuture.failedFuture(new MachineStateException(
+                    "a call of the state machine holds up all writes; see `cairn machine status`"));
+        }
+        Caller caller = Caller.ofCall();
+        return replies.query(context.reads().linearizable(), view -> {
+                    caller.check(view, RequiredPermission.ADMIN);
+                    return change;
+                })
+                .thenCompose(Supplier::get);
+    }
+
+    @Override
+    public void skip(SkipRequest request, StreamObserver<SkipResponse> call) {
+        Audit audit = Audit.ofCall();
+        replies.later(
+                CompletableFuture.completedFuture(host.recovery()).thenCompose(MachineRecovery::skip), call, index -> {
+                    audit.changed("Raft log entry " + index + " was skipped");
+                    return SkipResponse.newBuilder().setIndex(index).build();
+                });
+    }
+
+    @Override
+    public void keys(MachineKeysRequest request, StreamObserver<MachineKeysResponse> call) {
+        replies.respond(recent(), replies.reader(), call, view -> MachineMessages.keys(view, request));
+    }
+
+    @Override
+    public void timers(MachineTimersRequest request, StreamObserver<MachineTimersResponse> call) {
+        replies.respond(recent(), replies.reader(), call, view -> MachineMessages.timers(view, request.getLimit()));
+    }
+}

@@ -1,0 +1,201 @@
+package io.cairn.server.machine;
+
+import io.cairn.common.CloseStack;
+import io.cairn.common.DurableFiles;
+import io.cairn.consensus.bootstrap.DataDirectory;
+import io.cairn.store.machine.EntryAttempt;
+import io.cairn.store.machine.MachineState;
+import io.cairn.store.snapshot.CheckedText;
+import io.cairn.store.snapshot.CorruptSnapshotException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a peer must remember about the state machine's calls when a crash sets its store back. The files are in the
+ * directory {@link DataDirectory#MACHINE}. Thread-safe.
+ *
+ * <pre>
+ * progress   the last entry passed; the entry after it that has begun, and how often a process has begun it
+ * effects    for each entry, in a ring: the checksum of an embedded state machine's changes, before and after
+ * stalls     the entry in which a call has stalled, and the entries that were skipped, each with its reason
+ * </pre>
+ */
+public final class MachineJournal implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MachineJournal.class);
+
+    /**
+     * More entries than a peer replays, unless it has over 4 GiB of memory and a Raft log to match. Takes up to 20 MiB.
+     */
+    private static final int EFFECTS_KEPT = 1 << 20;
+
+    private static final String STALLED = "stalled ";
+
+    /** A call that did not end. */
+    record Stall(long index, String reason) {
+        static final Stall NONE = new Stall(0, "");
+
+        Stall {
+            reason = reason.replaceAll("[^ -~]", "?");
+        }
+
+        static Stall parse(String line) {
+            String[] parts = line.split(" ", 2);
+            return new Stall(Long.parseLong(parts[0]), parts[1]);
+        }
+
+        @Override
+        public String toString() {
+            return index + " " + reason;
+        }
+    }
+
+    private final Path directory;
+    private final RecordFile progress;
+    private final RecordFile effects;
+    private final ConcurrentNavigableMap<Long, String> skipped = new ConcurrentSkipListMap<>();
+    private volatile Stall stall = Stall.NONE;
+    private volatile long passed;
+    private long begun;
+    private long deaths;
+
+    /** Reads the journal in a data directory. Nothing is created or changed until something is recorded. */
+    public MachineJournal(Path dataDirectory) throws IOException {
+        directory = dataDirectory.resolve(DataDirectory.MACHINE);
+        readStalls();
+        progress = new RecordFile(directory.resolve("progress"), 3);
+        effects = new RecordFile(effectsFile(), 2);
+        long[] stored = progress.read(0);
+        passed = stored[0];
+        begun = stored[1];
+        deaths = stored[2];
+    }
+
+    private Path stallsFile() {
+        return directory.resolve("stalls");
+    }
+
+    private void readStalls() throws IOException {
+        Path file = stallsFile();
+        try {
+            if (Files.exists(file)) {
+                List<String> lines = CheckedText.decode(file.toString(), Files.readAllBytes(file), STALLED);
+                stall = Stall.parse(lines.get(0));
+                lines.stream().skip(1).map(Stall::parse).forEach(old -> skipped.put(old.index(), old.reason()));
+            }
+        } catch (CorruptSnapshotException damaged) {
+            LOG.warn("{} is damaged: this peer asks the other members again if a call stalls", file);
+        }
+    }
+
+    /** The last entry whose calls have all ended on this peer, so that a client may have got their results. */
+    public long passed() {
+        return passed;
+    }
+
+    /** How often this peer's process has ended while it was in this entry, if the peer has not passed the entry. */
+    long deaths(long index) {
+        return index == begun ? deaths : 0;
+    }
+
+    /**
+     * Records that the entry is about to run. A process that ends before {@link #ended} has died in the entry. Apply
+     * thread.
+     */
+    void begins(long index) {
+        if (index > passed) {
+            deaths = deaths(index);
+            begun = index;
+            progress.write(0, passed, begun, deaths + 1);
+        }
+    }
+
+    /** Records that the entry has ended, with a result or without. Apply thread. */
+    void ended(long index, boolean hasResult) {
+        if (index > passed) {
+            passed = hasResult ? index : passed;
+            progress.write(0, passed, begun, deaths);
+        }
+    }
+
+    /** Whether the entry has run on the same data before, and changed something else. */
+    public boolean contradicts(long index, EntryAttempt.Effects now) {
+        long[] earlier = effects.read(index % EFFECTS_KEPT);
+        return earlier[0] == index
+                && (int) (earlier[1] >> Integer.SIZE) == now.before()
+                && (int) earlier[1] != now.after();
+    }
+
+    void record(long index, EntryAttempt.Effects now) {
+        effects.write(
+                index % EFFECTS_KEPT, index, (long) now.before() << Integer.SIZE | Integer.toUnsignedLong(now.after()));
+    }
+
+    /** The file that {@link #contradicts} goes by. */
+    Path effectsFile() {
+        return directory.resolve("effects");
+    }
+
+    /** The stall that this peer has promised not to get past by itself; {@link Stall#NONE} if there is none. */
+    Stall stall() {
+        return stall;
+    }
+
+    /** Durable on return. */
+    synchronized void stalled(Stall next) throws IOException {
+        writeStalls(next);
+        stall = next;
+    }
+
+    /** Why the entry is skipped; null if it is not. */
+    public @Nullable String skipReason(long index) {
+        return skipped.get(index);
+    }
+
+    Set<Long> skipped() {
+        return skipped.keySet();
+    }
+
+    /** Records that the entry is skipped, if this peer still stalls in it. Durable on return. */
+    synchronized boolean skip(long index) throws IOException {
+        if (stall.index() == index) {
+            skipped.put(index, stall.reason());
+            if (skipped.size() > MachineState.SKIPPED_MAX) {
+                skipped.pollFirstEntry();
+            }
+            stalled(Stall.NONE);
+        }
+        return skipped.containsKey(index);
+    }
+
+    private void writeStalls(Stall current) throws IOException {
+        List<String> lines = new ArrayList<>(List.of(STALLED + current));
+        skipped.forEach((index, reason) -> lines.add(new Stall(index, reason).toString()));
+        DurableFiles.createDirectories(directory);
+        DurableFiles.replace(stallsFile(), ".tmp", CheckedText.encode(lines));
+        DurableFiles.sync(directory);
+    }
+
+    boolean needsSync() {
+        return progress.isDirty() || effects.isDirty();
+    }
+
+    /** Makes the progress survive a power loss. Blocks. */
+    void sync() {
+        progress.sync();
+        effects.sync();
+    }
+
+    @Override
+    public void close() {
+        CloseStack.inOrder(progress, effects);
+    }
+}

@@ -1,0 +1,84 @@
+package io.cairn.server.machine;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A thread that runs the code of a state machine. Java cannot stop a thread, so code from a file is rewritten to call
+ * {@link #check}; see {@link CancellationPoints}.
+ */
+public final class MachineThread extends Thread {
+    /** The stack is the same on every peer, whatever the JVM's default. It has room for about 40,000 small frames. */
+    static final long STACK_BYTES = 4 << 20;
+
+    /**
+     * Reading the thread's allocation counter in every check would take several times as long as a small method does.
+     */
+    private static final int CHECKS_PER_HEAP_CHECK = 16;
+
+    /** Ends the code on a thread that was cancelled. It is an error, so that ordinary handlers let it pass. */
+    private static final class Cancelled extends Error {
+        private static final long serialVersionUID = 1L;
+    }
+
+    private final HeapGuard heap = new HeapGuard();
+    private volatile boolean cancelled;
+    private int checks;
+
+    MachineThread(String name, long stackBytes, Runnable task) {
+        super(null, task, name, stackBytes);
+        setDaemon(true);
+    }
+
+    static ThreadFactory factory(String name, long stackBytes) {
+        return task -> new MachineThread(name, stackBytes, task);
+    }
+
+    /** Prepares the current thread, which must be one of these, for the next entry or query. */
+    static MachineThread begin() {
+        MachineThread thread = (MachineThread) currentThread();
+        thread.cancelled = false;
+        thread.heap.reset();
+        return thread;
+    }
+
+    /** Runs a task on a new thread, and cancels it if it does not end in time. */
+    static <T> T call(Callable<T> task, Duration timeout)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        FutureTask<T> result = new FutureTask<>(() -> {
+            begin();
+            return task.call();
+        });
+        MachineThread thread = new MachineThread("cairn-machine-load", STACK_BYTES, result);
+        thread.start();
+        try {
+            return result.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException | TimeoutException e) {
+            thread.cancel();
+            throw e;
+        }
+    }
+
+    /** Makes the state machine's code throw at its next call, iteration or wait. */
+    void cancel() {
+        cancelled = true;
+        interrupt();
+    }
+
+    /** Called at the beginning of each method of the state machine, and in each iteration of its loops. */
+    public static void check() {
+        if (currentThread() instanceof MachineThread thread) {
+            if (thread.cancelled) {
+                throw new Cancelled();
+            }
+            if (++thread.checks % CHECKS_PER_HEAP_CHECK == 0) {
+                thread.heap.check();
+            }
+        }
+    }
+}

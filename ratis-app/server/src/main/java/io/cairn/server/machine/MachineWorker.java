@@ -1,0 +1,179 @@
+package io.cairn.server.machine;
+
+import io.cairn.common.GoDuration;
+import io.cairn.store.machine.EntryAttempt;
+import io.cairn.store.model.FaultException;
+import io.cairn.store.model.MachineFailure;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs entries that call the state machine on a thread that can be given up, and waits for them. Not thread-safe,
+ * except for {@link #stop} and {@link #close}.
+ */
+final class MachineWorker implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MachineWorker.class);
+
+    /** Time is counted in these steps, so that a pause of the whole process counts as only one. */
+    private static final Duration TICK = Duration.ofMillis(100);
+
+    /** After this long, a call's stack is logged. All writes wait for a call, and a healthy one takes microseconds. */
+    private static final long SLOW_TICKS = 10;
+
+    /** An idle thread ends after this long. */
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
+
+    /** What a call may use before it counts as stalled. */
+    record Limits(Duration timeout, long stackBytes) {
+        /** The timeout outlasts a long collection or a stalled disk, and a client's default timeout. */
+        static final Limits DEFAULT = new Limits(Duration.ofSeconds(10), MachineThread.STACK_BYTES);
+
+        /**
+         * The limits for a call that is known to have ended elsewhere, perhaps on a faster machine or in compiled code.
+         */
+        Limits raised() {
+            return new Limits(timeout.multipliedBy(4), 4 * stackBytes);
+        }
+    }
+
+    /** Enough to show the code of the state machine below that of its libraries. */
+    private static final int FRAMES_LOGGED = 40;
+
+    private final Limits limits;
+    private volatile ThreadPoolExecutor executor;
+    private volatile @Nullable MachineThread thread;
+    private volatile boolean closed;
+
+    MachineWorker(Limits limits) {
+        this.limits = limits;
+        this.executor = newExecutor();
+    }
+
+    private ThreadPoolExecutor newExecutor() {
+        return new ThreadPoolExecutor(
+                0,
+                1,
+                KEEP_ALIVE.toNanos(),
+                TimeUnit.NANOSECONDS,
+                new ArrayBlockingQueue<>(1),
+                MachineThread.factory("cairn-machine", limits.stackBytes()));
+    }
+
+    /**
+     * Runs the attempt. Returns null if it has a result, and otherwise describes the call that stalled.
+     *
+     * @throws FaultException if the store failed, or if this worker was closed
+     */
+    @Nullable
+    String run(long index, EntryAttempt<?> attempt) {
+        Future<?> done = executor.submit(() -> {
+            thread = MachineThread.begin();
+            attempt.run();
+        });
+        try {
+            return await(index, attempt, done);
+        } catch (ExecutionException e) {
+            Throwable stall = attempt.stall();
+            if (stall != null) {
+                LOG.warn("{} in Raft log entry {} failed on this peer", attempt.running(), index, shortened(stall));
+                return attempt.running() + " failed: " + MachineFailure.describe(stall);
+            }
+            throw e.getCause() instanceof FaultException fault
+                    ? fault
+                    : new FaultException("applying entry " + index, Objects.requireNonNull(e.getCause()));
+        } catch (InterruptedException e) {
+            abandon(attempt);
+            Thread.currentThread().interrupt();
+            throw new FaultException("interrupted in entry " + index, e);
+        }
+    }
+
+    private @Nullable String await(long index, EntryAttempt<?> attempt, Future<?> done)
+            throws ExecutionException, InterruptedException {
+        EntryAttempt.Call seen = null;
+        long ticks = 0;
+        while (!isDone(done)) {
+            if (closed) {
+                abandon(attempt);
+                throw new FaultException("the peer is stopping");
+            }
+            EntryAttempt.Call call = attempt.running();
+            ticks = isSameCall(call, seen) ? ticks + 1 : 0;
+            seen = call;
+            if (ticks == SLOW_TICKS) {
+                LOG.warn(
+                        "{} in Raft log entry {} has blocked all writes for a second",
+                        call,
+                        index,
+                        here("the state machine is here"));
+            }
+            if (ticks >= limits.timeout().dividedBy(TICK)) {
+                MachineFailure where = here("it did not end within " + GoDuration.format(limits.timeout()));
+                abandon(attempt);
+                return call + " stalled: " + MachineFailure.describe(where);
+            }
+        }
+        return null;
+    }
+
+    /** Loading code has a timeout of its own. */
+    @SuppressWarnings("ReferenceEquality") // Two equal commands are two calls.
+    private static boolean isSameCall(EntryAttempt.@Nullable Call call, EntryAttempt.@Nullable Call seen) {
+        return call != null && call == seen && call.kind() != EntryAttempt.Call.Kind.CODE;
+    }
+
+    private static boolean isDone(Future<?> done) throws ExecutionException, InterruptedException {
+        try {
+            done.get(TICK.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        }
+    }
+
+    private MachineFailure here(String message) {
+        MachineThread running = thread;
+        return shortened(
+                new MachineFailure(message, running == null ? new StackTraceElement[0] : running.getStackTrace()));
+    }
+
+    /** Keeps the top of a stack, which after a recursion has a thousand equal frames. */
+    private static <T extends Throwable> T shortened(T thrown) {
+        thrown.setStackTrace(
+                Stream.of(thrown.getStackTrace()).limit(FRAMES_LOGGED).toArray(StackTraceElement[]::new));
+        return thrown;
+    }
+
+    private void abandon(EntryAttempt<?> attempt) {
+        attempt.abandon();
+        MachineThread running = thread;
+        if (running != null) {
+            running.cancel();
+        }
+        executor.shutdown();
+        executor = newExecutor();
+    }
+
+    /**
+     * Makes a call that is still running after the next tick fail. Entries that end by themselves are still applied.
+     */
+    void stop() {
+        closed = true;
+    }
+
+    @Override
+    public void close() {
+        stop();
+        executor.shutdown();
+    }
+}

@@ -1,0 +1,115 @@
+package io.cairn.server.machine;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.StateMachine;
+import io.cairn.store.command.Versions;
+import io.cairn.store.machine.EntryAttempt;
+import io.cairn.store.machine.MachineDriver;
+import io.cairn.store.model.FaultException;
+import io.cairn.store.model.MachineCode;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the state machine while a tool replays a Raft log. Not thread-safe. */
+public final class ReplayDriver implements MachineDriver, AutoCloseable {
+    /** What is known about how the peers applied the entries. */
+    public interface History {
+        /** Why the peers skipped the calls of this entry; null if they did not. */
+        @Nullable
+        String skipReason(long index);
+
+        /** Whether a peer may have applied the entry, so that the replay must not skip it. */
+        boolean wasApplied(long index);
+
+        /** See {@link MachineDriver#superseded}. */
+        void superseded(long index);
+
+        /** See {@link MachineJournal#contradicts}. */
+        default boolean contradicts(long index, EntryAttempt.Effects effects) {
+            return false;
+        }
+    }
+
+    private final @Nullable MachineFile file;
+    private final boolean runsKeptCode;
+    private final History history;
+    private final CodeCache cache = new CodeCache(null);
+    private final MachineWorker worker = new MachineWorker(MachineWorker.Limits.DEFAULT.raised());
+    private volatile boolean ranOwn;
+
+    /**
+     * @param file the operator's own copy of the state machine; null if there is none
+     * @param runsKeptCode whether the code in the store may run
+     */
+    public ReplayDriver(@Nullable MachineFile file, boolean runsKeptCode, History history) {
+        this.file = file;
+        this.runsKeptCode = runsKeptCode;
+        this.history = history;
+    }
+
+    @Override
+    public StateMachine resolve(Versions versions, @Nullable MachineCode code, Supplier<Bytes> jar) {
+        ranOwn = code == null;
+        StateMachine machine = code == null ? own(versions) : kept(code, jar);
+        Thread.currentThread().setContextClassLoader(machine.getClass().getClassLoader());
+        return machine;
+    }
+
+    private StateMachine own(Versions versions) {
+        StateMachine own = file == null ? null : file.instance();
+        Versions.Machine active = versions.machine();
+        if (active != null && versions.mismatchWith(own) != null) {
+            throw new FaultException("replaying the Raft log needs version " + active.version()
+                    + " of the state machine " + active.name() + ": give it with --state-machine=FILE");
+        }
+        return MachineDriver.require(versions, own);
+    }
+
+    private StateMachine kept(MachineCode code, Supplier<Bytes> jar) {
+        if (runsKeptCode) {
+            return cache.get(code, jar);
+        }
+        if (file == null || !file.code().checksum().equals(code.checksum())) {
+            throw new FaultException("replaying the Raft log needs the state machine " + code
+                    + ": give that file with --state-machine=FILE, or add --run-code to run the code in the backup");
+        }
+        return file.instance();
+    }
+
+    @Override
+    public <T> EntryAttempt<T> execute(long index, Supplier<EntryAttempt<T>> attempts) {
+        String reason = history.skipReason(index);
+        if (reason == null) {
+            EntryAttempt<T> attempt = attempts.get();
+            reason = worker.run(index, attempt);
+            if (reason == null) {
+                requireSameEffect(index, attempt.effects());
+                return attempt;
+            }
+            if (history.wasApplied(index)) {
+                throw new FaultException("the peers applied Raft log entry " + index + ", but in the replay " + reason);
+            }
+            cache.discard();
+        }
+        EntryAttempt<T> skipped = attempts.get();
+        skipped.skip(reason);
+        return skipped;
+    }
+
+    private void requireSameEffect(long index, EntryAttempt.@Nullable Effects effects) {
+        if (ranOwn && effects != null && history.contradicts(index, effects)) {
+            throw new FaultException("replayed, Raft log entry " + index
+                    + " has another effect than it had on the peer; give the --state-machine that the peer ran last");
+        }
+    }
+
+    @Override
+    public void superseded(long index) {
+        history.superseded(index);
+    }
+
+    @Override
+    public void close() {
+        worker.close();
+    }
+}

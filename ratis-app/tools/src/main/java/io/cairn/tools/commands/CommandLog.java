@@ -1,0 +1,173 @@
+package io.cairn.tools.commands;
+
+import io.cairn.api.admin.CommittedEntries;
+import io.cairn.api.admin.CommittedEntry;
+import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.bootstrap.SurvivingDirectory;
+import io.cairn.consensus.raft.EntryConsumer;
+import io.cairn.consensus.ratis.storage.RaftLogContents;
+import io.cairn.store.command.Batch;
+import io.cairn.store.command.BatchCodec.MalformedBatchException;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Entry;
+import io.cairn.store.command.EntryCodec;
+import io.cairn.store.command.Operation;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.model.FaultException;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.ToolListener;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Reads the most recent commands in a Raft log, oldest first. The log reaches back only to a peer's last purge. Entries
+ * that only advance the time or open a session are left out. Each method blocks.
+ */
+public final class CommandLog {
+    /** Bounds the memory that the result takes. */
+    public static final int LIMIT_MAX = 100_000;
+
+    private final int limit;
+    private final Deque<LoggedCommand> newest = new ArrayDeque<>();
+
+    private CommandLog(int limit) {
+        if (limit < 1 || limit > LIMIT_MAX) {
+            throw ToolException.badArguments("--limit must be from 1 to " + LIMIT_MAX);
+        }
+        this.limit = limit;
+    }
+
+    /**
+     * Reads the committed commands from the first of the client's endpoints that responds. Needs the root role, and a
+     * leader.
+     *
+     * @param timeout for each page of about a MiB
+     */
+    public static List<LoggedCommand> ofCluster(CairnClient client, int limit, Duration timeout) throws IOException {
+        CairnException failure = null;
+        for (String endpoint : client.endpoints()) {
+            try {
+                return ofPeer(
+                        (cluster, first) -> CommittedEntries.parseFrom(
+                                client.backups().readEntries(endpoint, cluster, first, Optional.empty(), timeout)),
+                        limit);
+            } catch (CairnException e) {
+                failure = e;
+            }
+        }
+        throw Objects.requireNonNull(failure);
+    }
+
+    private interface Pages {
+        CommittedEntries read(long clusterId, long firstIndex) throws IOException;
+    }
+
+    /** Goes back twice as far each time, since it is not known how many entries hold enough commands. */
+    private static List<LoggedCommand> ofPeer(Pages pages, int limit) throws IOException {
+        CommittedEntries end = pages.read(0, 1);
+        for (long entries = limit; ; entries *= 2) {
+            CommandLog log = new CommandLog(limit);
+            long first = Math.max(1, end.getStateIndex() - entries + 1);
+            long oldest = log.read(pages, end, first);
+            if (log.newest.size() == limit || first == 1 || oldest > first) {
+                return List.copyOf(log.newest);
+            }
+        }
+    }
+
+    /** Returns the index of the first entry that the peer still had. */
+    private long read(Pages pages, CommittedEntries end, long first) throws IOException {
+        CommittedEntries page = pages.read(end.getClusterId(), first);
+        long oldest = page.getEntriesCount() == 0 ? Long.MAX_VALUE : page.getFirstIndex();
+        while (page.getEntriesCount() > 0) {
+            long index = page.getFirstIndex();
+            for (CommittedEntry entry : page.getEntriesList()) {
+                if (entry.hasCommands()) {
+                    add(index, decode(entry, index));
+                }
+                index++;
+            }
+            if (index > end.getStateIndex()) {
+                break;
+            }
+            page = pages.read(end.getClusterId(), index);
+        }
+        return oldest;
+    }
+
+    private static Entry decode(CommittedEntry entry, long index) {
+        try {
+            return EntryCodec.decode(entry.getCommands().asReadOnlyByteBuffer());
+        } catch (MalformedBatchException e) {
+            throw new ToolException("this build cannot read entry " + index + " (" + e.getMessage()
+                    + "); use the build that the peers run");
+        }
+    }
+
+    /**
+     * Reads the commands in the data directory of a stopped peer, and changes nothing. The last ones may never have
+     * been committed.
+     *
+     * @param listener is warned if the Raft log is damaged
+     */
+    public static List<LoggedCommand> ofDirectory(Path path, int limit, ToolListener listener) throws IOException {
+        CommandLog log = new CommandLog(limit);
+        try (SurvivingDirectory directory = SurvivingDirectory.open(path)) {
+            RaftLogContents.RaftLogDamage damage =
+                    directory.raftLog().read(0, log.new Collector()).damage();
+            if (damage != null && !damage.torn()) {
+                listener.warn("the Raft log can be read only up to entry " + (damage.index() - 1) + ": " + damage);
+            }
+        } catch (StartRefusedException | FaultException e) {
+            throw new ToolException(String.valueOf(e.getMessage()), e);
+        }
+        return List.copyOf(log.newest);
+    }
+
+    private void add(long index, Entry entry) {
+        Instant time = Instant.ofEpochMilli(entry.timeMillis());
+        for (Batch batch : entry.batches()) {
+            for (Command wrapped : batch.commands()) {
+                String user = wrapped instanceof Command.UserCommand by
+                        ? CommandText.shown(by.by().user())
+                        : "";
+                for (Command command : shown(Batch.unwrapped(wrapped))) {
+                    newest.add(new LoggedCommand(index, time, user, CommandText.of(command)));
+                    if (newest.size() > limit) {
+                        newest.remove();
+                    }
+                }
+            }
+        }
+    }
+
+    private static List<? extends Command> shown(Command command) {
+        if (command instanceof Operation.SubmitAll all) {
+            return all.commands();
+        }
+        return command instanceof Command.Tick || command instanceof Command.OpenSession ? List.of() : List.of(command);
+    }
+
+    private final class Collector implements EntryConsumer {
+        @Override
+        public void apply(EntryId entryId, Entry entry, int bytes) {
+            add(entryId.index(), entry);
+        }
+
+        @Override
+        public void configuration(EntryId entryId, Configuration configuration) {}
+
+        @Override
+        public void advance(EntryId entryId) {}
+    }
+}

@@ -1,0 +1,42 @@
+package io.cairn.store.command;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.model.MachineCode;
+
+/** Changes the code of the state machine, or whether it runs. Only peers propose these commands. */
+public sealed interface MachineControl extends Command {
+    /**
+     * Stores a chunk of a jar, which has no effect until the jar is activated.
+     *
+     * @param digest see {@link MachineCode#digest}
+     * @param chunk the number of the chunk, from 0
+     */
+    record StoreCode(Bytes digest, int chunk, Bytes content) implements MachineControl {}
+
+    /**
+     * Switches to code whose chunks are all stored. Ends a suspension after a stall.
+     *
+     * @param automatic whether a peer initiated this, in which case it never replaces kept code that already runs
+     */
+    record ActivateCode(MachineCode code, boolean automatic) implements MachineControl {}
+
+    /**
+     * Suspends the state machine because the peers' data differs, or widens the fence of such a suspension.
+     *
+     * @param index the entry after which the data was compared. The command is ignored if the peers have agreed on one
+     *     copy since
+     * @param fence the keys and logs that clients must not use
+     */
+    record Suspend(long index, String reason, Footprint fence) implements MachineControl {}
+
+    /**
+     * Chooses the copy of the data that all peers continue from.
+     *
+     * @param suspension the index of the entry that began the suspension
+     * @param fingerprint the fingerprint that the copy had then
+     */
+    record ChooseCopy(long suspension, long fingerprint) implements MachineControl {}
+
+    /** Ends the suspension that began at the given entry. If the data differed, a copy must have been chosen. */
+    record Resume(long suspension) implements MachineControl {}
+}

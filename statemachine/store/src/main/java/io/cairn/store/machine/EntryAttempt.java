@@ -1,0 +1,179 @@
+package io.cairn.store.machine;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.model.FaultException;
+import io.cairn.store.model.MachineFailure;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One execution of an entry that may call the state machine. It changes nothing until the store writes its result, so
+ * it can be abandoned and repeated. One thread runs it, and any other may observe or abandon it.
+ */
+public final class EntryAttempt<T> {
+    /** Enough to recognize a command in a message. */
+    private static final int BYTES_SHOWN = 100;
+
+    private static final int ABANDONED = Integer.MIN_VALUE;
+
+    /** @param subject the command, the ID of the timer, or the name of the code */
+    public record Call(Kind kind, Bytes subject) {
+        public enum Kind {
+            COMMAND,
+            TIMER,
+            CODE
+        }
+
+        @Override
+        public String toString() {
+            Bytes shown =
+                    Bytes.unsafeWrap(Arrays.copyOf(subject.unsafeArray(), Math.min(subject.length(), BYTES_SHOWN)));
+            return "the " + kind.name().toLowerCase(Locale.ROOT) + " '" + shown + "'";
+        }
+    }
+
+    /**
+     * What the state machine did in the entry.
+     *
+     * @param first its first call
+     * @param before the {@link MachineRows#checksum} before the entry
+     * @param after that checksum after the entry
+     * @param results a CRC-32C over what the calls returned and changed, which does not cover the text of exceptions
+     */
+    public record Effects(Call first, int before, int after, int results) {}
+
+    private final Function<EntryAttempt<T>, T> execution;
+    private final Runnable release;
+
+    private @Nullable String skipReason;
+    private @Nullable T result;
+    private @Nullable Effects effects;
+    private volatile @Nullable Call running;
+    private volatile @Nullable Throwable stall;
+
+    /**
+     * The number of readers, plus {@link #ABANDONED}. The executing thread counts as a reader, except while it is in
+     * the state machine's code.
+     */
+    private final AtomicInteger access = new AtomicInteger(1);
+
+    private final AtomicBoolean released = new AtomicBoolean();
+
+    /** @param release lets go of the state that the execution reads; called once */
+    public EntryAttempt(Function<EntryAttempt<T>, T> execution, Runnable release) {
+        this.execution = execution;
+        this.release = release;
+    }
+
+    /** @throws FaultException if the store failed, or if the attempt has stalled or was abandoned */
+    public void run() {
+        try {
+            result = execution.apply(this);
+        } finally {
+            release();
+        }
+    }
+
+    /** Like {@link #run}, but suspends the state machine instead of calling it. */
+    public void skip(String reason) {
+        skipReason = reason;
+        run();
+    }
+
+    /** Makes every further access to the store fail. Does not block. */
+    public void abandon() {
+        if (access.updateAndGet(now -> now | ABANDONED) == ABANDONED) {
+            release();
+        }
+    }
+
+    public T result() {
+        return Objects.requireNonNull(result, "the attempt has not ended");
+    }
+
+    /** Null if the state machine was not called. Call after {@link #run}. */
+    public @Nullable Effects effects() {
+        return effects;
+    }
+
+    /** The call in progress, or the one that stalled; null between calls. Each call is a new object. */
+    public @Nullable Call running() {
+        return running;
+    }
+
+    /** What ended a call on this peer and need not have done so on others, such as a stack overflow; otherwise null. */
+    public @Nullable Throwable stall() {
+        return stall;
+    }
+
+    @Nullable
+    String skipReason() {
+        return skipReason;
+    }
+
+    void record(Effects all) {
+        effects = all;
+    }
+
+    /** Runs code of the state machine, which may reach the store only through {@link #read}. */
+    <R> R call(Call call, Supplier<R> code) {
+        running = call;
+        leave();
+        try {
+            return code.get();
+        } finally {
+            enter();
+        }
+    }
+
+    void returned() {
+        running = null;
+    }
+
+    FaultException stalled(Throwable cause) {
+        stall = cause;
+        return new FaultException("the JVM could not run " + running + ": " + MachineFailure.describe(cause), cause);
+    }
+
+    <R extends @Nullable Object> R read(Supplier<R> step) {
+        enter();
+        try {
+            return step.get();
+        } finally {
+            leave();
+        }
+    }
+
+    void checkAbandoned() {
+        requireNotAbandoned(access.get());
+    }
+
+    private static int requireNotAbandoned(int access) {
+        if ((access & ABANDONED) != 0) {
+            throw new FaultException("the entry was abandoned");
+        }
+        return access;
+    }
+
+    private void enter() {
+        access.updateAndGet(now -> requireNotAbandoned(now) + 1);
+    }
+
+    private void leave() {
+        if (access.decrementAndGet() == ABANDONED) {
+            release();
+        }
+    }
+
+    private void release() {
+        if (released.compareAndSet(false, true)) {
+            release.run();
+        }
+    }
+}

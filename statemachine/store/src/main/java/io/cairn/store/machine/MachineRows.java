@@ -1,0 +1,131 @@
+package io.cairn.store.machine;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.Keys;
+import io.cairn.store.command.Footprint;
+import io.cairn.store.engine.MetaRows;
+import io.cairn.store.model.ByteReader;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.row.RowTable;
+import io.cairn.store.row.TableOverlay;
+import io.cairn.store.row.UserDataRows;
+import io.cairn.store.timer.Timers;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Reads what the store knows about the state machine. The notes are {@link io.cairn.store.row.LocalRows}.
+ *
+ * <pre>
+ * state "state"       see {@link MachineState}
+ * state "checksum"    varint: see {@link #checksum}
+ * state "footprint"   see {@link Footprint}
+ * note  "reason"      the reason for the suspension
+ * note  "copy"        fingerprint:fixed64 revision:varint
+ * note  "dropped"     count:varint id timeMillis:varint failure
+ * </pre>
+ */
+public record MachineRows(RowTable table) {
+    private static final Bytes STATE = UserDataRows.MACHINE_STATE.key(Bytes.utf8("state"));
+    private static final Bytes CHECKSUM = UserDataRows.MACHINE_STATE.key(Bytes.utf8("checksum"));
+    private static final Bytes FOOTPRINT = UserDataRows.MACHINE_STATE.key(Bytes.utf8("footprint"));
+    private static final Bytes REASON = UserDataRows.MACHINE_NOTE.key(Bytes.utf8("reason"));
+    private static final Bytes COPY = UserDataRows.MACHINE_NOTE.key(Bytes.utf8("copy"));
+    private static final Bytes DROPPED = UserDataRows.MACHINE_NOTE.key(Bytes.utf8("dropped"));
+
+    /** How many timers have failed in the life of the cluster, and the last of them. */
+    public record DroppedTimers(long count, Bytes id, long timeMillis, String failure) {
+        public static final DroppedTimers NONE = new DroppedTimers(0, Bytes.EMPTY, 0, "");
+    }
+
+    public MachineState state() {
+        return read(STATE, MachineState::decode, MachineState.NONE);
+    }
+
+    /**
+     * A CRC-32C over everything that the state machine has ever changed. If peers differ in this checksum too, then the
+     * state machine made their data differ.
+     */
+    public int checksum() {
+        return read(CHECKSUM, in -> (int) in.readVarint(), 0);
+    }
+
+    public Footprint footprint() {
+        return read(FOOTPRINT, Footprint::read, Footprint.NONE);
+    }
+
+    /** Why the state machine was last suspended. */
+    public String reason() {
+        return read(REASON, ByteReader::readText, "");
+    }
+
+    /** This store's data when the state machine was last suspended because the data differed. */
+    public Suspension.Copy copy() {
+        return read(COPY, in -> new Suspension.Copy(in.readFixed64(), in.readVarint()), new Suspension.Copy(0, 0));
+    }
+
+    public DroppedTimers dropped() {
+        return read(
+                DROPPED,
+                in -> new DroppedTimers(in.readVarint(), in.readBytes(), in.readVarint(), in.readText()),
+                DroppedTimers.NONE);
+    }
+
+    /** The state machine's own keys. */
+    public Keys keys() {
+        return new OwnKeyReader(table);
+    }
+
+    /** The timers that are due first. */
+    public List<Timers.Timer> timers(int limit) {
+        return new Timers(new TableOverlay(table), UserDataRows.MACHINE_TIMER, bytes -> {})
+                .due(Timers.NEVER - 1, limit);
+    }
+
+    public CodeRows code() {
+        return new CodeRows(table);
+    }
+
+    private <T> T read(Bytes key, Function<ByteReader, T> reader, T absent) {
+        byte[] row = table.row(key);
+        return row == null ? absent : MetaRows.parse(row, reader);
+    }
+
+    public static void put(TableOverlay table, MachineState state) {
+        table.put(STATE, state.encode());
+    }
+
+    static void putChecksum(TableOverlay table, int checksum) {
+        table.put(
+                CHECKSUM,
+                new ByteWriter(Long.BYTES)
+                        .writeVarint(Integer.toUnsignedLong(checksum))
+                        .toArray());
+    }
+
+    static void put(TableOverlay table, Footprint footprint) {
+        table.put(FOOTPRINT, footprint.write(new ByteWriter()).toArray());
+    }
+
+    static void putReason(TableOverlay table, String reason) {
+        table.put(REASON, new ByteWriter().writeText(reason).toArray());
+    }
+
+    static void put(TableOverlay table, Suspension.Copy copy) {
+        table.put(
+                COPY,
+                new ByteWriter()
+                        .writeFixed64(copy.fingerprint())
+                        .writeVarint(copy.revision())
+                        .toArray());
+    }
+
+    static void put(TableOverlay table, DroppedTimers dropped) {
+        ByteWriter out = new ByteWriter().writeVarint(dropped.count()).writeBytes(dropped.id());
+        table.put(
+                DROPPED,
+                out.writeVarint(dropped.timeMillis())
+                        .writeText(dropped.failure())
+                        .toArray());
+    }
+}

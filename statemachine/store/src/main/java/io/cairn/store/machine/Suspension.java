@@ -1,0 +1,46 @@
+package io.cairn.store.machine;
+
+import io.cairn.store.command.Footprint;
+import io.cairn.store.model.ByteReader;
+import io.cairn.store.model.ByteWriter;
+import java.util.OptionalLong;
+
+/**
+ * Why the state machine runs neither commands nor timers.
+ *
+ * @param index the entry at which the suspension began
+ * @param diverged true if the peers' data differs, false if a call stalled and the data is equal
+ * @param fence the keys and logs that may differ between peers, and that clients must not use
+ * @param chosen the {@link Copy#fingerprint} of the copy that the peers continue from; empty until an operator chooses
+ */
+public record Suspension(long index, long timeMillis, boolean diverged, Footprint fence, OptionalLong chosen) {
+    /**
+     * One peer's data when the suspension began. Peers that had the same data then still have, since nothing
+     * nondeterministic runs meanwhile.
+     */
+    public record Copy(long fingerprint, long revision) {}
+
+    static Suspension afterStall(long index, long timeMillis) {
+        return new Suspension(index, timeMillis, false, Footprint.NONE, OptionalLong.empty());
+    }
+
+    /** Whether another copy was chosen, so that a peer with this one must fetch it. */
+    public boolean discards(Copy copy) {
+        return chosen.isPresent() && chosen.getAsLong() != copy.fingerprint();
+    }
+
+    void write(ByteWriter out) {
+        fence.write(out.writeVarint(index).writeVarint(timeMillis).writeByte(diverged ? 1 : 0));
+        chosen.ifPresent(out::writeFixed64);
+    }
+
+    /** Reads to the end of the row. */
+    static Suspension read(ByteReader in) {
+        return new Suspension(
+                in.readVarint(),
+                in.readVarint(),
+                in.readByte() != 0,
+                Footprint.read(in),
+                in.remaining() > 0 ? OptionalLong.of(in.readFixed64()) : OptionalLong.empty());
+    }
+}

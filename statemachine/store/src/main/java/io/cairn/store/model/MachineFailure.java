@@ -1,0 +1,50 @@
+package io.cairn.store.model;
+
+import io.cairn.statemachine.Rejection;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** A call of the state machine exceeded a limit, or failed earlier with an exception of which only the text is left. */
+public final class MachineFailure extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** The packages whose frames say nothing about where the application's code went wrong. */
+    private static final Pattern LIBRARY = Pattern.compile(
+            "(java|jdk|sun|com\\.sun|kotlin|(com\\.fasterxml|tools)\\.jackson|io\\.cairn\\.(common|json|junit|server|statemachine|store))\\..*");
+
+    /** Leaves room for the line of code within the length of a {@link Rejection}'s reason. */
+    private static final int MESSAGE_LENGTH_MAX = 350;
+
+    /** @param stack where the state machine was; may be empty */
+    public MachineFailure(String message, StackTraceElement... stack) {
+        super(message);
+        setStackTrace(stack);
+    }
+
+    /**
+     * Describes what a state machine threw, with the line of its own code that is closest to the failure. Never throws.
+     */
+    public static String describe(Throwable thrown) {
+        try {
+            return describeUnguarded(thrown);
+        } catch (RuntimeException | Error faultyMethod) {
+            // The methods of the exception are the state machine's code too.
+            return thrown.getClass().getName();
+        }
+    }
+
+    private static String describeUnguarded(Throwable thrown) {
+        String what = thrown instanceof MachineFailure ? String.valueOf(thrown.getMessage()) : thrown.toString();
+        String described = Stream.of(thrown.getStackTrace())
+                .filter(frame -> !LIBRARY.matcher(frame.getClassName()).matches())
+                .findFirst()
+                .map(frame -> truncate(what, MESSAGE_LENGTH_MAX) + ", at " + frame.getClassName() + "."
+                        + frame.getMethodName() + "(" + frame.getFileName() + ":" + frame.getLineNumber() + ")")
+                .orElse(what);
+        return truncate(described, Rejection.REASON_LENGTH_MAX);
+    }
+
+    private static String truncate(String text, int length) {
+        return text.substring(0, Math.min(text.length(), length));
+    }
+}

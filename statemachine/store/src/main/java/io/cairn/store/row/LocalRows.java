@@ -1,0 +1,31 @@
+package io.cairn.store.row;
+
+import io.cairn.common.Bytes;
+
+/**
+ * The rows that no comparison of peers covers, although entries write them. They hold the state machine's results and
+ * messages, which may differ between peers that have the same data, for example in the order of a map. No command's
+ * effect may depend on their contents.
+ */
+public final class LocalRows {
+    /** Begins the keys of such rows in the meta family. */
+    public static final String META_PREFIX = "local.";
+
+    private static final Bytes META = Bytes.utf8(META_PREFIX);
+
+    private LocalRows() {}
+
+    public static boolean includes(Family family, byte[] row) {
+        if (family == Family.META) {
+            return Bytes.unsafeWrap(row).startsWith(META);
+        }
+        return family == Family.USER_DATA && isLocalUserData(Bytes.unsafeWrap(row));
+    }
+
+    /** The usage is local because it counts the size of results. */
+    private static boolean isLocalUserData(Bytes key) {
+        return UserDataRows.MACHINE_NOTE.includes(key)
+                || UserDataRows.IDEMPOTENT_RESULT.includes(key)
+                || UserDataRows.USAGE.includes(key);
+    }
+}
