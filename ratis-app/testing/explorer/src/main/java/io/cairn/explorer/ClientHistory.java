@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks that reads and writes are linearizable. Each write puts a new key, and each read returns all keys. So the revisions
- * give the only possible order, and no search is needed. Thread-safe.
+ * Checks that reads and writes are linearizable. Each write puts a new key, and each read returns all keys with their
+ * values. So the revisions give the only possible order, and no search is needed. Thread-safe.
  */
 final class ClientHistory {
     /** The revision of a store without keys. */

@@ -24,9 +24,20 @@ final class ClientRequests {
     CompletableFuture<?> write(String peer, ReplicatedStore replicated) {
         String key = "k" + ++writes;
         long before = history.latest();
+        // Every other write goes through the state machine, unless this peer has yet to learn of it.
+        boolean submits = writes % 2 == 0 && replicated.store().machine().active() != null;
         return replicated
-                .propose(Operation.Put.of(Bytes.utf8(key), Bytes.EMPTY))
-                .thenAccept(outcome -> history.written(peer, before, key, ((Outcome.Put) outcome).revision()));
+                .propose(
+                        submits
+                                ? new Operation.Submit(Bytes.utf8(key))
+                                : Operation.Put.of(Bytes.utf8(key), Bytes.EMPTY))
+                .thenAccept(outcome -> history.written(peer, before, key + "=" + value(outcome), outcome.revision()));
+    }
+
+    private static String value(Outcome outcome) {
+        return outcome instanceof Outcome.Put
+                ? ""
+                : ((Outcome.MachineResult) outcome).result().text();
     }
 
     CompletableFuture<?> read(String peer, ReplicatedStore replicated) {
@@ -35,7 +46,10 @@ final class ClientRequests {
             try (view) {
                 Outcome.Range all = (Outcome.Range) view.range(Operation.Range.of(KeyRange.all()));
                 Map<Long, String> found = new HashMap<>();
-                all.kvs().forEach(kv -> found.put(kv.modRevision(), kv.key().text()));
+                all.kvs()
+                        .forEach(kv -> found.put(
+                                kv.modRevision(),
+                                kv.key().text() + "=" + kv.value().text()));
                 history.read(peer, before, all.revision(), found);
             }
         });

@@ -49,7 +49,17 @@ final class ExploredCluster implements AutoCloseable {
         return observed;
     }
 
+    /** Replaces the file of all peers. */
+    void writeCode(String build) throws IOException {
+        BuildMachine.write(codeFile(), build);
+    }
+
+    private Path codeFile() {
+        return directory.resolve("machine.jar");
+    }
+
     void found(int voters) throws IOException {
+        writeCode("first");
         for (int i = 1; i <= voters; i++) {
             founders.add(create("n" + i));
         }
@@ -70,7 +80,10 @@ final class ExploredCluster implements AutoCloseable {
         boolean founds = founders.contains(peer) && founders.stream().noneMatch(leaving::contains);
         String members = (founds ? founders : peers())
                 .stream().map(other -> other.name() + "=" + url(other.name())).collect(Collectors.joining(","));
-        peer.start(List.of("--initial-cluster=" + members, "--initial-cluster-state=" + (founds ? "new" : "existing")));
+        peer.start(List.of(
+                "--state-machine=" + codeFile(),
+                "--initial-cluster=" + members,
+                "--initial-cluster-state=" + (founds ? "new" : "existing")));
     }
 
     String url(String name) {

@@ -159,6 +159,10 @@ final class ExploredPeer {
         }
     }
 
+    CompletableFuture<?> reloadMachine() {
+        return Objects.requireNonNull(peer, name + " is down").faults().reloadMachine();
+    }
+
     void stop() {
         end(Peer::close);
     }

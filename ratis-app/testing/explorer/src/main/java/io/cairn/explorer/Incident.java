@@ -29,6 +29,8 @@ enum Incident {
      * The leader crashes when one remaining voter has the joint configuration. That voter may then be elected in it.
      */
     JOINT_AT_OTHER,
+    /** The peers activate new code of the state machine, and then get yet another file, which nobody activates. */
+    CHANGE_CODE,
     /** All peers crash, and one peer serves alone before the others start. */
     OUTAGE;
 
@@ -44,6 +46,7 @@ enum Incident {
             case REMOVE_ABSENT -> draft.remove(draft.absentMember());
             case REPLACE_ABSENT -> draft.replace(draft.absentMember(), draft.learner());
             case JOINT_AT_NEW, JOINT_AT_OLD, JOINT_AT_OTHER, JOINT_SPLIT, FINAL_AT_NEW -> interruptReplacement(draft);
+            case CHANGE_CODE -> draft.step(Verb.CHANGE_CODE);
             case OUTAGE -> outage(draft);
         }
     }

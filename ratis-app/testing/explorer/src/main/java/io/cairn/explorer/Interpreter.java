@@ -44,6 +44,10 @@ final class Interpreter {
     void begin(int voters) throws IOException {
         cluster.found(voters);
         monitor.await("the cluster is founded", () -> cluster.peers().stream().allMatch(members::hasJoined));
+        monitor.await(
+                "the state machine is active",
+                () -> cluster.peers().stream()
+                        .allMatch(peer -> peer.replicated().store().machine().active() != null));
         cluster.peers().forEach(peer -> peer.harm(Harm.NONE));
     }
 
@@ -85,6 +89,7 @@ final class Interpreter {
             case ELECT -> lead(successor());
             case WRITE -> IntStream.range(0, WRITES).forEach(i -> commit());
             case SNAPSHOT -> cluster.peers().stream().filter(cluster::isPresent).forEach(this::snapshot);
+            case CHANGE_CODE -> changeCode();
             case ADD -> members.add(step.peers().get(0), false);
             case ADD_LEARNER -> members.add(step.peers().get(0), true);
             case PROMOTE -> members.promote(peer(step, 0));
@@ -222,6 +227,15 @@ final class Interpreter {
             monitor.await(peer.name() + " takes a snapshot", () -> taken.isDone() || !peer.isUp());
             observations.count(ClientRequests.succeeded(taken) ? "snapshots" : "snapshots that failed");
         }
+    }
+
+    private void changeCode() throws IOException {
+        cluster.writeCode("step-" + steps);
+        boolean changed = monitor.awaitSuccess(
+                "a live majority activates new code", () -> cluster.leader().map(ExploredPeer::reloadMachine));
+        cluster.writeCode("never-activated");
+        Refused.unless(changed, "no majority");
+        observations.count("changes of code");
     }
 
     private void isolate(ExploredPeer peer) {

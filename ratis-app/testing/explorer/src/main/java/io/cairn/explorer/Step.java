@@ -25,6 +25,7 @@ record Step(Verb verb, List<String> peers) {
         ELECT(0),
         WRITE(0),
         SNAPSHOT(0),
+        CHANGE_CODE(0),
         ADD(1),
         ADD_LEARNER(1),
         PROMOTE(1),

@@ -58,7 +58,7 @@ final class AppendCheck {
         String command = append.records().get(0);
         if (ending.error().startsWith(REJECTED)
                 && !(ending.error().equals(REJECTED + command)
-                        && TimerCheck.verb(command).equals(JournalMachine.REJECT))) {
+                        && List.of(JournalMachine.REJECT, JournalMachine.CANCEL).contains(TimerCheck.verb(command)))) {
             findings.add("this is not the state machine's rejection", append);
         }
     }

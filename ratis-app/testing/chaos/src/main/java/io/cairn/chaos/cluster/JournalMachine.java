@@ -18,7 +18,9 @@ import io.cairn.statemachine.Transaction;
  * JOURNAL fail ID                    the same, with another exception
  * </pre>
  *
- * <p>The query is the journal's name, and returns the next step's number. The peers' jar holds only this class file.
+ * <p>The query is the journal's name, and returns the next step's number. The peers' jar holds only this class file,
+ * and in a strict build a file named {@value #STRICT}. A strict build rejects each cancel, so a command that is
+ * replayed with other code than it first had moves all later steps.
  */
 public final class JournalMachine implements StateMachine {
     public static final String STEP = "step";
@@ -28,6 +30,10 @@ public final class JournalMachine implements StateMachine {
     public static final String FAIL = "fail";
     public static final String FIRED = "fired";
 
+    static final String STRICT = "strict-journal";
+
+    private final boolean strict = JournalMachine.class.getResource("/" + STRICT) != null;
+
     @Override
     public Bytes apply(Bytes command, Transaction transaction) {
         String[] words = command.text().split(" ", -1);
@@ -35,7 +41,12 @@ public final class JournalMachine implements StateMachine {
         switch (words[1]) {
             case SCHEDULE ->
                 transaction.schedule(timer(words), transaction.time().plusMillis(Long.parseLong(words[4])));
-            case CANCEL -> transaction.cancel(timer(words));
+            case CANCEL -> {
+                if (strict) {
+                    throw new Rejection(command.text());
+                }
+                transaction.cancel(timer(words));
+            }
             case REJECT -> throw new Rejection(command.text());
             case FAIL -> throw new IllegalStateException(command.text());
             default -> {}

@@ -86,8 +86,8 @@ final class ClusterRestore {
     private void make(Copy from, String... where) {
         List<Object> arguments = new ArrayList<>(List.of(where));
         arguments.add("--initial-cluster=" + cluster.initialCluster());
-        if (from.replaysCommands()) {
-            cluster.stateMachineFlag().ifPresent(arguments::add);
+        if (!from.isSurvivor()) {
+            arguments.add("--run-code");
         }
         arguments.add(copies.argument(from));
         cluster.cli().run(from.command(), arguments);

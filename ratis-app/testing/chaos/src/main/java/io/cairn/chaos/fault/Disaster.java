@@ -73,6 +73,7 @@ record Disaster(List<Restore> restores) implements Fault {
         }
         RestoreSources.Copy copy = null;
         for (Restore restore : restores) {
+            ChangeCode.change(context);
             copy = switch (restore.source()) {
                 case NEWEST_BACKUP -> copies.save();
                 case OLDER_BACKUP -> {

@@ -7,6 +7,7 @@ import java.util.Set;
 /** A fault whose random parameters are already chosen; its string form lists them. */
 public sealed interface Fault
         permits BitRot,
+                ChangeCode,
                 CrashPoints,
                 Disaster,
                 DiskFault,
@@ -42,7 +43,10 @@ public sealed interface Fault
         return false;
     }
 
-    /** Such a fault needs large keys to read, and a healthy cluster: otherwise the quiet client could fail for other reasons. */
+    /**
+     * Such a fault needs large keys to read, and a healthy cluster: otherwise the quiet client could fail for other
+     * reasons.
+     */
     default boolean isHostileClient() {
         return false;
     }

@@ -48,6 +48,10 @@ public final class Faults {
             "one-way",
             "cut-install");
 
+    /** The faults that make a peer run old commands again, or get them from a snapshot. */
+    private static final List<String> AFTER_CHANGES_OF_CODE =
+            List.of("kill-all", "power-loss-all", "wipe", "purge-install");
+
     static {
         KINDS.put("kill-leader", r -> new Kill(Target.LEADER, millis(r, 0, 2_000)));
         KINDS.put("pause-leader", r -> new Pause(Target.LEADER, millis(r, 2_000, 5_000)));
@@ -92,6 +96,9 @@ public final class Faults {
         KINDS.put("delay", Faults::delay);
         for (String name : ALSO_FAR) {
             KINDS.put("far-" + name, r -> far(r, name));
+        }
+        for (String name : AFTER_CHANGES_OF_CODE) {
+            KINDS.put("code-" + name, r -> new ChangeCode(2 + r.nextInt(3), make(name, r)));
         }
         KINDS.put("ring", r -> cut(r, Target.ANY, Partition.Shape.RING));
         KINDS.put("renew-certificates", r -> new RenewCertificates(leaderOrAny(r)));

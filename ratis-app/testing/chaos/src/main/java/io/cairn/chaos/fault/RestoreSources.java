@@ -42,7 +42,7 @@ final class RestoreSources {
      * @param taken a time at which the cluster that it is a copy of was running
      */
     record Copy(String command, Path path, long taken, long revisionMin, long revisionMax) {
-        boolean replaysCommands() {
+        boolean isSurvivor() {
             return command.equals(RECOVER);
         }
     }
@@ -91,7 +91,9 @@ final class RestoreSources {
         return others.get(context.random().nextInt(others.size()));
     }
 
-    /** What an operator gives the command: for the newest backup only the location, so that the command must find it. */
+    /**
+     * What an operator gives the command: for the newest backup only the location, so that the command must find it.
+     */
     Path argument(Copy copy) {
         boolean newest = !saved.isEmpty() && copy.equals(saved.get(saved.size() - 1));
         return newest && lineageKnown ? location() : copy.path();

@@ -1,0 +1,51 @@
+package io.cairn.explorer;
+
+import io.cairn.common.Bytes;
+import io.cairn.common.DurableFiles;
+import io.cairn.statemachine.StateMachine;
+import io.cairn.statemachine.Transaction;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+
+/**
+ * The state machine of the explorer's peers. It puts the key that its command names, with the name of its build as the
+ * value and the result. So a command that ever runs with other code than it first did changes a value that a client has
+ * seen.
+ */
+public final class BuildMachine implements StateMachine {
+    private static final String BUILD = "build";
+
+    private final Bytes build;
+
+    /** Reads the name of its build from its jar. */
+    public BuildMachine() throws IOException {
+        try (InputStream in = Objects.requireNonNull(BuildMachine.class.getResourceAsStream("/" + BUILD))) {
+            build = Bytes.unsafeWrap(in.readAllBytes());
+        }
+    }
+
+    /** Replaces the jar with a build of the given name. */
+    static void write(Path jar, String build) throws IOException {
+        String classFile = BuildMachine.class.getName().replace('.', '/') + ".class";
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JarOutputStream out = new JarOutputStream(bytes);
+                InputStream code = Objects.requireNonNull(BuildMachine.class.getResourceAsStream("/" + classFile))) {
+            out.putNextEntry(new JarEntry(classFile));
+            code.transferTo(out);
+            out.putNextEntry(new JarEntry(BUILD));
+            out.write(Bytes.utf8(build).unsafeArray());
+        }
+        DurableFiles.replace(jar, ".tmp", bytes.toByteArray());
+    }
+
+    @Override
+    public Bytes apply(Bytes key, Transaction transaction) {
+        transaction.shared().put(key, build);
+        return build;
+    }
+}
