@@ -59,10 +59,7 @@ final class MachineCall {
             checkJvm(thrown);
             attempt.returned();
             checkStore();
-            // The submitter receives the cause. An exception may be the command's fault, but an Error indicates a
-            // defect, so only an Error is logged at error level.
-            BiConsumer<String, Throwable> log = thrown instanceof Error ? LOG::error : LOG::debug;
-            log.accept("the state machine threw; the command changes nothing", thrown);
+            log(thrown);
             throw new AbortException(revision -> new Outcome.Failed(revision, thrown));
         } finally {
             ended = true;
@@ -70,6 +67,19 @@ final class MachineCall {
         attempt.returned();
         checkStore();
         return result;
+    }
+
+    /**
+     * The submitter receives the cause. An exception may be the command's fault, but an Error indicates a defect, so
+     * only an Error is logged at error level.
+     */
+    private static void log(Throwable thrown) {
+        BiConsumer<String, Throwable> log = thrown instanceof Error ? LOG::error : LOG::debug;
+        try {
+            log.accept("the state machine threw; the command changes nothing", thrown);
+        } catch (RuntimeException | Error faultyMethod) {
+            // The logger calls the exception's methods, and the outcome must not depend on this peer's log level.
+        }
     }
 
     private void checkJvm(Throwable thrown) {
