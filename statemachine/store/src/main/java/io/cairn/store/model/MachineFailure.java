@@ -9,8 +9,9 @@ public final class MachineFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** The packages whose frames say nothing about where the application's code went wrong. */
-    private static final Pattern LIBRARY = Pattern.compile(
-            "(java|jdk|sun|com\\.sun|kotlin|(com\\.fasterxml|tools)\\.jackson|io\\.cairn\\.(common|json|junit|server|statemachine|store))\\..*");
+    private static final Pattern LIBRARY =
+            Pattern.compile("(java|jdk|sun|com\\.sun|kotlin|(com\\.fasterxml|tools)\\.jackson|org\\.rocksdb"
+                    + "|io\\.cairn\\.(common|json|junit|server|shaded|statemachine|store))\\..*");
 
     /** Leaves room for the line of code within the length of a {@link Rejection}'s reason. */
     private static final int MESSAGE_LENGTH_MAX = 350;
