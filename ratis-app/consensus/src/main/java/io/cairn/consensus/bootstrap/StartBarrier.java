@@ -57,14 +57,8 @@ public final class StartBarrier {
      * Returns true once this peer has caught up, or false if no majority was reachable for several seconds.
      *
      * @param storedCommit this peer's commit index before it stopped; entries up to it are applied in either case
-     */
-    public boolean await(long storedCommit) throws InterruptedException {
-        return await(storedCommit, () -> false);
-    }
-
-    /**
-     * Like {@link #await(long)}, but also returns false once this peer cannot apply its next entry without an operator,
-     * who needs the client port.
+     * @param awaitsOperator whether this peer cannot apply its next entry without an operator, who needs the client
+     *     port; this method then returns false
      */
     public boolean await(long storedCommit, BooleanSupplier awaitsOperator) throws InterruptedException {
         Long target = null;

@@ -28,7 +28,7 @@ class StartBarrierTest {
                 () -> YES,
                 applied::incrementAndGet,
                 time);
-        assertTrue(barrier.await(0));
+        assertTrue(barrier.await(0, () -> false));
         assertEquals(100, applied.get());
     }
 
@@ -46,7 +46,7 @@ class StartBarrierTest {
                 },
                 time);
 
-        assertTrue(barrier.await(0));
+        assertTrue(barrier.await(0, () -> false));
     }
 
     @Test
@@ -61,7 +61,7 @@ class StartBarrierTest {
                 () -> YES,
                 () -> 5,
                 time);
-        assertTrue(barrier.await(0));
+        assertTrue(barrier.await(0, () -> false));
         assertEquals(1, requests.get());
     }
 
@@ -80,20 +80,20 @@ class StartBarrierTest {
                 },
                 () -> 5,
                 time);
-        assertTrue(barrier.await(0));
+        assertTrue(barrier.await(0, () -> false));
     }
 
     @Test
     void shouldGiveUpWhenNoMajorityCanBeReached() throws Exception {
         StartBarrier barrier = new StartBarrier(() -> NO_LEADER, () -> NO, () -> 5, time);
-        assertFalse(barrier.await(0));
+        assertFalse(barrier.await(0, () -> false));
     }
 
     @Test
     void shouldReplayItsOwnCommitsEvenWithoutAMajority() throws Exception {
         long began = time.nanoTime();
         LongSupplier applied = () -> Duration.ofNanos(time.nanoTime() - began).toSeconds();
-        assertFalse(new StartBarrier(() -> NO_LEADER, () -> NO, applied, time).await(60));
+        assertFalse(new StartBarrier(() -> NO_LEADER, () -> NO, applied, time).await(60, () -> false));
         assertTrue(applied.getAsLong() >= 60);
     }
 }
