@@ -1,6 +1,6 @@
 package io.cairn.consensus.metrics;
 
-import com.codahale.metrics.LockFreeExponentiallyDecayingReservoir;
+import com.codahale.metrics.ExponentiallyDecayingReservoir;
 import com.codahale.metrics.Reservoir;
 import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.Timer;
@@ -79,8 +79,9 @@ public final class BucketTimer extends Timer {
         private final long[] boundsNanos;
         private final LongAdder[] counts;
         private final LongAdder sumNanos = new LongAdder();
-        private final Reservoir recent =
-                LockFreeExponentiallyDecayingReservoir.builder().build();
+
+        /** Not the lock-free kind, which Metrics 3 lacks; Hadoop puts that version on the class path. */
+        private final Reservoir recent = new ExponentiallyDecayingReservoir();
 
         Samples(long[] boundsNanos) {
             this.boundsNanos = boundsNanos;
