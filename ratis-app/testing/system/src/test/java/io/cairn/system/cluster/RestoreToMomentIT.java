@@ -34,6 +34,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -128,9 +129,9 @@ class RestoreToMomentIT {
         String latest = stateHash();
         schedule.kill();
 
-        assertEquals(atRevision, restore("--at=" + revision).get("state_hash").getAsString());
-        assertEquals(atTime, restore("--at=" + time).get("state_hash").getAsString());
-        assertEquals(latest, restore().get("state_hash").getAsString());
+        assertEquals(atRevision, restoredHash("--at=" + revision));
+        assertEquals(atTime, restoredHash("--at=" + time));
+        assertEquals(latest, restoredHash());
 
         assertTrue(refusal().contains("give that file with --state-machine=FILE, or add --run-code"));
 
@@ -227,6 +228,12 @@ class RestoreToMomentIT {
                         .maintenance()
                         .hash(HashRequest.getDefaultInstance())
                         .getHash());
+    }
+
+    /** Whether the state machine may run is part of the state, so the hash is the peer's only if it may. */
+    private String restoredHash(String... flags) throws IOException {
+        String[] all = Stream.concat(Stream.of("--run-code"), Stream.of(flags)).toArray(String[]::new);
+        return restore(all).get("state_hash").getAsString();
     }
 
     /** Returns what the command reports of the only member. */
