@@ -4,8 +4,12 @@ import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.DiskHeadroom;
 import io.cairn.consensus.Requester;
+import io.cairn.consensus.SnapshotControl;
+import io.cairn.consensus.SnapshotControl.SnapshotMetadata;
 import io.cairn.server.rpc.ReplicatedStore;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -53,16 +57,24 @@ final class Reclaimer implements AutoCloseable {
     private void reclaim(DiskHeadroom disk) {
         try {
             await(defragmenter.defragmentUserData());
-            // Snapshots keep the old tables on disk, so replace them now. The snapshot schedule does so only as the
-            // Raft log grows, and writes may be refused while the disk is low on space.
-            for (int left = replicated.consensus().snapshots().list().size(); left > 0 && disk.isLow(); left--) {
-                await(replicated.propose(Defragmenter.NO_CHANGE, Requester.CLUSTER));
-                await(replicated.consensus().snapshots().create());
-            }
+            replaceSnapshots(disk);
         } catch (ExecutionException | TimeoutException e) {
             LOG.info("the space of trimmed records may not be reclaimed: {}", e.toString());
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Snapshots keep the old tables on disk. The schedule replaces them only as the Raft log grows, and writes may be refused while the disk is low on space. */
+    private void replaceSnapshots(DiskHeadroom disk) throws ExecutionException, TimeoutException, InterruptedException {
+        SnapshotControl snapshots = replicated.consensus().snapshots();
+        List<SnapshotMetadata> old = snapshots.list();
+        // An entry is acknowledged just before a snapshot can include it, so a round may produce no new snapshot.
+        for (int rounds = 2 * old.size();
+                rounds > 0 && disk.isLow() && !Collections.disjoint(old, snapshots.list());
+                rounds--) {
+            await(replicated.propose(Defragmenter.NO_CHANGE, Requester.CLUSTER));
+            await(snapshots.create());
         }
     }
 
