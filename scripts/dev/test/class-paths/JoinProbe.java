@@ -1,4 +1,5 @@
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import io.cairn.client.GetOptions;
 import io.cairn.client.admin.Members.MemberAdded;
 import io.cairn.client.KeyRange;
@@ -10,6 +11,8 @@ import java.util.stream.Collectors;
 
 /** Joins {@link Server} as a learner, which takes a snapshot from it: JoinProbe ENDPOINT */
 final class JoinProbe {
+    private static final int REMOVALS_MAX = 20;
+
     public static void main(String[] args) {
         Host.exitAfter(() -> {
             try (CairnClient client = CairnClient.connect(args[0])) {
@@ -18,10 +21,24 @@ final class JoinProbe {
                 try {
                     join(url, added);
                 } finally {
-                    client.members().remove(added.member().id());
+                    remove(client, added.member().id());
                 }
             }
         });
+    }
+
+    /** A member that has stopped halfway through joining can be removed once the leader has given up on it. */
+    private static void remove(CairnClient client, long id) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                client.members().remove(id);
+                return;
+            } catch (CairnException e) {
+                if (!e.isTransient() || attempt == REMOVALS_MAX) {
+                    throw e;
+                }
+            }
+        }
     }
 
     private static void join(String url, MemberAdded added) throws Exception {
