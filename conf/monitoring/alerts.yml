@@ -134,6 +134,30 @@ groups:
           summary: "A timer of the state machine of {{ $labels.job }} failed and will not run again."
           runbook: docs/operations.md#cairntimerdropped
 
+      - alert: CairnTimeStandsStill
+        expr: min by (namespace, job) (cairn_finding{rule="time_stands_still"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The time of {{ $labels.job }} stands still, so timers and retention by age wait."
+          runbook: docs/operations.md#cairntimestandsstill
+
+      - alert: CairnOverdueHeld
+        expr: min by (namespace, job) (cairn_finding{rule="overdue_held"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} has held back overdue records or timers since it was restored."
+          runbook: docs/operations.md#cairnoverdueheld
+
+      - alert: CairnCursorNeedsReset
+        expr: min by (namespace, job, cursor) (cairn_cursor_needs_reset) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cursor {{ $labels.cursor }} of {{ $labels.job }} has missed records."
+          runbook: docs/operations.md#cairncursorneedsreset
+
       - alert: CairnStoreDamaged
         expr: max without (rule) (cairn_finding{rule="damaged"}) == 1
         for: 1m

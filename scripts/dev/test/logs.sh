@@ -26,7 +26,9 @@ mapfile -t commands < <(sed -n 's/^\$ //p' "$work/expected")
 
 start-cluster.sh >/dev/null
 for command in "${commands[@]}"; do
-  printf '$ %s\n%s\n' "$command" "$(timeout 60 bash -c "$command" 2>&1 </dev/null)"
+  printf '$ %s\n' "$command"
+  # Adds the line end that curl's output lacks, and drops the empty line that ends a server-sent event.
+  timeout 60 bash -c "$command" 2>&1 </dev/null | awk '!(event && $0 == "") { print } { event = /^data: / }' || true
 done >"$work/actual"
 diff -u <(masked <"$work/expected") <(masked <"$work/actual") || die "docs/logs.md shows other output"
 say "passed: the ${#commands[@]} commands of docs/logs.md"

@@ -8,7 +8,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 
-readonly FROM=5 TO=6
+readonly FROM=6 TO=7
 readonly PROGRAMS=$CAIRN_HOME/scripts/dev/test/upgrade
 readonly MEMBERS=n1=http://127.0.1.1:2380,n2=http://127.0.1.2:2380,n3=http://127.0.1.3:2380
 readonly START_SECONDS=180

@@ -55,6 +55,6 @@ final class CairnLoad extends LogLoad {
 
     @Override
     Callable<?> follow() {
-        return CairnClient.connect(followerEndpoint).log(LOG).follow(log.info().next())::next;
+        return CairnClient.connect(followerEndpoint).log(LOG).follow(Start.position(log.info().next()))::next;
     }
 }

@@ -51,7 +51,7 @@ final class ReadCost {
     private static long nanosToRead(Log log, long records) {
         long start = System.nanoTime();
         for (long read = 0; read < records; ) {
-            read += log.read(1).mapToLong(entry -> entry.value().length()).sum() / RECORD_BYTES;
+            read += log.read(Start.position(1)).mapToLong(entry -> entry.value().length()).sum() / RECORD_BYTES;
         }
         return System.nanoTime() - start;
     }

@@ -30,7 +30,7 @@ final class ClientProbe {
         }
         Host.check(value, client.kv().get("key").orElseThrow().value().text());
         Log log = client.log("log");
-        try (Log.Follower follower = log.follow(log.append(value))) {
+        try (Follower follower = log.follow(Start.position(log.append(value)))) {
             Host.check(value, follower.next().value().text());
         }
     }

@@ -288,3 +288,42 @@ tests:
             exp_annotations:
               summary: A timer of the state machine of bad failed and will not run again.
               runbook: docs/operations.md#cairntimerdropped
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="time_stands_still",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="time_stands_still",job="good",instance="a"}', values: 0+0x200}
+    alert_rule_test:
+      - alertname: CairnTimeStandsStill
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: warning}
+            exp_annotations:
+              summary: The time of bad stands still, so timers and retention by age wait.
+              runbook: docs/operations.md#cairntimestandsstill
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="overdue_held",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="overdue_held",job="good",instance="a"}', values: 0+0x200}
+    alert_rule_test:
+      - alertname: CairnOverdueHeld
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: warning}
+            exp_annotations:
+              summary: bad has held back overdue records or timers since it was restored.
+              runbook: docs/operations.md#cairnoverdueheld
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_cursor_needs_reset{cursor="billing",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_cursor_needs_reset{cursor="billing",job="good",instance="a"}', values: 0+0x200}
+    alert_rule_test:
+      - alertname: CairnCursorNeedsReset
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {cursor: billing, job: bad, severity: warning}
+            exp_annotations:
+              summary: The cursor billing of bad has missed records.
+              runbook: docs/operations.md#cairncursorneedsreset

@@ -112,6 +112,7 @@ async function readsTheEndOfALog(chrome) {
   await page.locator("input[name=start]").fill("/app/");
   await page.keyboard.press("Enter");
   await says(page, "#logs-found", /^1 log$/);
+  await says(page, "#cursors", /^billing on \/app\/\*: 10 records behind, for \d+ s$/);
   await page.locator("#log-list summary").click();
   await says(page, "#log-list pre", /^3 .*<b>3<\/b>[^]*<b>12<\/b>$/);
   assert.deepEqual(page.complaints, []);
@@ -160,6 +161,7 @@ async function seesOnlyWhatAliceMay(chrome, name) {
   await says(page, "#keys-notice", "You may not read all of these keys");
   await page.locator("nav a[href='#logs']").click();
   await says(page, "#logs-found", /^1 log$/);
+  await says(page, "#cursors", /^billing on \/app\/\*: 10 records behind, for \d+ s$/);
   await page.locator("#log-out").click();
   assert.equal(await page.locator("#log-list li").count(), 0);
   await says(page, "#login", "Log in to see the keys");
@@ -185,6 +187,10 @@ try {
   step("logs");
   await call("log/append", { log: "/app/events", records: Array.from({ length: 12 }, (_, i) => base64(`<b>${i + 1}</b>`)) });
   await Promise.all(Array.from({ length: 102 }, (_, i) => call("log/append", { log: `/other/${i}`, records: [""] })));
+  const cursor = { prefix: "/app/", name: "billing" };
+  const { epoch } = await call("log/cursor/acquire", { cursor });
+  const { records: [, second] } = await call("log/read", { log: "/app/events" });
+  await call("log/cursor/move", { cursor, epoch, after: second.sequence });
   await readsTheEndOfALog(chrome);
 
   step("a hundred pages cost the peers as much as one, and a hidden page costs nothing");

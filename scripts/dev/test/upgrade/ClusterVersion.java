@@ -2,7 +2,7 @@ package io.cairn.store.command;
 
 /** Replaces the real class in the build that upgrade.sh upgrades to. It pretends that appends are new in the next version. */
 public final class ClusterVersion {
-    public static final int OLDEST = 5;
+    public static final int OLDEST = 6;
 
     private ClusterVersion() {}
 

@@ -37,6 +37,9 @@ record ErrorHandler(Console console) implements IParameterExceptionHandler, IExe
             return switch (call.kind()) {
                 case WRONG_POSITION -> ExitCode.WRONG_POSITION;
                 case TRIMMED -> ExitCode.TRIMMED;
+                case DELETED -> ExitCode.DELETED;
+                case OTHER_HISTORY -> ExitCode.OTHER_HISTORY;
+                case FENCED -> ExitCode.FENCED;
                 case REJECTED -> ExitCode.REJECTED;
                 default -> ExitCode.ERROR;
             };

@@ -60,7 +60,8 @@ class LogCommandIT {
 
         @Override
         public void read(ReadRequest request, StreamObserver<ReadResponse> call) {
-            long from = request.getFrom() == 0 ? first : request.getFrom();
+            long from =
+                    request.hasAfter() ? request.getAfter() + 1 : request.getFrom() == 0 ? first : request.getFrom();
             if (from < first) {
                 fail(call, "cairn: trimmed; the first position of the log l is " + first);
                 return;
@@ -68,9 +69,12 @@ class LogCommandIT {
             ReadResponse.Builder page = ReadResponse.newBuilder().setLog(summary());
             LongStream.range(from, page.getLog().getNext())
                     .limit(2)
-                    .forEach(position ->
-                            page.addRecordsBuilder().setPosition(position).setValue(records.get((int) position - 1)));
-            respond(call, page.build());
+                    .forEach(position -> page.setAfter(position)
+                            .addRecordsBuilder()
+                            .setPosition(position)
+                            .setSequence(position)
+                            .setValue(records.get((int) position - 1)));
+            respond(call, page.setEnd(records.size()).build());
         }
 
         @Override
@@ -144,11 +148,11 @@ class LogCommandIT {
         assertEquals("", out("", "append l"));
 
         assertEquals("a\nb\nc\r\n\nd\n", out("", "read l --limit=5"));
-        assertEquals("2\tb\n", out("", "read l --from=2 --limit=1 --positions --follow"));
+        assertEquals("2\tb\n", out("", "read l --from=2 --limit=1 --positions"));
         assertEquals("e\nf\n", out("", "read l --from=6 --raw"));
         assertEquals("\\x61\n", out("", "read l --limit=1 --hex"));
         assertEquals(
-                "{\"position\":6,\"time\":\"1970-01-01T00:00:00Z\",\"value\":\"ZQpmCg==\"}\n",
+                "{\"log\":\"l\",\"position\":6,\"sequence\":6,\"time\":\"1970-01-01T00:00:00Z\",\"value\":\"ZQpmCg==\"}\n",
                 out("", "read l --from=6 -w json"));
     }
 
@@ -188,11 +192,18 @@ class LogCommandIT {
 
         assertEquals(10, log("", "append l --expect=2 c").exitCode());
         assertEquals(11, log("", "read l --from=1").exitCode());
-        assertEquals(11, log("", "read l --from=1 --follow").exitCode());
+
         for (String line : List.of(
                 "append l --expect=0 c",
                 "append l --raw c",
                 "read l --from=-1",
+                "read l --from=1 --last=1",
+                "read l --skip-removed",
+                "read l --since=7",
+                "read l --cursor=c --last=1",
+                "append l --idempotency-key=k",
+                "cursor reset l c",
+                "list --limit=0",
                 "retain l",
                 "retain l --records=-1",
                 "retain l --bytes=1GB",
@@ -218,8 +229,8 @@ class LogCommandIT {
     @Test
     void shouldShowTheRetention() {
         assertEquals(
-                "{\"name\":\"l\",\"first\":1,\"next\":1,\"bytes\":0,\"retention\":{\"records\":0,\"bytes\":2097152,\"age_ms\":60000}}\n",
+                "{\"name\":\"l\",\"first\":1,\"next\":1,\"bytes\":0,\"retention\":{\"records\":0,\"bytes\":2097152,\"age_ms\":60000,\"waits_for_cursors\":false}}\n",
                 out("", "retain l --bytes=2MiB --age=1m -w json"));
-        assertEquals("[" + out("", "info l -w json").strip() + "]\n", out("", "info -w json"));
+        assertEquals("[" + out("", "trim l --before=1 -w json").strip() + "]\n", out("", "list -w json"));
     }
 }

@@ -101,9 +101,9 @@ public final class CairnClient implements AutoCloseable {
         return new Log(name, logs);
     }
 
-    /** The logs whose names start with {@code prefix} and that this user may read, in ascending order. */
-    public List<Log.Info> logs(String prefix) {
-        return Calls.await(logs.list(prefix));
+    /** Returns a handle to all logs whose names begin with the prefix, without contacting the cluster. */
+    public Logs logs(String prefix) {
+        return new Logs(prefix, logs);
     }
 
     /** Commands and queries for the cluster's state machine. */
@@ -169,6 +169,7 @@ public final class CairnClient implements AutoCloseable {
     /** Closes all connections. Calls in flight fail; later calls throw {@link IllegalStateException}. */
     @Override
     public void close() {
+        logs.close();
         connections.close();
     }
 

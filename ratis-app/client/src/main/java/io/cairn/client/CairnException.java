@@ -29,6 +29,12 @@ public final class CairnException extends RuntimeException {
          * appended.
          */
         WRONG_POSITION,
+        /** The log, or a log with unread records, was deleted. */
+        DELETED,
+        /** The reader's place is in a history that a restore has lost, or in another cluster. */
+        OTHER_HISTORY,
+        /** Another consumer has acquired the cursor, or it was reset, deleted, or restored from a backup. */
+        FENCED,
         /** The request is invalid: an empty key, too many operations, a key put twice, … */
         INVALID_REQUEST,
         /** The request, or what it deletes or returns in one revision, exceeds the server's limit. */
@@ -57,7 +63,7 @@ public final class CairnException extends RuntimeException {
         CANCELLED,
         /** The response to a write was lost, and the cluster can no longer resend it. See {@link #applied()}. */
         RESPONSE_LOST,
-        /** The state machine rejected the command or query. The exception's message is the reason it gave. */
+        /** The state machine rejected the command or query, or a log or a cursor rejected the write. The exception's message is the reason it gave. */
         REJECTED,
         /**
          * The state machine threw an exception other than a rejection, or a call exceeded a limit on what it reads, or

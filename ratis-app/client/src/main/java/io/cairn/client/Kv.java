@@ -122,6 +122,13 @@ public final class Kv {
     public record TrimResult(Header header, Log.Info log) implements OpResult {}
 
     /**
+     * The result of {@link Cursor#movePast}.
+     *
+     * @param header the header of the outermost transaction
+     */
+    public record MoveResult(Header header) implements OpResult {}
+
+    /**
      * An applied command of the state machine.
      *
      * @param header the header of the transaction
@@ -163,6 +170,7 @@ public final class Kv {
                 case RESPONSE_APPEND ->
                     new AppendResult(header, wire.getResponseAppend().getPosition());
                 case RESPONSE_TRIM -> new TrimResult(header, Log.Info.of(wire.getResponseTrim()));
+                case RESPONSE_MOVE_CURSOR -> new MoveResult(header);
                 case RESPONSE_SUBMIT ->
                     new SubmitResult(
                             header, Wire.fromWire(wire.getResponseSubmit().getResult()));

@@ -3,6 +3,7 @@ package io.cairn.client;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
+import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.TxnResponse;
 import io.cairn.api.session.SessionGrpc;
 import io.cairn.client.CairnException.Applied;
@@ -109,6 +110,14 @@ final class KvCalls {
     <Q, A> CompletableFuture<A> write(
             MethodDescriptor<Q, A> method, Q request, SessionPool.Series series, Deadline due) {
         return writes.submit(due, deadline -> new Write<>(method, method, request, series, deadline).start());
+    }
+
+    /** Sends a transaction as the next write of a series. */
+    CompletableFuture<TxnResponse> write(TxnRequest txn, SessionPool.Series series, Deadline due) {
+        return writes.submit(
+                due,
+                deadline ->
+                        new Write<>(KVGrpc.getTxnMethod(), SessionGrpc.getTxnMethod(), txn, series, deadline).start());
     }
 
     private final class Write<Q, A> {

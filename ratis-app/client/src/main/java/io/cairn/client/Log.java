@@ -2,22 +2,21 @@ package io.cairn.client;
 
 import io.cairn.api.log.LogRetention;
 import io.cairn.api.log.LogSummary;
+import io.cairn.client.internal.AppendQueues.Append;
 import io.cairn.client.internal.Calls;
 import io.cairn.common.Bytes;
+import io.cairn.common.Codec;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
- * An append-only sequence of records. Positions start at 1, have no gaps, and are not reused after a trim. A log needs
- * the same permissions as the key of the same name. Thread-safe; blocks and fails like {@link Kv}.
+ * An append-only sequence of records; see {@link LogRecord} for their numbers. A log needs the permissions of the key with
+ * the same name: read to read it, write to append, and both to remove records. Thread-safe; blocks and fails like {@link Kv}.
  *
  * <p>A client sends one request at a time to each log, with all the appends that have queued up meanwhile, in call
- * order. If a request fails, its appends fail, but the appends queued behind it are still sent. An append whose outcome
+ * order. Each append succeeds or fails as it would alone, and those queued behind a failure are still sent. An append whose outcome
  * is {@link CairnException.Applied#UNKNOWN UNKNOWN} is applied at most once, and never after a later append of this
  * client to the same log, unless the later append is part of a transaction. This ordering guarantee requires
  * {@link CairnClient.Builder#exactlyOnce}, which is the default. Closing the client fails the appends that are still
@@ -26,22 +25,16 @@ import java.util.stream.Stream;
  * <pre>{@code
  * Log orders = client.log("orders");
  * long position = orders.append("two pizzas");
- * try (Log.Follower follower = orders.follow(position)) {
+ * try (Follower follower = orders.follow(Start.position(position))) {
  *     System.out.println(follower.next().value().text());
  * }
  * }</pre>
  */
-public final class Log {
-    /** Pass this as the position to read or follow from to start at the oldest record that is not trimmed. */
-    public static final long OLDEST = 0;
-
-    private final String name;
-    private final LogCalls calls;
+public final class Log extends LogSource {
     private final Async async = new Async();
 
     Log(String name, LogCalls calls) {
-        this.name = Objects.requireNonNull(name, "name");
-        this.calls = calls;
+        super(calls, name, false);
     }
 
     /**
@@ -54,8 +47,11 @@ public final class Log {
     public record Info(String name, long first, long next, long bytes, Retention retention) {
         static Info of(LogSummary wire) {
             LogRetention bounds = wire.getRetention();
-            Retention retention =
-                    new Retention(bounds.getRecords(), bounds.getBytes(), Duration.ofMillis(bounds.getAgeMs()));
+            Retention retention = new Retention(
+                    bounds.getRecords(),
+                    bounds.getBytes(),
+                    Duration.ofMillis(bounds.getAgeMs()),
+                    bounds.getWaitsForCursors());
             return new Info(wire.getName(), wire.getFirst(), wire.getNext(), wire.getBytes(), retention);
         }
     }
@@ -66,10 +62,11 @@ public final class Log {
      * @param records the maximum number of records
      * @param bytes the maximum total length of the records
      * @param age the maximum time since a record was appended
+     * @param waitsForCursors whether a record is kept beyond the bounds until all cursors on its log have passed it
      */
-    public record Retention(long records, long bytes, Duration age) {
+    public record Retention(long records, long bytes, Duration age, boolean waitsForCursors) {
         /** Keeps everything. */
-        public static final Retention NONE = new Retention(0, 0, Duration.ZERO);
+        public static final Retention NONE = new Retention(0, 0, Duration.ZERO, false);
 
         /** @throws IllegalArgumentException if a bound is negative */
         public Retention {
@@ -80,17 +77,22 @@ public final class Log {
 
         /** A copy that keeps at most this many records. */
         public Retention records(long atMost) {
-            return new Retention(atMost, bytes, age);
+            return new Retention(atMost, bytes, age, waitsForCursors);
         }
 
         /** A copy that keeps at most this many bytes. */
         public Retention bytes(long atMost) {
-            return new Retention(records, atMost, age);
+            return new Retention(records, atMost, age, waitsForCursors);
         }
 
         /** A copy that keeps records for this long. */
         public Retention age(Duration atMost) {
-            return new Retention(records, bytes, atMost);
+            return new Retention(records, bytes, atMost, waitsForCursors);
+        }
+
+        /** A copy that waits for cursors. */
+        public Retention waitingForCursors() {
+            return new Retention(records, bytes, age, true);
         }
 
         LogRetention wire() {
@@ -99,30 +101,19 @@ public final class Log {
                     .setRecords(records)
                     .setBytes(bytes)
                     .setAgeMs(millis)
+                    .setWaitsForCursors(waitsForCursors)
                     .build();
         }
     }
 
-    /**
-     * Returns every record once and in order, through failovers and outages of any length. Only one thread may read
-     * from a follower, but any thread may close it. A follower fails permanently with a {@link CairnException}: TRIMMED
-     * if its next record has been trimmed, WRONG_POSITION if it starts beyond the log's next position or the cluster is
-     * restored from a backup, PERMISSION_DENIED, or CANCELLED once it or its client is closed.
-     */
-    public sealed interface Follower extends AutoCloseable permits LogFollower {
-        /** Waits for the next record. No record is lost if the thread is interrupted. */
-        LogRecord next() throws InterruptedException;
-
-        /** Waits for the next record; empty if none arrives in time. */
-        Optional<LogRecord> poll(Duration timeout) throws InterruptedException;
-
-        @Override
-        void close();
-    }
-
     /** The log's name. */
     public String name() {
-        return name;
+        return text();
+    }
+
+    /** Returns a view whose records have one type. */
+    public <V> TypedLog<V> typed(Codec<V> codec) {
+        return new TypedLog<>(this, codec);
     }
 
     /** The same calls, returning futures. */
@@ -142,12 +133,22 @@ public final class Log {
 
     /**
      * Appends all records atomically at consecutive positions and returns the first position. Together the records must
-     * fit in one request, or the call fails with TOO_LARGE.
+     * fit in one request, or the call fails with TOO_LARGE. It fails with REJECTED if a record is larger than the log's retention.
      *
      * @throws IllegalArgumentException if there are no records
      */
     public long append(List<Bytes> records) {
-        return Calls.await(calls.append(name, 0, records, true));
+        return append(records, "");
+    }
+
+    /**
+     * Appends once for each key, even across clients and their restarts. For 24 hours after it has succeeded, the same
+     * records with the same key, log and user return the first position, and other records are REJECTED.
+     *
+     * @param idempotencyKey at most 128 bytes of UTF-8; empty for none
+     */
+    public long append(List<Bytes> records, String idempotencyKey) {
+        return Calls.await(calls.append(name(), new Append(records, 0, 0, idempotencyKey), true));
     }
 
     /**
@@ -156,27 +157,15 @@ public final class Log {
      * @throws IllegalArgumentException if there are no records, or the position is less than 1
      */
     public long appendAt(long position, List<Bytes> records) {
-        return Calls.await(calls.append(name, checkPosition(position), records, true));
+        return Calls.await(calls.append(name(), Append.at(checkPosition(position), records), true));
     }
 
     /**
-     * Reads up to the log's end as of this call, which includes every append acknowledged before it. Further pages are
-     * fetched as the stream is consumed. The call or the stream fails with TRIMMED if the next record is gone. The stream is
-     * not thread-safe.
-     *
-     * @param from {@link #OLDEST}, or a position; beyond the log's next position the call fails with WRONG_POSITION
+     * Like {@link #append(List)}, but fails with WRONG_POSITION unless this is the log's last record. Unlike
+     * {@link #appendAt}, it also notices a deletion or a restore since the record was read.
      */
-    public Stream<LogRecord> read(long from) {
-        return LogPages.of(calls, name, from);
-    }
-
-    /**
-     * Returns a follower that reads the existing records and then waits for new records. This method does not block.
-     *
-     * @param from {@link #OLDEST}, or a position up to the log's next position
-     */
-    public Follower follow(long from) {
-        return new LogFollower(calls, name, from);
+    public long appendAfter(LogRecord last, List<Bytes> records) {
+        return Calls.await(calls.append(name(), new Append(records, 0, last.sequence(), ""), true));
     }
 
     /**
@@ -190,6 +179,19 @@ public final class Log {
     /** Replaces the log's retention, which takes effect at once, and returns the log's remaining extent. */
     public Info retain(Retention retention) {
         return Calls.await(async.retain(retention));
+    }
+
+    /**
+     * Removes the log with its records and its retention, and returns its extent before that. Its readers fail with DELETED.
+     * Fails with REJECTED while a cursor has not passed the log's last record.
+     */
+    public Info delete() {
+        return Calls.await(async.delete());
+    }
+
+    /** Like {@link #delete}, whatever cursors have not passed. Those must be reset afterwards. */
+    public Info forceDelete() {
+        return Calls.await(calls.delete(name(), true));
     }
 
     /** The log's extent, including every write acknowledged before this call. */
@@ -225,27 +227,37 @@ public final class Log {
 
         /** See {@link Log#append(List)}. */
         public CompletableFuture<Long> append(List<Bytes> records) {
-            return calls.append(name, 0, records, false);
+            return append(records, "");
+        }
+
+        /** See {@link Log#append(List, String)}. */
+        public CompletableFuture<Long> append(List<Bytes> records, String idempotencyKey) {
+            return calls.append(name(), new Append(records, 0, 0, idempotencyKey), false);
         }
 
         /** See {@link Log#appendAt}. */
         public CompletableFuture<Long> appendAt(long position, List<Bytes> records) {
-            return calls.append(name, checkPosition(position), records, false);
+            return calls.append(name(), Append.at(checkPosition(position), records), false);
         }
 
         /** See {@link Log#trim}. */
         public CompletableFuture<Info> trim(long before) {
-            return calls.trim(name, before);
+            return calls.trim(name(), before);
         }
 
         /** See {@link Log#retain}. */
         public CompletableFuture<Info> retain(Retention retention) {
-            return calls.retain(name, retention);
+            return calls.retain(name(), retention);
+        }
+
+        /** See {@link Log#delete}. */
+        public CompletableFuture<Info> delete() {
+            return calls.delete(name(), false);
         }
 
         /** See {@link Log#info}. */
         public CompletableFuture<Info> info() {
-            return calls.info(name);
+            return calls.info(name());
         }
     }
 }

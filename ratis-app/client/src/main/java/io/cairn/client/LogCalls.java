@@ -1,7 +1,18 @@
 package io.cairn.client;
 
+import io.cairn.api.etcd.ResponseOp;
+import io.cairn.api.etcd.TxnRequest;
+import io.cairn.api.log.AcquireCursorRequest;
+import io.cairn.api.log.AppendRequest;
+import io.cairn.api.log.AppendResponse;
+import io.cairn.api.log.CursorName;
+import io.cairn.api.log.CursorResponse;
+import io.cairn.api.log.DeleteCursorRequest;
+import io.cairn.api.log.DeleteLogRequest;
 import io.cairn.api.log.InfoRequest;
+import io.cairn.api.log.ListCursorsRequest;
 import io.cairn.api.log.ListRequest;
+import io.cairn.api.log.ListResponse;
 import io.cairn.api.log.LogGrpc;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.ReadResponse;
@@ -9,60 +20,50 @@ import io.cairn.api.log.RetainRequest;
 import io.cairn.api.log.TrimRequest;
 import io.cairn.client.internal.AppendQueues;
 import io.cairn.client.internal.Calls;
-import io.cairn.client.internal.Failover.Effect;
-import io.cairn.common.Bytes;
-import io.grpc.Metadata;
-import java.time.Duration;
+import io.cairn.client.internal.Deadline;
+import io.cairn.client.internal.FollowStream;
+import io.cairn.client.internal.SessionPool;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The calls that all {@link Log}s of a client share. Thread-safe. */
-final class LogCalls {
-    /**
-     * How long a peer holds a long poll open while there are no new records. If the peer is cut off from the cluster,
-     * the log's follower notices after this time.
-     */
-    private static final Duration WAIT = Duration.ofSeconds(2);
-
-    private final Calls calls;
+/** The calls that all {@link LogSource}s of a client share. Thread-safe. */
+final class LogCalls implements AutoCloseable {
     private final KvCalls keys;
     private final AppendQueues appends;
+    private final FollowStream followers;
 
     LogCalls(Calls calls, KvCalls keys) {
-        this.calls = calls;
         this.keys = keys;
-        this.appends = new AppendQueues(
-                calls.requestTimeout(),
-                keys::newSeries,
-                (request, series, deadline) -> keys.write(LogGrpc.getAppendMethod(), request, series, deadline));
+        this.followers = new FollowStream(calls.connections(), calls.requestTimeout());
+        this.appends = new AppendQueues(calls.requestTimeout(), keys::newSeries, this::send);
+    }
+
+    /** Several requests go as one transaction. */
+    private CompletableFuture<List<AppendResponse>> send(
+            List<AppendRequest> requests, SessionPool.Series series, Deadline deadline) {
+        if (requests.size() == 1) {
+            return keys.write(LogGrpc.getAppendMethod(), requests.get(0), series, deadline)
+                    .thenApply(List::of);
+        }
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        requests.forEach(request -> txn.addSuccessBuilder().setRequestAppend(request));
+        return keys.write(txn.build(), series, deadline)
+                .thenApply(response -> response.getResponsesList().stream()
+                        .map(ResponseOp::getResponseAppend)
+                        .toList());
     }
 
     /** See {@link AppendQueues#add}. */
-    CompletableFuture<Long> append(String log, long expected, List<Bytes> records, boolean blocking) {
-        return appends.add(log, expected, records, blocking);
+    CompletableFuture<Long> append(String log, AppendQueues.Append append, boolean blocking) {
+        return appends.add(log, append, blocking);
     }
 
-    CompletableFuture<ReadResponse> read(String log, long from, long limit) {
-        return keys.read(
-                LogGrpc.getReadMethod(),
-                ReadRequest.newBuilder()
-                        .setLog(log)
-                        .setFrom(from)
-                        .setLimit(limit)
-                        .build());
+    ReadResponse read(ReadRequest.Builder request) {
+        return Calls.await(keys.read(LogGrpc.getReadMethod(), request.build()));
     }
 
-    /** Sends a long poll. It bypasses the read queue, where it would occupy a slot while it waits for records. */
-    CompletableFuture<ReadResponse> poll(String log, long from) {
-        ReadRequest request = ReadRequest.newBuilder()
-                .setLog(log)
-                .setFrom(from)
-                .setWaitMs(WAIT.toMillis())
-                .build();
-        // The timeout is split among the endpoints, and each may use the whole wait.
-        Duration timeout =
-                WAIT.multipliedBy(calls.connections().endpoints().size()).plus(calls.requestTimeout());
-        return calls.anywhere(LogGrpc.getReadMethod(), request, Metadata::new, Effect.NONE, timeout);
+    Follower follow(LogSource source, Start start) {
+        return new LogFollower(followers.subscribe(source.request(start).build()), source.text());
     }
 
     CompletableFuture<Log.Info> trim(String log, long before) {
@@ -79,6 +80,12 @@ final class LogCalls {
         return Calls.mapped(keys.write(LogGrpc.getRetainMethod(), request), Log.Info::of);
     }
 
+    CompletableFuture<Log.Info> delete(String log, boolean force) {
+        DeleteLogRequest request =
+                DeleteLogRequest.newBuilder().setLog(log).setForce(force).build();
+        return Calls.mapped(keys.write(LogGrpc.getDeleteMethod(), request), Log.Info::of);
+    }
+
     CompletableFuture<Log.Info> info(String log) {
         return Calls.mapped(
                 keys.read(
@@ -87,11 +94,34 @@ final class LogCalls {
                 Log.Info::of);
     }
 
-    CompletableFuture<List<Log.Info>> list(String prefix) {
-        return Calls.mapped(
-                keys.read(
-                        LogGrpc.getListMethod(),
-                        ListRequest.newBuilder().setPrefix(prefix).build()),
-                response -> response.getLogsList().stream().map(Log.Info::of).toList());
+    ListResponse list(String prefix, String after) {
+        return Calls.await(keys.read(
+                LogGrpc.getListMethod(),
+                ListRequest.newBuilder().setPrefix(prefix).setAfter(after).build()));
+    }
+
+    CursorResponse acquire(AcquireCursorRequest.Builder request) {
+        return Calls.await(keys.write(LogGrpc.getAcquireCursorMethod(), request.build()));
+    }
+
+    Kv.TxnResult commit(Txn txn) {
+        return Kv.TxnResult.of(Calls.await(keys.write(txn)));
+    }
+
+    boolean deleteCursor(CursorName cursor) {
+        DeleteCursorRequest request =
+                DeleteCursorRequest.newBuilder().setCursor(cursor).build();
+        return Calls.await(keys.write(LogGrpc.getDeleteCursorMethod(), request)).getEpoch() != 0;
+    }
+
+    List<Cursor.Info> cursors(ListCursorsRequest.Builder request) {
+        return Calls.await(keys.read(LogGrpc.getListCursorsMethod(), request.build())).getCursorsList().stream()
+                .map(Cursor.Info::of)
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        followers.close();
     }
 }

@@ -1,8 +1,7 @@
 package io.cairn.client;
 
 import io.cairn.api.log.ReadResponse;
-import io.cairn.api.log.StoredRecord;
-import io.cairn.client.internal.Calls;
+import io.cairn.client.internal.Errors;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Spliterator;
@@ -10,31 +9,40 @@ import java.util.Spliterators;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Iterates over a log's records, up to the log's end as of the first read. Holds one page in memory. */
+/** Iterates over records up to the end as of the first read. Holds one page in memory. */
 final class LogPages implements Iterator<LogRecord> {
-    private final LogCalls calls;
-    private final String log;
+    private final LogSource source;
     private final long end;
-    private Iterator<StoredRecord> page;
-    private long position;
+    private ReadResponse page;
+    private int taken;
+    private long left;
 
-    private LogPages(LogCalls calls, String log, long from) {
-        ReadResponse first = Calls.await(calls.read(log, from, 0));
-        this.calls = calls;
-        this.log = log;
-        this.end = first.getLog().getNext();
-        this.page = first.getRecordsList().iterator();
-        this.position = Math.max(from, first.getLog().getFirst());
+    private LogPages(LogSource source, Start start, long limit) {
+        this.source = source;
+        this.left = limit;
+        this.page = source.calls.read(source.request(start).setLimit(Math.max(1, limit)));
+        this.end = page.getEnd();
     }
 
-    static Stream<LogRecord> of(LogCalls calls, String log, long from) {
-        LogPages pages = new LogPages(calls, log, from);
+    static Stream<LogRecord> of(LogSource source, Start start, long limit) {
+        LogPages pages = new LogPages(source, start, limit);
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(pages, Spliterator.ORDERED), false);
     }
 
     @Override
     public boolean hasNext() {
-        return position < end;
+        while (left > 0 && taken == page.getRecordsCount() && page.getAfter() < end) {
+            ReadResponse next = source.calls.read(source.request(Start.resume(page.getAfter(), page.getChecked()))
+                    .setLimit(left));
+            if (next.getClusterId() != page.getClusterId()) {
+                throw Errors.otherCluster();
+            }
+            page = next;
+            taken = 0;
+        }
+        return left > 0
+                && taken < page.getRecordsCount()
+                && page.getRecords(taken).getSequence() <= end;
     }
 
     @Override
@@ -42,12 +50,7 @@ final class LogPages implements Iterator<LogRecord> {
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
-        if (!page.hasNext()) {
-            page = Calls.await(calls.read(log, position, end - position))
-                    .getRecordsList()
-                    .iterator();
-        }
-        position++;
-        return LogRecord.of(page.next());
+        left--;
+        return LogRecord.of(page.getRecords(taken++), source.text());
     }
 }

@@ -1,6 +1,8 @@
 package io.cairn.client;
 
 import io.cairn.api.etcd.RequestOp;
+import io.cairn.api.log.DeleteLogRequest;
+import io.cairn.api.log.MoveCursorRequest;
 import io.cairn.api.log.TrimRequest;
 import io.cairn.api.machine.SubmitRequest;
 import io.cairn.client.internal.AppendQueues;
@@ -65,7 +67,8 @@ public final class Op {
 
     /** Appends at least one record to a log; returns a {@link Kv.AppendResult}. */
     public static Op append(String log, List<Bytes> records) {
-        return new Op(RequestOp.newBuilder().setRequestAppend(AppendQueues.request(log, 0, records)));
+        return new Op(RequestOp.newBuilder()
+                .setRequestAppend(AppendQueues.Append.at(0, records).request(log)));
     }
 
     /**
@@ -76,13 +79,24 @@ public final class Op {
      */
     public static Op appendAt(String log, long position, List<Bytes> records) {
         return new Op(RequestOp.newBuilder()
-                .setRequestAppend(AppendQueues.request(log, Log.checkPosition(position), records)));
+                .setRequestAppend(AppendQueues.Append.at(Log.checkPosition(position), records)
+                        .request(log)));
     }
 
     /** See {@link Log#trim}; returns a {@link Kv.TrimResult}. */
     public static Op trim(String log, long before) {
         return new Op(RequestOp.newBuilder()
                 .setRequestTrim(TrimRequest.newBuilder().setLog(log).setBefore(before)));
+    }
+
+    /** See {@link Log#delete}; returns a {@link Kv.TrimResult}. */
+    public static Op deleteLog(String log) {
+        return new Op(RequestOp.newBuilder()
+                .setRequestDeleteLog(DeleteLogRequest.newBuilder().setLog(log)));
+    }
+
+    static Op move(MoveCursorRequest move) {
+        return new Op(RequestOp.newBuilder().setRequestMoveCursor(move));
     }
 
     /** Runs a command of the cluster's {@link Machine}; returns a {@link Kv.SubmitResult}. A rejection undoes the whole transaction. */

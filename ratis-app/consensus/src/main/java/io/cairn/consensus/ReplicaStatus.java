@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param active the versions that are active as of the last entry that this peer has applied
  * @param supported the highest versions that this peer can run
  * @param clockSkewMillis how far this peer's clock is ahead of the cluster's time; 0 if that is not known
+ * @param standstillMillis how far the voters' clocks are behind the time of the last entry; 0 unless they are
  */
 public record ReplicaStatus(
         SnapshotControl.RaftLogExtent raftLog,
@@ -27,7 +28,8 @@ public record ReplicaStatus(
         List<TransferStatus> transfers,
         Versions active,
         Versions supported,
-        long clockSkewMillis) {
+        long clockSkewMillis,
+        long standstillMillis) {
     public ReplicaStatus {
         transfers = List.copyOf(transfers);
     }

@@ -10,18 +10,24 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.client.Cursor;
+import io.cairn.client.Follower;
 import io.cairn.client.Kv;
 import io.cairn.client.Log;
 import io.cairn.client.LogRecord;
+import io.cairn.client.Logs;
 import io.cairn.client.Op;
 import io.cairn.client.PutOptions;
+import io.cairn.client.Start;
 import io.cairn.client.Txn;
+import io.cairn.client.TypedLog;
 import io.cairn.client.admin.Traffic;
 import io.cairn.client.concurrency.HeldLock;
 import io.cairn.client.concurrency.Locks;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
 import io.cairn.testkit.Await;
+import io.cairn.testkit.Ports;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,6 +46,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -74,14 +81,14 @@ class LogClusterIT {
     }
 
     private static List<String> texts(Log log) {
-        return log.read(Log.OLDEST).map(entry -> entry.value().text()).toList();
+        return log.read(Start.OLDEST).map(entry -> entry.value().text()).toList();
     }
 
     private static List<Bytes> records(String... texts) {
         return Stream.of(texts).map(Bytes::utf8).toList();
     }
 
-    private static String next(Log.Follower follower) throws InterruptedException {
+    private static String next(Follower follower) throws InterruptedException {
         return follower.poll(Await.LONG).orElseThrow().value().text();
     }
 
@@ -100,16 +107,16 @@ class LogClusterIT {
         assertEquals(2, log.appendAt(2, records("b", "c")));
         assertFails(Kind.WRONG_POSITION, 4, () -> log.appendAt(2, records("x")));
         assertEquals(4, log.append(records("d", "e")));
-        assertTrue(log.read(1).allMatch(entry -> entry.time().isAfter(before)));
+        assertTrue(log.read(Start.position(1)).allMatch(entry -> entry.time().isAfter(before)));
 
         assertEquals(3, log.trim(3).first());
-        assertFails(Kind.TRIMMED, 3, () -> log.read(2));
-        assertFails(Kind.WRONG_POSITION, 6, () -> log.read(7));
+        assertFails(Kind.TRIMMED, 3, () -> log.read(Start.position(2)));
+        assertFails(Kind.WRONG_POSITION, 6, () -> log.read(Start.position(7)));
         assertEquals(List.of("c", "d", "e"), texts(log));
 
         Log.Retention two = Log.Retention.NONE.records(2).bytes(100).age(Duration.ofDays(1));
         assertEquals(new Log.Info("basic/orders", 4, 6, 2, two), log.retain(two));
-        assertEquals(List.of(log.info()), client.logs("basic/"));
+        assertEquals(List.of(log.info()), client.logs("basic/").list().toList());
         log.retain(two.age(Duration.ofNanos(1)));
         Await.until("expiry", () -> log.info().first() == 6);
     }
@@ -129,33 +136,127 @@ class LogClusterIT {
         lock.close();
     }
 
-    /** The worker of docs/logs.md, which loses its lock between reading the second order and billing it. */
     @Test
-    void shouldBillEachOrderOnceThroughAChangeOfWorkers() throws InterruptedException {
-        client.log("work/orders").append(records("a", "b", "c"));
+    void shouldBillEachOrderOfAPrefixOnceThroughAChangeOfWorkers() throws InterruptedException {
+        Logs orders = client.logs("work/order/");
+        Stream.of("2", "1", "2")
+                .forEach(order -> client.log("work/order/" + order).append(order));
+        try (Cursor paused = orders.cursor("billing")) {
+            LogRecord first = paused.next();
+            paused.commit(first, Op.append("work/invoices", first.value()));
+            LogRecord second = paused.next();
+            assertEquals(
+                    List.of(2L), orders.cursors().stream().map(Cursor.Info::lag).toList());
 
-        bill(2);
-        bill(3);
-
-        assertEquals(List.of("a", "b"), texts(client.log("work/invoices")));
+            try (Cursor successor = orders.cursor("billing")) {
+                assertEquals(second, successor.next());
+                assertKind(Kind.FENCED, () -> paused.commit(second, Op.append("work/invoices", "twice")));
+                successor.commit(second, Op.append("work/invoices", second.value()), Op.deleteLog(second.log()));
+            }
+        }
+        assertEquals(List.of("2", "1"), texts(client.log("work/invoices")));
+        assertKind(Kind.REJECTED, client.log("work/order/2")::delete);
+        client.log("work/order/2").forceDelete();
+        assertKind(Kind.DELETED, () -> orders.cursor("billing"));
+        orders.resetCursor("billing", Start.END);
+        orders.cursor("billing").close();
+        assertTrue(orders.deleteCursor("billing"));
     }
 
-    private static void bill(long losesLockAt) throws InterruptedException {
-        try (HeldLock lock = Locks.of(client).acquire("work/lock")) {
-            long from = client.kv().typed(Codec.LONG).get("billed-up-to").orElse(1L);
-            try (Log.Follower orders = client.log("work/orders").follow(from)) {
-                Txn bill;
-                do {
-                    LogRecord order = orders.next();
-                    if (order.position() == losesLockAt) {
-                        client.kv().delete(lock.key().text());
-                    }
-                    bill = Txn.when(lock.guard())
-                            .then(
-                                    Op.append("work/invoices", order.value()),
-                                    Op.put("billed-up-to", Long.toString(order.position() + 1)));
-                } while (client.kv().commit(bill).succeeded());
-            }
+    private static void assertKind(Kind kind, Executable call) {
+        CairnException failure = assertThrows(CairnException.class, call);
+        assertEquals(List.of(kind, Applied.NO), List.of(failure.kind(), failure.applied()));
+    }
+
+    @Test
+    void shouldReadAndListAPrefixInPages() {
+        for (int first = 0; first < 5000; first += 100) {
+            client.kv()
+                    .commit(Txn.when()
+                            .then(IntStream.range(first, first + 100)
+                                    .mapToObj(i -> Op.append("many/" + (9999 - i), "" + i))
+                                    .toArray(Op[]::new)));
+        }
+        Logs many = client.logs("many/");
+
+        List<LogRecord> all = many.read(Start.OLDEST).toList();
+
+        assertEquals(
+                IntStream.range(0, 5000).mapToObj(i -> "many/" + (9999 - i)).toList(),
+                all.stream().map(LogRecord::log).toList());
+        assertEquals(all.subList(4997, 4999), many.read(Start.last(3), 2).toList());
+        assertEquals(
+                all.subList(11, 5000),
+                many.read(Start.after(all.get(10).sequence())).toList());
+        assertEquals(
+                List.of(),
+                many.read(Start.time(all.get(4999).time().plusNanos(1))).toList());
+        assertEquals(
+                all.stream().map(LogRecord::log).sorted().toList(),
+                many.list().map(Log.Info::name).toList());
+
+        client.log("many/5000").delete();
+        assertKind(Kind.DELETED, () -> many.read(Start.after(all.get(4997).sequence())));
+        assertEquals(
+                all.subList(4998, 4999),
+                many.read(Start.skippingRemovedAfter(all.get(4997).sequence())).toList());
+        assertKind(Kind.OTHER_HISTORY, () -> many.read(Start.after(Long.MAX_VALUE)));
+    }
+
+    @Test
+    void shouldAcceptABurstOfAppendsWithPositionsOrKeysWithinTheUsualTimeout() {
+        try (CairnClient usual = CairnClient.connect(cluster.endpoints().toArray(String[]::new))) {
+            Log.Async log = usual.log("burst").async();
+            usual.log("burst").append("first");
+            List<CompletableFuture<Long>> appends = LongStream.rangeClosed(2, 20_000)
+                    .mapToObj(position -> log.appendAt(position, records("r")))
+                    .toList();
+            assertEquals(20_000, appends.get(appends.size() - 1).join());
+
+            List<CompletableFuture<Long>> keyed = IntStream.range(0, 1000)
+                    .mapToObj(i -> log.append(records("k"), "key" + i % 500))
+                    .toList();
+            assertEquals(20_500, keyed.get(999).join());
+        }
+    }
+
+    @Test
+    void shouldAppendTypedRecordsAndGuardByTheLastOne() {
+        TypedLog<Long> numbers = client.log("typed").typed(Codec.LONG);
+        numbers.appendAt(1, 7L);
+        assertEquals(List.of(2L, 2L), List.of(numbers.append(8L, "once"), numbers.append(8L, "once")));
+        assertKind(Kind.REJECTED, () -> numbers.append(9L, "once"));
+        List<LogRecord> read = client.log("typed").read(Start.OLDEST).toList();
+
+        assertFails(Kind.WRONG_POSITION, 3, () -> client.log("typed").appendAfter(read.get(0), records("9")));
+        client.log("typed").appendAfter(read.get(1), records("9"));
+
+        assertEquals(List.of(7L, 8L, 9L), numbers.read(Start.OLDEST).toList());
+    }
+
+    @Test
+    void shouldCarryThousandsOfFollowersOnOneStream() throws InterruptedException {
+        try (CairnClient reader = patient(cluster.endpoints()).build()) {
+            List<Follower> followers = IntStream.range(0, 3000)
+                    .mapToObj(i -> reader.log("idle/" + i).follow(Start.OLDEST))
+                    .toList();
+            Await.until("the last follower is accepted", followers.get(2999)::isConnected);
+
+            reader.log("idle/1234").append("woken");
+
+            assertEquals("woken", next(followers.get(1234)));
+            assertEquals(Optional.empty(), followers.get(1235).poll(Duration.ZERO));
+        }
+    }
+
+    @Test
+    void shouldNotMistakeAWrongEndpointForAQuietLog() {
+        try (CairnClient lost = CairnClient.builder(List.of("127.0.0.1:" + Ports.free()))
+                        .requestTimeout(Duration.ofMillis(300))
+                        .build();
+                Follower follower = lost.log("quiet").follow(Start.OLDEST)) {
+            assertFalse(follower.isConnected());
+            assertKind(Kind.UNAVAILABLE, () -> next(follower));
         }
     }
 
@@ -173,7 +274,7 @@ class LogClusterIT {
                 assertThrows(CairnException.class, () -> client.kv().commit(both.then(missing)))
                         .kind());
         assertEquals(Optional.empty(), client.kv().get("together"));
-        assertEquals(List.of(), client.logs("together"));
+        assertEquals(List.of(), client.logs("together").list().toList());
 
         Kv.TxnResult done =
                 client.kv().commit(both.then(Op.appendAt("together/b", 1, records("b")), Op.trim("together/a", 2)));
@@ -200,7 +301,7 @@ class LogClusterIT {
                         assertThrows(ExecutionException.class, append::get).getCause();
                 assertEquals(List.of(Kind.TOO_LARGE, Applied.NO), List.of(failure.kind(), failure.applied()));
             }
-            Stream<LogRecord> upToNow = log.read(1);
+            Stream<LogRecord> upToNow = log.read(Start.position(1));
             log.append("later");
             assertEquals(small, upToNow.map(entry -> entry.value().text()).toList());
         }
@@ -209,7 +310,7 @@ class LogClusterIT {
     @Test
     void shouldFollowUntilTrimmedOrClosed() throws Exception {
         Log log = client.log("followed");
-        Log.Follower follower = log.follow(Log.OLDEST);
+        Follower follower = log.follow(Start.OLDEST);
         assertEquals(Optional.empty(), follower.poll(Duration.ZERO));
         log.append("a");
         assertEquals("a", next(follower));
@@ -217,7 +318,7 @@ class LogClusterIT {
         client.kv().commit(Txn.when().then(Op.append("followed", records("b", "c")), Op.trim("followed", 3)));
         assertFails(Kind.TRIMMED, 3, follower::next);
 
-        Log.Follower idle = log.follow(4);
+        Follower idle = log.follow(Start.position(4));
         FutureTask<LogRecord> waiting = new FutureTask<>(idle::next);
         new Thread(waiting).start();
         idle.close();
@@ -228,7 +329,7 @@ class LogClusterIT {
                         .kind());
 
         CairnClient other = patient(cluster.endpoints()).build();
-        Log.Follower orphan = other.log("followed").follow(4);
+        Follower orphan = other.log("followed").follow(Start.position(4));
         other.close();
         assertEquals(
                 Kind.CANCELLED,
@@ -236,21 +337,16 @@ class LogClusterIT {
     }
 
     @Test
-    void shouldShowLogsInTheTrafficWithoutTheTimeThatFollowersWait() throws Exception {
+    void shouldShowLogsInTheTraffic() throws Exception {
         var recording = client.traffic().requests(Bytes.utf8("observed"), "", "");
         List<Traffic.Request> seen = new ArrayList<>();
         Await.until("a recorded append and read", () -> {
-            try (Log.Follower follower =
-                    client.log("observed").follow(client.log("observed").append("x"))) {
-                next(follower);
-            }
+            client.log("observed").read(Start.position(client.log("observed").append("x")));
             for (String endpoint : cluster.endpoints()) {
                 seen.addAll(recording.poll(endpoint, false).get().requests());
             }
             return seen.stream().map(Traffic.Request::method).toList().containsAll(List.of("LogAppend", "LogRead"));
         });
-        seen.forEach(request ->
-                assertEquals(request.method().equals("LogRead"), request.took().isZero(), request::toString));
     }
 
     @Test
@@ -291,8 +387,9 @@ class LogClusterIT {
         Map<Long, String> acknowledged = new ConcurrentHashMap<>();
         AtomicBoolean done = new AtomicBoolean();
         ExecutorService threads = Executors.newCachedThreadPool();
-        List<Log.Follower> followers =
-                clients.stream().map(each -> each.log(name).follow(1)).toList();
+        List<Follower> followers = clients.stream()
+                .map(each -> each.log(name).follow(Start.position(1)))
+                .toList();
         try {
             List<Future<?>> writers = new ArrayList<>();
             for (CairnClient each : clients) {
@@ -312,7 +409,7 @@ class LogClusterIT {
 
             List<String> expected = List.copyOf(new TreeMap<>(acknowledged).values());
             assertEquals(expected, texts(client.log(name)));
-            for (Log.Follower follower : followers) {
+            for (Follower follower : followers) {
                 for (String record : expected) {
                     assertEquals(record, next(follower));
                 }
@@ -344,12 +441,12 @@ class LogClusterIT {
     }
 
     @Test
-    @Tag("slow") // On each push: LogServiceIT.shouldFailAWaitThatEndsOnAPeerThatIsCutOff
+    @Tag("slow") // On each push: LogServiceIT.shouldEndTheCallOnAPeerThatIsCutOff
     void shouldFollowAnotherPeerIfOneIsCutOffOrFrozen() throws Exception {
         for (Consumer<String> fault : List.<Consumer<String>>of(cluster::isolate, cluster::pause)) {
             try (CairnClient reader = CairnClient.builder(cluster.endpoints()).build();
-                    Log.Follower follower = reader.log("cut off")
-                            .follow(client.log("cut off").info().next())) {
+                    Follower follower = reader.log("cut off")
+                            .follow(Start.position(client.log("cut off").info().next()))) {
                 String name = Await.value(
                                 "a waiting reader", LogClusterIT::peersWithReaders, peers -> peers.size() == 1)
                         .get(0);
@@ -372,7 +469,7 @@ class LogClusterIT {
                 .filter(name -> !cluster.peer(name)
                         .metrics()
                         .getGauges()
-                        .get("cairn." + name + ".cairn_logs_waiting_readers")
+                        .get("cairn." + name + ".cairn_log_followers")
                         .getValue()
                         .equals(0L))
                 .toList();

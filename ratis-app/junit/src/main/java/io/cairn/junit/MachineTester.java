@@ -11,7 +11,10 @@ import io.cairn.store.command.Command;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Versions;
+import io.cairn.store.logs.LogReader;
+import io.cairn.store.logs.ReadStart;
 import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Principal;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
@@ -154,7 +157,8 @@ public final class MachineTester implements AutoCloseable {
     public List<Bytes> log(String name) {
         List<Bytes> records = new ArrayList<>();
         try (View view = local.view()) {
-            view.logs().read(view.logs().info(name), 1, entry -> records.add(entry.value()));
+            LogReader reader = view.logs().reader(LogSelector.log(name));
+            reader.read(reader.seek(ReadStart.OLDEST, () -> {}), entry -> records.add(entry.value()));
         }
         return records;
     }

@@ -37,8 +37,10 @@ import io.cairn.server.etcd.snapshotfile.SnapshotBackups;
 import io.cairn.server.etcd.watch.WatchPump;
 import io.cairn.server.etcd.watch.WatchService;
 import io.cairn.server.health.HealthRules;
-import io.cairn.server.logs.Arrivals;
+import io.cairn.server.logs.CursorGauges;
+import io.cairn.server.logs.CursorLags;
 import io.cairn.server.logs.LogService;
+import io.cairn.server.logs.Subscriptions;
 import io.cairn.server.machine.MachineAdminService;
 import io.cairn.server.machine.MachineHost;
 import io.cairn.server.machine.MachineService;
@@ -78,7 +80,8 @@ final class Services {
     private final BackupSource backups;
     private final AdminService admin;
     private final GrpcServices grpc;
-    private final Arrivals arrivals = new Arrivals();
+    private final Subscriptions subscriptions = new Subscriptions();
+    private final CursorLags cursorLags = new CursorLags();
 
     /** @param resources the stack that receives everything that has to be closed */
     Services(Backend backend, PeerInfo peer, ApiOptions options, ApiServer.Host host, CloseStack resources)
@@ -90,7 +93,7 @@ final class Services {
         Traces traces = options.tracing() == null ? null : resources.push(new Traces(options.tracing()));
         KvCounts counts = new KvCounts(host.metrics());
         replicated.consensus().register(new Observer(counts, traces));
-        replicated.store().listenToAppends(arrivals);
+        replicated.store().listenToLogs(subscriptions);
         budgets = PortBudgets.ofClientPort(host.consensus().memory(), SpoolDisk.of(host.consensus()));
         Failures failures = new Failures(backend.checks()::requestFailed);
         Replies replies = new Replies(
@@ -124,6 +127,7 @@ final class Services {
                 health);
         health.register(admin::status);
         registerGauges(host.metrics());
+        resources.push(new CursorGauges(host.metrics(), replicated, cursorLags)).start();
 
         Passwords passwords =
                 resources.push(new Passwords(options.authentication().bcryptCost()));
@@ -146,7 +150,7 @@ final class Services {
         return List.of(
                 new KvService(context, space.compaction(), counts),
                 session,
-                new LogService(session.optionalSessions(), arrivals),
+                new LogService(session.optionalSessions(), subscriptions, cursorLags),
                 new LeaseService(context, leases, budgets.renewals()),
                 new LockService(context, leases, backend.watches()),
                 new ElectionService(context, leases, backend.watches()),
@@ -194,7 +198,7 @@ final class Services {
         registry.<Gauge<?>>register("etcd_debugging_mvcc_watcher_total", () -> (long) watches.watches());
         registry.<Gauge<?>>register("etcd_debugging_mvcc_slow_watcher_total", () -> (long) watches.slowWatches());
         registry.register("etcd_debugging_mvcc_events_total", new ComputedCounter(watches::events));
-        registry.<Gauge<?>>register("cairn_logs_waiting_readers", arrivals::count);
+        registry.<Gauge<?>>register("cairn_log_followers", subscriptions::count);
         BudgetGauges.register(registry, budgets);
     }
 

@@ -3,6 +3,7 @@ package io.cairn.tools;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.common.GoDuration;
+import io.cairn.store.model.LogInfo;
 import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -22,12 +23,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A point in the past, given by a user as a revision or a time. Command-line options may have this type.
+ * A point in the past, given by a user as a revision, a time, or a log's position. Command-line options may have this type.
  * {@link Object#toString} returns text that parses to the same revision or instant, at any later time and in any zone.
  */
 public sealed interface Moment {
     /** The accepted forms of a moment, for the help text of an option. */
     String FORMS = "a revision, 14:05, 2026-12-24T14:05:30, the same with a zone (Z, +01:00), or -10m";
+
+    /** The same, for an option that reads backups. */
+    String FORMS_OF_BACKUPS = "LOG@POSITION, " + FORMS;
 
     /**
      * The revision that this moment stands for in a cluster.
@@ -47,6 +51,21 @@ public sealed interface Moment {
         @Override
         public String toString() {
             return Long.toString(revision);
+        }
+    }
+
+    /** Right after the append of a record. Only a replay can find its revision. */
+    record Position(String log, long position) implements Moment {
+        private static final Pattern FORM = Pattern.compile("(.+)@([1-9]\\d{0,17})");
+
+        @Override
+        public long revisionIn(CairnClient client, ToolListener listener) {
+            throw ToolException.badArguments("a position names a moment only in backups; name a revision or a time");
+        }
+
+        @Override
+        public String toString() {
+            return log + "@" + position;
         }
     }
 
@@ -126,7 +145,7 @@ public sealed interface Moment {
     }
 
     /**
-     * Parses one of the {@link #FORMS}. The date defaults to today, and the zone to the local zone.
+     * Parses one of the {@link #FORMS_OF_BACKUPS}. The date defaults to today, and the zone to the local zone.
      *
      * @param clock the source of the current time and the local zone
      * @throws IllegalArgumentException with a line for the user, if the text is malformed, ambiguous or in the future
@@ -134,6 +153,10 @@ public sealed interface Moment {
     static Moment parse(String text, Clock clock) {
         if (text.matches("0*[1-9]\\d{0,17}")) {
             return new Revision(Long.parseLong(text));
+        }
+        Matcher position = Position.FORM.matcher(text);
+        if (position.matches()) {
+            return new Position(LogInfo.checkName(position.group(1)), Long.parseLong(position.group(2)));
         }
         try {
             Time time = Time.parse(text, clock);

@@ -22,6 +22,7 @@ import io.cairn.store.command.Command.PublishEntryLimit;
 import io.cairn.store.command.Command.PublishMember;
 import io.cairn.store.command.Command.SessionWrite;
 import io.cairn.store.command.Command.UserCommand;
+import io.cairn.store.command.Footprint;
 import io.cairn.store.command.MachineControl;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Operation.DeleteRange;
@@ -32,6 +33,7 @@ import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Outcome.Reason;
 import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Overlay;
+import io.cairn.store.engine.State;
 import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.entry.AbortException;
 import io.cairn.store.entry.CommandRefusedException;
@@ -40,13 +42,15 @@ import io.cairn.store.entry.EntryLimit;
 import io.cairn.store.kv.KvRules;
 import io.cairn.store.kv.TxnPlan;
 import io.cairn.store.lease.LeaseRules;
-import io.cairn.store.logs.Logs;
+import io.cairn.store.logs.LogRules;
+import io.cairn.store.logs.Sequences;
 import io.cairn.store.machine.CommandTransaction;
 import io.cairn.store.machine.EntryAttempt;
 import io.cairn.store.machine.MachineDriver;
 import io.cairn.store.machine.MachineRules;
 import io.cairn.store.machine.MachineRunner;
 import io.cairn.store.machine.MachineState;
+import io.cairn.store.machine.Suspension;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.DedupEntry;
@@ -54,6 +58,7 @@ import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.session.Sessions;
+import io.cairn.store.timer.Hold;
 import io.cairn.store.timer.Timers;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -61,6 +66,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,11 +87,11 @@ public final class Execution {
     private final EntryBudget budget;
     private final KvRules keys;
     private final Sessions sessions;
-    private final Logs logs;
+    private final LogRules logs;
     private final Timers timers;
     private final MachineRules machineRules;
     private final MachineRunner machine;
-    private final long lastRevision;
+    private final Predicate<State> isLast;
     private final List<BatchResult> results = new ArrayList<>();
     private ClusterMetadata clusterMetadata;
     private DedupTable origins;
@@ -101,7 +107,7 @@ public final class Execution {
      *
      * @param metadata the metadata before the entry, but with the entry's ID and time
      * @param access the authorizer for the users and roles before the entry
-     * @param lastRevision the revision at which to stop; no timer or command begins once the state has reached it
+     * @param isLast whether a state is the one to stop at; no timer or command begins once it is reached
      */
     record Context(
             StoreMetadata metadata,
@@ -109,13 +115,13 @@ public final class Execution {
             EntryLimit limit,
             MachineState machine,
             MachineDriver driver,
-            long lastRevision) {}
+            Predicate<State> isLast) {}
 
     Execution(Overlay state, Context entry, EntryAttempt<?> attempt) {
         this.state = state;
         this.entryId = entry.metadata().lastEntry();
         this.nowMillis = entry.metadata().timeMillis();
-        this.lastRevision = entry.lastRevision();
+        this.isLast = entry.isLast();
         this.clusterMetadata = entry.metadata().clusterMetadata();
         this.origins = entry.metadata().origins();
         this.access = entry.access();
@@ -123,7 +129,7 @@ public final class Execution {
         this.budget = new EntryBudget(entry.limit());
         this.keys = new KvRules(state, budget);
         this.sessions = new Sessions(state, budget::take);
-        this.logs = new Logs(state, nowMillis, budget::take);
+        this.logs = new LogRules(state, nowMillis, budget::take);
         this.timers = new Timers(state.userData(), UserDataRows.MACHINE_TIMER, budget::take);
         this.machineRules = new MachineRules(state, entry.metadata(), entry.machine(), entry.driver());
         this.machine = new MachineRunner(
@@ -168,9 +174,9 @@ public final class Execution {
         return machineRules.versions();
     }
 
-    /** The logs that the entry may have appended to. */
-    Set<String> appended() {
-        return logs.appended();
+    /** The logs that the entry may have appended to or deleted. */
+    Set<String> changedLogs() {
+        return logs.changed();
     }
 
     ClusterMetadata clusterMetadata() {
@@ -186,7 +192,7 @@ public final class Execution {
         origins = origins.with(new DedupEntry(batch.origin(), batch.incarnation(), batch.nonce(), batch.sequence()));
         List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
         for (Command command : batch.commands()) {
-            if (state.revision() >= lastRevision) {
+            if (isLast.test(state)) {
                 break;
             }
             outcomes.add(execute(command));
@@ -198,9 +204,13 @@ public final class Execution {
         if (!AlarmRules.allowsTimers(clusterMetadata)) {
             return;
         }
-        expire(logs.expiries(), logs::expire);
+        Hold hold = Hold.of(state.userData());
+        if (!hold.expiry()) {
+            expire(logs.expiries(), logs::expire);
+        }
+        expire(logs.sweeps(), logs::sweep);
         expire(machine.idempotencyKeys().expiries(), machine.idempotencyKeys()::expire);
-        if (machineRules.obstacle() != null || !timers.mayBeDue(nowMillis)) {
+        if (hold.timers() || machineRules.obstacle() != null || !timers.mayBeDue(nowMillis)) {
             return;
         }
         if (hasSpace()) {
@@ -237,7 +247,7 @@ public final class Execution {
         for (Timers.Timer timer : due) {
             // Half of the entry's memory budget is reserved for the clients' commands.
             boolean full = budget.used() > budget.limit().bytes() / 2;
-            if (full || state.revision() >= lastRevision || !fire(queue, timer, action, onFailure)) {
+            if (full || isLast.test(state) || !fire(queue, timer, action, onFailure)) {
                 break;
             }
         }
@@ -361,6 +371,10 @@ public final class Execution {
             machineRules.upgrade(upgrade);
             return new Outcome.Published(state.revision());
         }
+        if (command instanceof Command.ReleaseHold) {
+            Hold.NONE.save(state.userData());
+            return new Outcome.Published(state.revision());
+        }
         return command instanceof Command.Tick ? new Outcome.Published(state.revision()) : runLease(command);
     }
 
@@ -381,7 +395,7 @@ public final class Execution {
     private Outcome submitAll(List<Operation.Submit> commands) {
         List<Outcome> outcomes = new ArrayList<>(commands.size());
         for (Operation.Submit command : commands) {
-            if (state.revision() >= lastRevision) {
+            if (isLast.test(state)) {
                 break;
             }
             Outcome outcome = atomically(command, () -> submit(command, false));
@@ -407,10 +421,15 @@ public final class Execution {
     }
 
     private Outcome control(MachineControl command) {
+        Suspension before = machineRules.state().suspension();
         machineRules.run(command, budget);
         if (command instanceof MachineControl.Resume && machineRules.state().agreedIndex() == entryId.index()) {
             // A full check may have noticed the same difference, which no longer exists.
             change(new ClusterCommand.SetAlarm(CheckStatus.DISPUTE, false));
+            if (before != null && before.fence().equals(Footprint.ALL)) {
+                // The copies that were discarded may have given out sequence numbers that this one has not.
+                Sequences.restore(state.userData(), nowMillis);
+            }
         }
         return new Outcome.Published(state.revision());
     }
@@ -462,6 +481,9 @@ public final class Execution {
         if (operation instanceof Operation.LogWrite write) {
             return write(write);
         }
+        if (operation instanceof Operation.CursorWrite write) {
+            return logs.write(write);
+        }
         if (operation instanceof Operation.Submit submit) {
             return submit(submit, true);
         }
@@ -473,7 +495,7 @@ public final class Execution {
         if (write instanceof Operation.Retain && !hasSpace() && !logs.exists(write.log())) {
             throw new CommandRefusedException(Reason.NO_SPACE);
         }
-        return logs.write(write);
+        return logs.write(write, user);
     }
 
     private Outcome submit(Operation.Submit submit, boolean inTransaction) {

@@ -236,7 +236,7 @@ public final class PinnedView implements View {
     }
 
     @Override
-    public BackupStatus backups() {
+    public List<BackupStatus> backups() {
         return metadata.clusterMetadata().backups();
     }
 

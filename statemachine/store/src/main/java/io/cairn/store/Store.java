@@ -16,10 +16,14 @@ import io.cairn.store.engine.Overlay;
 import io.cairn.store.engine.ReadSnapshot;
 import io.cairn.store.engine.RecentChecksums;
 import io.cairn.store.engine.Rows;
+import io.cairn.store.engine.State;
 import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.engine.Writer;
 import io.cairn.store.entry.EntryLimit;
 import io.cairn.store.kv.RevisionTimes;
+import io.cairn.store.kv.Standstills;
+import io.cairn.store.logs.LogListener;
+import io.cairn.store.logs.Sequences;
 import io.cairn.store.machine.EntryAttempt;
 import io.cairn.store.machine.MachineDriver;
 import io.cairn.store.machine.MachineRows;
@@ -37,6 +41,7 @@ import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
+import io.cairn.store.timer.Hold;
 import io.cairn.store.timer.Timers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,8 +49,8 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ReadOptions;
@@ -84,11 +89,12 @@ public final class Store implements ReplicatedState {
     private volatile long nextDueMillis;
     private MachineState machine;
     private int machineChecksum;
+    private boolean standsStill;
 
     private volatile MachineDriver driver = MachineDriver.of(null);
     private volatile @Nullable Published published;
     private volatile @Nullable PublishListener listener;
-    private volatile AppendListener appendListener = logs -> {};
+    private volatile LogListener logListener = LogListener.NONE;
 
     private Store(StoreOptions options, long entryBytesMax, Generations generations, Database database)
             throws IOException {
@@ -102,6 +108,7 @@ public final class Store implements ReplicatedState {
         this.machine = storedMachine().state();
         this.machineChecksum = storedMachine().checksum();
         this.nextDueMillis = readNextDue();
+        this.standsStill = Standstills.isOngoing(stored().meta());
         publish(new Published(new ReadSnapshot(database), metadata, access, machine));
     }
 
@@ -154,9 +161,13 @@ public final class Store implements ReplicatedState {
             return Timers.NEVER;
         }
         RowTable table = stored().userData();
+        Hold hold = Hold.of(table);
         long expiry = Math.min(
-                Timers.nextDue(table, UserDataRows.LOG_EXPIRY), Timers.nextDue(table, UserDataRows.IDEMPOTENCY_EXPIRY));
-        if (machine.obstacle() != null) {
+                hold.expiry() ? Timers.NEVER : Timers.nextDue(table, UserDataRows.LOG_EXPIRY),
+                Math.min(
+                        Timers.nextDue(table, UserDataRows.LOG_SWEEP),
+                        Timers.nextDue(table, UserDataRows.IDEMPOTENCY_EXPIRY)));
+        if (hold.timers() || machine.obstacle() != null) {
             return expiry;
         }
         return Math.min(
@@ -196,24 +207,29 @@ public final class Store implements ReplicatedState {
 
     @Override
     public List<BatchResult> apply(EntryId entryId, long timeMillis, List<Batch> batches) {
-        return apply(entryId, timeMillis, batches, Long.MAX_VALUE);
+        return apply(entryId, timeMillis, batches, state -> false);
     }
 
     /**
-     * Applies an entry only until a timer or command has created the given revision. The rest of the entry is lost, so
-     * the store can then seed a new cluster, but cannot apply further entries of this Raft log. Apply thread.
+     * Applies an entry only until a timer or command has reached the milestone. The rest of the entry is lost, so the store
+     * can then seed a new cluster, but cannot apply further entries of this Raft log. Apply thread.
      */
-    public void applyUpTo(long revision, EntryId entryId, long timeMillis, List<Batch> batches) {
-        apply(entryId, timeMillis, batches, revision);
+    public void applyUpTo(Milestone last, EntryId entryId, long timeMillis, List<Batch> batches) {
+        apply(entryId, timeMillis, batches, last::isReachedBy);
     }
 
-    private List<BatchResult> apply(EntryId entryId, long timeMillis, List<Batch> batches, long lastRevision) {
+    /** Whether the applied entries have reached the milestone. Apply thread. */
+    public boolean hasReached(Milestone milestone) {
+        return milestone.isReachedBy(stored());
+    }
+
+    private List<BatchResult> apply(EntryId entryId, long timeMillis, List<Batch> batches, Predicate<State> isLast) {
         if (covers(entryId)) {
             return Collections.nCopies(batches.size(), new BatchResult.Skipped(BatchResult.SkipReason.COVERED));
         }
         StoreMetadata entry = metadata.at(entryId, timeMillis);
         Execution execution =
-                execute(new Execution.Context(entry, access, entryLimit, machine, driver, lastRevision), batches);
+                execute(new Execution.Context(entry, access, entryLimit, machine, driver, isLast), batches);
         Overlay overlay = execution.state();
         boolean accessChanged = access != execution.access();
         access = execution.access();
@@ -222,9 +238,16 @@ public final class Store implements ReplicatedState {
                 .with(execution.clusterMetadata(), execution.origins())
                 .with(execution.versions());
         RevisionTimes.record(overlay.meta(), metadata, after);
+        if (standsStill || Standstills.isBehind(timeMillis, metadata)) {
+            standsStill = Standstills.record(overlay.meta(), timeMillis, metadata, after);
+        }
+        // The overlay reads from a state that the write releases.
+        long lastSequence = execution.changedLogs().isEmpty() ? 0 : Sequences.last(overlay.userData());
         write(overlay, after, execution.machineState());
-        if (accessChanged || !execution.appended().isEmpty()) {
-            appendListener.appended(accessChanged ? null : execution.appended());
+        if (accessChanged) {
+            logListener.changedAll();
+        } else if (!execution.changedLogs().isEmpty()) {
+            logListener.changed(execution.changedLogs(), lastSequence);
         }
         return execution.results();
     }
@@ -333,9 +356,9 @@ public final class Store implements ReplicatedState {
         this.listener = listener;
     }
 
-    /** Sets the listener for new records, replacing any previous one. */
-    public void listenToAppends(AppendListener listener) {
-        this.appendListener = listener;
+    /** Sets the listener for changes of logs, replacing any previous one. */
+    public void listenToLogs(LogListener listener) {
+        this.logListener = listener;
     }
 
     /** The newest published state, to be closed by the caller. */
@@ -497,9 +520,10 @@ public final class Store implements ReplicatedState {
         entryLimit = readEntryLimit();
         machine = storedMachine().state();
         machineChecksum = storedMachine().checksum();
+        standsStill = Standstills.isOngoing(stored().meta());
         nextDueMillis = readNextDue();
         publish(new Published(new ReadSnapshot(replacement), read.at(entryId), access, machine));
-        appendListener.appended(null);
+        logListener.changedAll();
         try {
             retiring.incrementAndGet();
             old.retire(() -> {
@@ -574,16 +598,5 @@ public final class Store implements ReplicatedState {
          * @param compactedRevision the compacted revision of the state; -1: never compacted
          */
         void published(long revision, long compactedRevision);
-    }
-
-    /** Wakes the readers that wait at the end of a log. */
-    public interface AppendListener {
-        /**
-         * Called under the same rules as {@link PublishListener#published}.
-         *
-         * @param logs the logs that may have grown; null if a snapshot install or a change of permissions may affect
-         *     any reader
-         */
-        void appended(@Nullable Set<String> logs);
     }
 }

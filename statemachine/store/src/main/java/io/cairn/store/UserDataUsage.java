@@ -10,6 +10,7 @@ import io.cairn.store.row.RowTable;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.timer.Timers;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * The amount of data in the logs and the state machine. Kept up to date in a dedicated row, as six varints, so that the
  * quota counts only live data, and not obsolete data that RocksDB has yet to drop.
  *
- * @param logs the number of logs that were ever written
+ * @param logs the number of logs
  * @param records the number of records in all logs, excluding trimmed records
  * @param recordBytes the total length of the records
  * @param machineKeys the number of the state machine's own keys
  * @param timers the number of the state machine's pending timers
- * @param machineBytes the total length of the state machine's keys, values, timer rows and idempotency keys
+ * @param machineBytes the total length of the state machine's keys, values and timer rows, and of all idempotency keys
  */
 public record UserDataUsage(
         long logs, long records, long recordBytes, long machineKeys, long timers, long machineBytes) {
@@ -36,6 +37,15 @@ public record UserDataUsage(
     private static final long PER_ROW = 16;
 
     private static final Bytes KEY = UserDataRows.USAGE.key();
+
+    /** The other kinds are bounded, or a log's head accounts for them. */
+    private static final List<UserDataRows> COUNTED = List.of(
+            UserDataRows.LOG_HEAD,
+            UserDataRows.MACHINE_KEY,
+            UserDataRows.MACHINE_TIMER,
+            UserDataRows.IDEMPOTENCY_KEY,
+            UserDataRows.IDEMPOTENT_RESULT,
+            UserDataRows.IDEMPOTENCY_EXPIRY);
 
     /** The bytes that count against the quota. */
     public long bytes() {
@@ -60,7 +70,7 @@ public record UserDataUsage(
                 .toArray();
     }
 
-    /** Updates the usage row at the end of an entry. Costs a lookup for each changed row that is not a log chunk. */
+    /** Updates the usage row at the end of an entry. Costs a lookup for each changed row that counts. */
     static void update(TableOverlay entry, RowTable stored) {
         if (entry.changes().isEmpty()) {
             return;
@@ -68,7 +78,7 @@ public record UserDataUsage(
         UserDataUsage change = NONE;
         for (Map.Entry<Bytes, Optional<byte[]>> row : entry.changes().entrySet()) {
             Bytes key = row.getKey();
-            if (!UserDataRows.LOG_CHUNK.includes(key)) {
+            if (COUNTED.stream().anyMatch(kind -> kind.includes(key))) {
                 change = change.plus(1, of(key, row.getValue().orElse(null))).plus(-1, of(key, stored.row(key)));
             }
         }
@@ -90,14 +100,8 @@ public record UserDataUsage(
         if (UserDataRows.MACHINE_KEY.includes(key)) {
             return new UserDataUsage(0, 0, 0, 1, 0, bytes);
         }
-        if (UserDataRows.IDEMPOTENCY_KEY.includes(key)
-                || UserDataRows.IDEMPOTENT_RESULT.includes(key)
-                || UserDataRows.IDEMPOTENCY_EXPIRY.includes(key)) {
-            return new UserDataUsage(0, 0, 0, 0, 0, bytes);
-        }
-        return UserDataRows.MACHINE_TIMER.includes(key)
-                ? new UserDataUsage(0, 0, 0, 0, Timers.isIdKey(key) ? 1 : 0, bytes)
-                : NONE;
+        boolean isTimer = UserDataRows.MACHINE_TIMER.includes(key) && Timers.isIdKey(key);
+        return new UserDataUsage(0, 0, 0, 0, isTimer ? 1 : 0, bytes);
     }
 
     private UserDataUsage plus(int sign, UserDataUsage other) {

@@ -29,6 +29,7 @@ import io.cairn.store.model.Member;
 import io.cairn.store.model.PageRequest;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.Restore;
+import io.cairn.store.model.Standstill;
 import io.cairn.store.offline.UserDataExport;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,6 +142,11 @@ public interface View extends AutoCloseable {
     /** The creation times of revisions, usable until the view is closed. */
     RevisionTimes times();
 
+    /** The periods in which the cluster's time stood still. */
+    default List<Standstill> standstills() {
+        return times().standstills();
+    }
+
     /** The keys of the state machine, for a query. They must not be used once the view is closed. */
     Keys machineKeys();
 
@@ -189,8 +195,8 @@ public interface View extends AutoCloseable {
     /** The active alarms, in the order they were raised. */
     List<Alarm> alarms();
 
-    /** The status of scheduled backups. */
-    BackupStatus backups();
+    /** The last report of each backup schedule. */
+    List<BackupStatus> backups();
 
     /** The status of the full checks. */
     CheckStatus checks();

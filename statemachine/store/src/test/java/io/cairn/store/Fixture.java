@@ -2,6 +2,7 @@ package io.cairn.store;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
+import io.cairn.statemachine.Rejection;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
@@ -14,13 +15,16 @@ import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Records;
 import io.cairn.store.entry.EntryLimit;
 import io.cairn.store.kv.HashResult;
+import io.cairn.store.logs.LogReader;
 import io.cairn.store.logs.LogView;
+import io.cairn.store.logs.ReadStart;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.DedupEntry;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.LogInfo;
+import io.cairn.store.model.LogSelector;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.row.UserDataRows;
 import java.io.IOException;
@@ -28,6 +32,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** A store with one member, whose batches are numbered as its proposer would number them. */
 public final class Fixture implements AutoCloseable {
@@ -99,19 +104,29 @@ public final class Fixture implements AutoCloseable {
     public List<LogView.LogRecord> read(String name, long from) {
         List<LogView.LogRecord> entries = new ArrayList<>();
         try (View view = store.view()) {
-            view.logs().read(view.logs().info(name), from, entries::add);
+            LogReader reader = view.logs().reader(LogSelector.log(name));
+            reader.read(reader.seek(new ReadStart.Position(from), () -> {}), entries::add);
         }
         return entries;
     }
 
     /** The number of rows of this kind that are stored. */
     public int rows(UserDataRows kind) {
+        return values(kind).size();
+    }
+
+    /** The rows of this kind that are stored. */
+    public List<byte[]> values(UserDataRows kind) {
         try (PinnedView view = (PinnedView) store.view()) {
-            return view.rows()
-                    .userData()
-                    .first(kind.range(KeyRange.all()), Integer.MAX_VALUE)
-                    .size();
+            return view.rows().userData().first(kind.range(KeyRange.all()), Integer.MAX_VALUE).stream()
+                    .map(Map.Entry::getValue)
+                    .toList();
         }
+    }
+
+    /** The reason for which a write was rejected. */
+    public static String rejection(Outcome outcome) {
+        return ((Rejection) ((Outcome.Failed) outcome).cause()).reason();
     }
 
     public static Operation.Append append(String log, long expected, String... records) {

@@ -213,7 +213,7 @@ class StateMachineTest {
                     new EntryLimit(ENTRY_BYTES_MAX),
                     MachineState.NONE,
                     MachineDriver.of(catching(read)),
-                    Long.MAX_VALUE);
+                    state -> false);
             Batch batch = fixture.batch(new MachineCommand(A));
             EntryAttempt<?> attempt = new EntryAttempt<>(
                     self -> new Execution(new Overlay(damaged), entry, self).execute(batch), () -> {});

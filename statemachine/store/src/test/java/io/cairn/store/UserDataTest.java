@@ -23,17 +23,20 @@ import io.cairn.store.command.Operation.Txn;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Records;
 import io.cairn.store.command.Versions;
-import io.cairn.store.logs.LogView;
+import io.cairn.store.logs.LogListener;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.Retention;
 import io.cairn.store.offline.Seed;
+import io.cairn.store.row.UserDataRows;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,7 +104,13 @@ class UserDataTest {
     private static List<String> stored(Fixture peer) {
         List<String> rows = new ArrayList<>();
         try (PinnedView view = (PinnedView) peer.store.view()) {
-            view.rows().userData().scan(KeyRange.all(), (key, row) -> rows.add(key + "=" + Arrays.toString(row)));
+            // A restore changes only the sequence numbers to come, and what is held back.
+            EnumSet.complementOf(EnumSet.of(UserDataRows.LOG_SEQUENCE, UserDataRows.HOLD))
+                    .forEach(kind -> view.rows()
+                            .userData()
+                            .scan(
+                                    kind.range(KeyRange.all()),
+                                    (key, row) -> rows.add(key + "=" + Arrays.toString(row))));
         }
         return rows;
     }
@@ -190,8 +199,16 @@ class UserDataTest {
     void shouldGoOnFromAnInstalledSnapshot() throws IOException {
         Path files = checkpoint();
         try (Fixture follower = new Fixture(directory.resolve("follower"))) {
-            List<Object> wakeUps = new ArrayList<>();
-            follower.store.listenToAppends(wakeUps::add);
+            List<String> wakeUps = new ArrayList<>();
+            follower.store.listenToLogs(new LogListener() {
+                @Override
+                public void changed(Set<String> logs, long lastSequence) {}
+
+                @Override
+                public void changedAll() {
+                    wakeUps.add("all");
+                }
+            });
 
             assertTrue(follower.store.install(files));
 
@@ -228,7 +245,12 @@ class UserDataTest {
         assertEquals(2000, copy.store.nextDueMillis());
 
         copy.store.apply(copy.next(), 2000, List.of());
-        assertEquals(List.of(new LogView.LogRecord(1, 2000, Bytes.utf8("x"))), copy.read("fired", 1));
+        assertEquals(
+                List.of("2000 x"),
+                copy.read("fired", 1).stream()
+                        .map(record ->
+                                record.timeMillis() + " " + record.value().text())
+                        .toList());
         assertEquals(3, copy.log("a").first());
     }
 }

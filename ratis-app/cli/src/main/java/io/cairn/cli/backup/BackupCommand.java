@@ -4,17 +4,20 @@ import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.command.Peers;
+import io.cairn.cli.command.ReplayOptions;
 import io.cairn.cli.text.ConsoleListener;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
 import io.cairn.common.ByteSize;
 import io.cairn.tools.backup.BackupSaver;
+import io.cairn.tools.backup.BackupScheduler;
 import io.cairn.tools.restore.BackupVerifier;
 import io.cairn.tools.restore.VerifiedBackup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,6 +31,7 @@ import picocli.CommandLine.Parameters;
             BackupListCommand.class,
             BackupCommand.Verify.class,
             RestoreCommand.class,
+            OverdueCommand.class,
             BackupDeleteCommand.class,
             BackupScheduleCommand.class,
             BackupCommand.Unschedule.class
@@ -75,9 +79,17 @@ public final class BackupCommand extends CommandGroup {
             name = "unschedule",
             description = "Records that backups are no longer scheduled, which stops alerts about their age")
     static final class Unschedule extends ClientCommand {
+        @Parameters(arity = "0..1", paramLabel = "TARGET", description = "the location of one schedule; default: all")
+        private @Nullable String target;
+
         @Override
         protected int run(CairnClient client) {
-            client.backups().recordSchedule(Optional.empty(), Duration.ZERO);
+            if (target == null) {
+                client.backups().endSchedules();
+            } else {
+                client.backups()
+                        .recordSchedule(BackupScheduler.identity(target), Optional.empty(), Duration.ZERO, false);
+            }
             return ExitCode.OK;
         }
     }
@@ -87,7 +99,7 @@ public final class BackupCommand extends CommandGroup {
             description = {
                 "Verifies a backup",
                 "Reads all files, opens a scratch copy and compares its hash with that of the source peer.",
-                "Also reads the archive up to the next backup."
+                "Also replays the archive up to the next backup."
             })
     static final class Verify extends CliCommand {
         @Parameters(paramLabel = "BACKUP", description = SOURCE)
@@ -96,11 +108,14 @@ public final class BackupCommand extends CommandGroup {
         @Mixin
         private final StagingOption staging = new StagingOption();
 
+        @Mixin
+        private final ReplayOptions replay = new ReplayOptions();
+
         @Override
         protected int run() throws IOException {
             VerifiedBackup backup;
             try (ConsoleListener listener = new ConsoleListener(console())) {
-                backup = new BackupVerifier(staging.value(), listener).verify(source);
+                backup = new BackupVerifier(staging.value(), replay.value(), listener).verify(source);
             }
             output(
                     new Json()

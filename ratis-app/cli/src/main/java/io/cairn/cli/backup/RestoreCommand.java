@@ -1,16 +1,15 @@
 package io.cairn.cli.backup;
 
 import io.cairn.cli.command.CliCommand;
+import io.cairn.cli.command.ReplayOptions;
 import io.cairn.cli.text.ConsoleListener;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.tools.Moment;
 import io.cairn.tools.restore.NewCluster;
-import io.cairn.tools.restore.ReplayMachine;
 import io.cairn.tools.restore.RestoreOptions;
 import io.cairn.tools.restore.Restorer;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,7 @@ final class RestoreCommand extends CliCommand {
     @Option(
             names = "--at",
             paramLabel = "MOMENT",
-            description = "a moment in one of the ranges that backup list prints: " + Moment.FORMS)
+            description = "a moment in one of the ranges that backup list prints: " + Moment.FORMS_OF_BACKUPS)
     private @Nullable Moment at;
 
     @Mixin
@@ -42,16 +41,8 @@ final class RestoreCommand extends CliCommand {
     @Mixin
     private final NewClusterOptions cluster = new NewClusterOptions();
 
-    @Option(
-            names = "--run-code",
-            description = "run the state machine whose code is in the backup: in the replay, and in the new cluster")
-    private boolean runsCode;
-
-    @Option(
-            names = "--state-machine",
-            paramLabel = "FILE",
-            description = "your own copy of the state machine, to replay the Raft log with")
-    private @Nullable Path stateMachine;
+    @Mixin
+    private final ReplayOptions replay = new ReplayOptions();
 
     @Option(
             names = "--skip-hash-check",
@@ -65,10 +56,7 @@ final class RestoreCommand extends CliCommand {
         if (at instanceof Moment.Time time && time.assumedZone().isPresent()) {
             console().error("--at is " + time.describe());
         }
-        RestoreOptions options = new RestoreOptions(
-                Optional.ofNullable(at),
-                new ReplayMachine(Optional.ofNullable(stateMachine), runsCode),
-                !skipHashCheck);
+        RestoreOptions options = new RestoreOptions(Optional.ofNullable(at), replay.value(), !skipHashCheck);
         Restorer.Result result;
         try (ConsoleListener listener = new ConsoleListener(console(), wantsJson() ? line -> {} : console()::line)) {
             result = new Restorer(staging.value(), listener).restore(source, newCluster, options);

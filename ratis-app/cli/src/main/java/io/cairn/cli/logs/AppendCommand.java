@@ -41,6 +41,12 @@ final class AppendCommand extends ClientCommand {
             description = "fail unless the first record gets this position and the others follow it")
     private @Nullable Long expected;
 
+    @Option(
+            names = "--idempotency-key",
+            paramLabel = "KEY",
+            description = "append these records once, however often this is run within 24 hours")
+    private String idempotencyKey = "";
+
     @Option(names = "--raw", description = "append all of standard input as one record")
     private boolean raw;
 
@@ -49,6 +55,10 @@ final class AppendCommand extends ClientCommand {
         rejectTableFormat();
         if (expected != null && expected < 1) {
             throw CliException.badArguments("--expect must be at least 1");
+        }
+        if (!idempotencyKey.isEmpty() && (expected != null || !raw && records.isEmpty())) {
+            throw CliException.badArguments(
+                    "--idempotency-key needs the records as arguments or with --raw, and excludes --expect");
         }
         if (raw && !records.isEmpty()) {
             throw CliException.badArguments("--raw takes its record from standard input");
@@ -90,7 +100,7 @@ final class AppendCommand extends ClientCommand {
     }
 
     private void append(Log log, List<Bytes> batch) {
-        long first = expected == null ? log.append(batch) : log.appendAt(expected, batch);
+        long first = expected == null ? log.append(batch, idempotencyKey) : log.appendAt(expected, batch);
         long next = first + batch.size();
         if (expected != null) {
             expected = next;

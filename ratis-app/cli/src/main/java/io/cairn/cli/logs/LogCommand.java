@@ -4,15 +4,12 @@ import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
-import io.cairn.cli.text.Json;
-import io.cairn.cli.text.Table;
 import io.cairn.client.CairnClient;
+import io.cairn.client.Cursor;
 import io.cairn.client.Log;
 import io.cairn.common.ByteSize;
-import io.cairn.common.GoDuration;
 import java.time.Duration;
 import java.util.List;
-import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,19 +17,22 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "log",
-        description = "Appends to named logs, and reads, trims and lists them",
+        description = "Appends to named logs, and reads, trims, deletes and lists them",
         subcommands = {
             AppendCommand.class,
             ReadCommand.class,
             LogCommand.Trim.class,
             LogCommand.Retain.class,
-            LogCommand.Info.class
+            LogCommand.Delete.class,
+            LogCommand.Info.class,
+            LogCommand.ListLogs.class,
+            CursorCommand.class
         })
 public final class LogCommand extends CommandGroup {
     /** Prints one row for each log. */
     abstract static class Summary extends ClientCommand {
         final int show(Log.Info log) {
-            output(json(log), table(List.of(log)));
+            output(LogTables.json(log), LogTables.logs(List.of(log)));
             return ExitCode.OK;
         }
     }
@@ -69,6 +69,11 @@ public final class LogCommand extends CommandGroup {
         @Option(names = "--age", paramLabel = "DURATION", description = "keep records for this long, such as 72h")
         private @Nullable Duration age;
 
+        @Option(
+                names = "--wait-for-cursors",
+                description = "keep records beyond the bounds until all cursors have passed them")
+        private boolean waitsForCursors;
+
         private Log.Retention retention = Log.Retention.NONE;
 
         @Override
@@ -80,7 +85,8 @@ public final class LogCommand extends CommandGroup {
                 retention = new Log.Retention(
                         records == null ? 0 : records,
                         bytes == null ? 0 : size(bytes),
-                        age == null ? Duration.ZERO : age);
+                        age == null ? Duration.ZERO : age,
+                        waitsForCursors);
             } catch (IllegalArgumentException e) {
                 throw CliException.badArguments(e);
             }
@@ -92,62 +98,79 @@ public final class LogCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "info", description = "Shows the positions, size and retention of one log, or of all")
-    static final class Info extends Summary {
-        @Parameters(arity = "0..1", paramLabel = "NAME", description = "the log; default: all that you may read")
-        private @Nullable String name;
+    @Command(name = "delete", description = "Removes a log with its records and its retention, and shows what it had")
+    static final class Delete extends Summary {
+        @Parameters(paramLabel = "NAME", description = "the log")
+        private String name = "";
+
+        @Option(names = "--force", description = "even if a cursor has not passed its last record")
+        private boolean force;
 
         @Override
         protected int run(CairnClient client) {
-            if (name != null) {
-                return show(client.log(name).info());
-            }
-            List<Log.Info> logs = client.logs("");
-            output(logs.stream().map(LogCommand::json).toList(), table(logs));
+            return show(
+                    force ? client.log(name).forceDelete() : client.log(name).delete());
+        }
+    }
+
+    @Command(
+            name = "info",
+            description = "Shows the positions, size and retention of a log, and the lag of its cursors")
+    static final class Info extends ClientCommand {
+        @Parameters(paramLabel = "NAME", description = "the log")
+        private String name = "";
+
+        @Override
+        protected int run(CairnClient client) {
+            Log.Info log = client.log(name).info();
+            List<Cursor.Info> cursors = client.log(name).cursors();
+            output(
+                    () -> LogTables.json(log)
+                            .put(
+                                    "cursors",
+                                    cursors.stream().map(LogTables::json).toList()),
+                    () -> {
+                        printColumns(LogTables.logs(List.of(log)));
+                        if (!cursors.isEmpty()) {
+                            console().line("");
+                            printColumns(LogTables.cursors(cursors));
+                        }
+                    });
             return ExitCode.OK;
         }
     }
 
-    private static Table table(List<Log.Info> logs) {
-        Table table = new Table("name", "first", "next", "size", "retention");
-        for (Log.Info log : logs) {
-            table.row(
-                    log.name(),
-                    Long.toString(log.first()),
-                    Long.toString(log.next()),
-                    ByteSize.format(log.bytes()),
-                    text(log.retention()));
-        }
-        return table;
-    }
+    @Command(name = "list", description = "Lists the logs that you may read, a page at a time")
+    static final class ListLogs extends ClientCommand {
+        @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "only logs whose names begin with this")
+        private String prefix = "";
 
-    private static String text(Log.Retention retention) {
-        StringJoiner bounds = new StringJoiner(", ").setEmptyValue("everything");
-        if (retention.records() > 0) {
-            bounds.add(retention.records() + " records");
-        }
-        if (retention.bytes() > 0) {
-            bounds.add(ByteSize.format(retention.bytes()));
-        }
-        if (!retention.age().isZero()) {
-            bounds.add(GoDuration.format(retention.age()));
-        }
-        return bounds.toString();
-    }
+        @Option(names = "--after", paramLabel = "NAME", description = "the last log of the previous page")
+        private String after = "";
 
-    private static Json json(Log.Info log) {
-        Log.Retention bounds = log.retention();
-        return new Json()
-                .put("name", log.name())
-                .put("first", log.first())
-                .put("next", log.next())
-                .put("bytes", log.bytes())
-                .put(
-                        "retention",
-                        new Json()
-                                .put("records", bounds.records())
-                                .put("bytes", bounds.bytes())
-                                .put("age_ms", bounds.age().toMillis()));
+        @Option(names = "--limit", paramLabel = "COUNT", description = "the size of the page; default: 1000")
+        private int limit = 1000;
+
+        @Override
+        protected void check() {
+            if (limit < 1) {
+                throw CliException.badArguments("--limit must be at least 1");
+            }
+        }
+
+        @Override
+        protected int run(CairnClient client) {
+            List<Log.Info> found =
+                    client.logs(prefix).listAfter(after).limit(limit + 1L).toList();
+            List<Log.Info> page = found.subList(0, Math.min(limit, found.size()));
+            output(page.stream().map(LogTables::json).toList(), LogTables.logs(page));
+            if (found.size() > limit) {
+                console()
+                        .error("more logs follow; continue with --after="
+                                + page.get(limit - 1).name());
+            }
+            return ExitCode.OK;
+        }
     }
 
     private static long size(String text) {

@@ -5,93 +5,146 @@ import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
-import io.cairn.client.Log;
+import io.cairn.client.Cursor;
+import io.cairn.client.Follower;
 import io.cairn.client.LogRecord;
+import io.cairn.client.LogSource;
+import io.cairn.client.Start;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
-@Command(name = "read", description = "Prints the records of a log, one on each line")
+@Command(name = "read", description = "Prints the records of a log or a prefix, one on each line")
 final class ReadCommand extends ClientCommand {
     /**
-     * How many records are printed between checks for a closed pipe. A check flushes the output, so it is not made
-     * after every record.
+     * How many records are printed between checks for a closed pipe. A check flushes the output, so it is not made after
+     * every record.
      */
     private static final int RECORDS_PER_FLUSH = 256;
 
-    @Parameters(paramLabel = "NAME", description = "the log")
-    private String name = "";
+    @Mixin
+    private final SourceOptions source = new SourceOptions();
 
-    @Option(names = "--from", paramLabel = "POSITION", description = "the first position; default: the oldest record")
-    private long from = Log.OLDEST;
+    @Mixin
+    private final StartOptions start = new StartOptions();
+
+    @Option(
+            names = "--cursor",
+            paramLabel = "NAME",
+            description = "continue where this cursor is, and move it past what is printed")
+    private @Nullable String cursor;
 
     @Option(names = "--limit", paramLabel = "COUNT", description = "stop after this many records")
     private long limit = Long.MAX_VALUE;
 
     @Option(
             names = {"-f", "--follow"},
-            description = "wait for new records at the end of the log")
+            description = "wait for new records at the end")
     private boolean follow;
 
-    @Option(names = "--positions", description = "print each record's position and a tab before it")
+    @Option(names = "--sequences", description = "print each record's sequence number and a tab before it")
+    private boolean sequences;
+
+    @Option(
+            names = "--positions",
+            description = "print each record's position and a tab before it; with --prefix, its log first")
     private boolean positions;
 
     @Option(names = "--raw", description = "print no line feed after a record")
     private boolean raw;
 
+    private long shown;
+
     @Override
     protected void check() {
         rejectTableFormat();
-        if (from < 0 || limit < 0) {
-            throw CliException.badArguments("--from and --limit must not be negative");
+        if (limit < 0) {
+            throw CliException.badArguments("--limit must not be negative");
         }
+        if (cursor != null && start.isGiven()) {
+            throw CliException.badArguments("a cursor begins where it is; to move it, use `cairn log cursor reset`");
+        }
+        start.value();
+    }
+
+    @Override
+    protected CairnClient connect() {
+        return cursor == null ? super.connect() : globals().connectExactlyOnce();
     }
 
     @Override
     protected int run(CairnClient client) throws InterruptedException {
-        Log log = client.log(name);
-        if (follow) {
-            follow(log);
+        LogSource logs = source.in(client);
+        if (cursor != null) {
+            consume(logs, cursor);
+        } else if (follow) {
+            try (Follower follower = logs.follow(start.value())) {
+                follow(follower, Long.MAX_VALUE, printed -> {});
+            }
         } else {
-            log.read(from).limit(limit).forEach(this::show);
+            logs.read(start.value(), limit).forEach(this::show);
         }
         return ExitCode.OK;
     }
 
-    private void follow(Log log) throws InterruptedException {
-        // Fail early on a mistyped endpoint, where following the log would wait forever.
-        log.info();
-        try (Log.Follower follower = log.follow(from)) {
-            for (long shown = 0; shown < limit; shown++) {
-                LogRecord entry = follower.poll(Duration.ZERO).orElse(null);
-                if (entry == null) {
-                    console().deliver();
-                    entry = follower.next();
-                }
-                show(entry);
+    private void consume(LogSource logs, String name) throws InterruptedException {
+        try (Cursor consumer = logs.cursor(name)) {
+            long end = follow
+                    ? Long.MAX_VALUE
+                    : logs.read(Start.last(1), 1).mapToLong(LogRecord::sequence).sum();
+            if (consumer.startedAfter() < end) {
+                follow(consumer, end, consumer::commit);
             }
         }
     }
 
-    private void show(LogRecord entry) {
-        output(() -> json(entry), () -> {
+    /**
+     * @param end the sequence number of the last record to print
+     * @param printed is given the last record each time that the output has been flushed
+     */
+    private void follow(Follower follower, long end, Consumer<LogRecord> printed) throws InterruptedException {
+        for (long reached = 0; shown < limit && reached < end; ) {
+            LogRecord last = follower.next();
+            show(last);
+            while (shown < limit && last.sequence() < end && shown % RECORDS_PER_FLUSH != 0) {
+                Optional<LogRecord> ready = follower.poll(Duration.ZERO);
+                if (ready.isEmpty()) {
+                    break;
+                }
+                last = ready.get();
+                show(last);
+            }
+            console().deliver();
+            printed.accept(last);
+            reached = last.sequence();
+        }
+    }
+
+    private void show(LogRecord record) {
+        output(() -> json(record), () -> {
             PrintStream out = console().out();
-            out.print(positions ? entry.position() + "\t" : "");
-            out.writeBytes(text().shown(entry.value()));
+            out.print(sequences ? record.sequence() + "\t" : "");
+            out.print(positions ? (source.isPrefix() ? record.log() + "\t" : "") + record.position() + "\t" : "");
+            out.writeBytes(text().shown(record.value()));
             out.print(raw ? "" : "\n");
         });
-        if (entry.position() % RECORDS_PER_FLUSH == 0) {
+        if (++shown % RECORDS_PER_FLUSH == 0) {
             console().deliver();
         }
     }
 
-    private static Json json(LogRecord entry) {
+    private static Json json(LogRecord record) {
         return new Json()
-                .put("position", entry.position())
-                .put("time", entry.time())
-                .put("value", Base64.getEncoder().encodeToString(entry.value().unsafeArray()));
+                .put("log", record.log())
+                .put("position", record.position())
+                .put("sequence", record.sequence())
+                .put("time", record.time())
+                .put("value", Base64.getEncoder().encodeToString(record.value().unsafeArray()));
     }
 }

@@ -1,10 +1,13 @@
 package io.cairn.cli.undo;
 
+import io.cairn.cli.command.ReplayOptions;
 import io.cairn.tools.Moment;
+import io.cairn.tools.restore.ReplayMachine;
 import io.cairn.tools.undo.Changes;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -12,7 +15,7 @@ import picocli.CommandLine.Option;
         description = {
             "Makes the keys under a prefix what they were at a moment",
             "Keeps and reports keys that have changed more than once since, or after --until, and keys with leases.",
-            "A MOMENT is " + Moment.FORMS + "."
+            "A MOMENT is " + Moment.FORMS + ". With --from, --to may also be LOG@POSITION."
         })
 public final class RevertCommand extends RevertingCommand {
     @Option(names = "--prefix", paramLabel = "PREFIX", required = true, description = "empty for all keys")
@@ -34,11 +37,19 @@ public final class RevertCommand extends RevertingCommand {
             names = "--from",
             paramLabel = "BACKUP",
             description = "read the old state from this backup or snapshot file; of a directory or s3://BUCKET/PREFIX,"
-                    + " from the first backup after --to, or else the newest")
+                    + " from the first backup after --to or from the archive, or without --to from the newest backup")
     private @Nullable String from;
 
     @Option(names = "--force", description = "also revert keys that have changed more than once")
     private boolean force;
+
+    @Mixin
+    private final ReplayOptions replay = new ReplayOptions();
+
+    @Override
+    ReplayMachine machine() {
+        return replay.value();
+    }
 
     @Override
     String prefix() {

@@ -3,6 +3,7 @@ package io.cairn.cli.undo;
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
+import io.cairn.tools.restore.ReplayMachine;
 import io.cairn.tools.restore.Staging;
 import io.cairn.tools.undo.Changes;
 import io.cairn.tools.undo.PrefixHistory;
@@ -29,6 +30,10 @@ abstract class RevertingCommand extends ClientCommand {
 
     abstract Changes changes();
 
+    ReplayMachine machine() {
+        return ReplayMachine.NONE;
+    }
+
     @Override
     protected final void check() {
         rejectTableFormat();
@@ -41,7 +46,8 @@ abstract class RevertingCommand extends ClientCommand {
         Revert revert = new Revert(
                 new PrefixHistory(client, prefix(), printer),
                 changes(),
-                staging == null ? Staging.inCache() : new Staging(staging));
+                staging == null ? Staging.inCache() : new Staging(staging),
+                machine());
         RevertTotals totals = dryRun ? revert.dryRun() : revert.run();
         printer.printTotals(totals);
         return totals.keptAny() && !dryRun ? ExitCode.KEYS_KEPT : ExitCode.OK;

@@ -1,8 +1,10 @@
 package io.cairn.client.admin;
 
 import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.admin.DescribeOverdueRequest;
 import io.cairn.api.admin.NoteBackupRequest;
 import io.cairn.api.admin.ReadEntriesRequest;
+import io.cairn.api.admin.ReleaseOverdueRequest;
 import io.cairn.api.admin.SaveBackupRequest;
 import io.cairn.api.admin.SaveBackupResponse;
 import io.cairn.api.channel.Endpoint;
@@ -11,20 +13,25 @@ import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Errors;
+import io.cairn.client.internal.Failover;
 import io.cairn.common.DurableFiles;
 import io.grpc.CallOptions;
 import io.grpc.Context;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -79,9 +86,21 @@ public final class Backups {
         BackupRoot backupRoot = BackupRoot.open(root);
         ReusableFiles earlier = ReusableFiles.in(backupRoot.path());
         long deadline = System.nanoTime() + timeout.toNanos();
+        boolean reauthenticated = false;
         while (true) {
             try {
                 return save(Endpoint.parse(endpoint), backupRoot, earlier, deadline, progress);
+            } catch (StatusRuntimeException e) {
+                Status status = e.getStatus();
+                // The token of a client that saves a backup every few hours has usually expired.
+                if (reauthenticated || !calls.connections().mayReauthenticate(status)) {
+                    throw Errors.of(
+                            status,
+                            status.getCode() != Status.Code.UNAVAILABLE,
+                            false,
+                            Endpoint.parse(endpoint).text());
+                }
+                reauthenticated = true;
             } catch (ReusableFiles.DamagedFilesException damaged) {
                 // Each retry offers fewer files, so the loop terminates.
                 damaged.files().forEach(earlier::forget);
@@ -99,29 +118,92 @@ public final class Backups {
     }
 
     /**
-     * Records the time of the latest good backup and the backup interval in the cluster, so that every peer can report
-     * the backup's age. Blocks and fails like {@link io.cairn.client.Kv}.
+     * What a restored cluster holds back until {@link #releaseOverdue}.
      *
-     * @param lastSuccess time of the latest good backup; empty keeps the previous value
-     * @param interval the backup interval; zero if backups are no longer scheduled
+     * @param holdsExpiry whether retention by age waits
+     * @param holdsTimers whether the state machine's timers wait
+     * @param logs the logs with records that would expire at once
+     * @param records the number of those records
+     * @param timers the timers that would fire at once
+     * @param names up to ten of those logs, longest overdue first
      */
-    public void recordSchedule(Optional<Instant> lastSuccess, Duration interval) {
-        recordSchedule(lastSuccess, interval, false);
+    public record Overdue(
+            boolean holdsExpiry, boolean holdsTimers, long logs, long records, long timers, List<String> names) {
+        public Overdue {
+            names = List.copyOf(names);
+        }
+
+        /** Describes the numbers for an operator. */
+        public String describe() {
+            String examples = names.isEmpty()
+                    ? ""
+                    : (names.size() < logs ? ", among them " : ", namely ") + String.join(" ", names);
+            return "records past their retention by age: " + records + " (logs: " + logs + examples
+                    + "); timers that are due: " + timers;
+        }
+    }
+
+    /** Blocks and fails like {@link io.cairn.client.Kv}. */
+    public Overdue overdue() {
+        return Calls.await(calls.read(
+                AdminGrpc.getDescribeOverdueMethod(),
+                DescribeOverdueRequest.getDefaultInstance(),
+                wire -> new Overdue(
+                        wire.getHoldsExpiry(),
+                        wire.getHoldsTimers(),
+                        wire.getLogs(),
+                        wire.getRecords(),
+                        wire.getTimers(),
+                        wire.getNamesList())));
+    }
+
+    /** Lets records expire and timers fire again after a restore. Idempotent; blocks and fails like {@link io.cairn.client.Kv}. */
+    public void releaseOverdue() {
+        Calls.await(calls.anywhere(
+                AdminGrpc.getReleaseOverdueMethod(),
+                ReleaseOverdueRequest.getDefaultInstance(),
+                Metadata::new,
+                Failover.Effect.NONE,
+                calls.requestTimeout()));
     }
 
     /**
-     * Like {@link #recordSchedule(Optional, Duration)}.
+     * Records the time of a schedule's latest good backup and its interval in the cluster, so that every peer can report the
+     * backup's age. Blocks and fails like {@link io.cairn.client.Kv}.
      *
+     * @param location tells schedules apart: the absolute path or the URL that the schedule saves to
+     * @param lastSuccess time of the latest good backup; empty keeps the previous value
+     * @param interval the backup interval; zero if this schedule has ended
      * @param continuous whether the Raft log is archived too
      */
-    public void recordSchedule(Optional<Instant> lastSuccess, Duration interval, boolean continuous) {
-        NoteBackupRequest request = NoteBackupRequest.newBuilder()
+    public void recordSchedule(String location, Optional<Instant> lastSuccess, Duration interval, boolean continuous) {
+        note(NoteBackupRequest.newBuilder()
+                .setSchedule(scheduleId(location))
                 .setContinuous(continuous)
                 .setGoodMs(lastSuccess.map(Instant::toEpochMilli).orElse(0L))
-                .setIntervalMs(interval.toMillis())
-                .build();
-        Calls.await(calls.write(AdminGrpc.getNoteBackupMethod(), request, Function.identity()));
+                .setIntervalMs(interval.toMillis()));
     }
+
+    /** Records that all schedules have ended. One that still runs reports again with its next backup. */
+    public void endSchedules() {
+        note(NoteBackupRequest.newBuilder());
+    }
+
+    private void note(NoteBackupRequest.Builder request) {
+        Calls.await(calls.write(AdminGrpc.getNoteBackupMethod(), request.build(), Function.identity()));
+    }
+
+    private static long scheduleId(String location) {
+        return UUID.nameUUIDFromBytes(location.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
+    }
+
+    /**
+     * How far an archive is behind.
+     *
+     * @param location as in {@link #recordSchedule}
+     * @param age the time since it last held all acknowledged writes
+     */
+    public record Archived(String location, Duration age) {}
 
     /**
      * Reads about 1 MiB of committed Raft log entries from the peer at {@code endpoint}, which must reach a majority.
@@ -130,16 +212,16 @@ public final class Backups {
      * @param clusterId the expected cluster ID; a peer of another cluster returns no entries
      * @param firstIndex the index of the first entry to read, at least 1; if that entry was purged, the result starts
      *     at the oldest remaining entry
-     * @param archivedAge the time since the caller's archive last held all acknowledged writes, which the peer reports
-     *     in its status
+     * @param archived what the peer reports in its status
      * @return a serialized {@code CommittedEntries} of admin.proto
      * @throws CairnException if the peer fails or exceeds the timeout
      */
     public byte[] readEntries(
-            String endpoint, long clusterId, long firstIndex, Optional<Duration> archivedAge, Duration timeout) {
+            String endpoint, long clusterId, long firstIndex, Optional<Archived> archived, Duration timeout) {
         ReadEntriesRequest.Builder request =
                 ReadEntriesRequest.newBuilder().setClusterId(clusterId).setFirstIndex(firstIndex);
-        archivedAge.ifPresent(age -> request.setArchivedAgeMs(age.toMillis()));
+        archived.ifPresent(archive -> request.setSchedule(scheduleId(archive.location()))
+                .setArchivedAgeMs(archive.age().toMillis()));
         calls.connections().reconnect();
         return Calls.await(calls.at(
                 endpoint,
@@ -165,8 +247,6 @@ public final class Backups {
                 writer.take(parts.next());
             }
             return writer.finish();
-        } catch (StatusRuntimeException e) {
-            throw Errors.of(e.getStatus(), e.getStatus().getCode() != Status.Code.UNAVAILABLE, false, endpoint.text());
         } catch (BackupWriter.BrokenStreamException e) {
             throw new CairnException(Kind.CORRUPT, Applied.NO, endpoint.text() + ": " + e.getMessage(), e);
         } finally {

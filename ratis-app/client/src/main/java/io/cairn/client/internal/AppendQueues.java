@@ -2,14 +2,24 @@ package io.cairn.client.internal;
 
 import io.cairn.api.log.AppendRequest;
 import io.cairn.api.log.AppendResponse;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
+import io.cairn.client.CairnException.Kind;
 import io.cairn.common.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Joins a client's appends into batches, with a queue for each log. Thread-safe. */
+/**
+ * Joins a client's appends into batches, with a queue for each log. Each append succeeds or fails as it would if it were
+ * sent alone, in its turn. Thread-safe.
+ */
 public final class AppendQueues {
     /**
      * The bytes counted for each record in addition to its length. This covers the record's framing and bounds the
@@ -17,13 +27,59 @@ public final class AppendQueues {
      */
     static final int RECORD_OVERHEAD = 64;
 
-    /** Sends one batch, and retries it as far as that is safe. */
+    /** The most requests in a batch whose responses a session can still remember. */
+    private static final int REQUESTS_MAX = 60;
+
+    /** The failures that one append can cause for its whole batch. */
+    private static final Set<Kind> OWN_FAILURES = EnumSet.of(Kind.WRONG_POSITION, Kind.REJECTED, Kind.INVALID_REQUEST);
+
+    /** Applies all requests or none, and retries as far as that is safe. */
     public interface Sender {
-        CompletableFuture<AppendResponse> send(AppendRequest batch, SessionPool.Series series, Deadline deadline);
+        CompletableFuture<List<AppendResponse>> send(
+                List<AppendRequest> requests, SessionPool.Series series, Deadline deadline);
     }
 
-    /** See {@link #add}. */
-    private record Append(long expected, List<Bytes> records) {}
+    /**
+     * One call; see {@code AppendRequest} in {@code log.proto}.
+     */
+    public record Append(List<Bytes> records, long expected, long expectedSequence, String key) {
+        /** @throws IllegalArgumentException if there are no records */
+        public Append {
+            if (records.isEmpty()) {
+                throw new IllegalArgumentException("an append needs at least one record");
+            }
+            records = List.copyOf(records);
+        }
+
+        /** @param expected the position that the first record must get; 0 for any */
+        public static Append at(long expected, List<Bytes> records) {
+            return new Append(records, expected, 0, "");
+        }
+
+        private boolean needsOwnRequest() {
+            return expectedSequence != 0 || !key.isEmpty();
+        }
+
+        /** Whether this succeeds exactly if the append before it does. */
+        private boolean continues(Append before) {
+            return !needsOwnRequest()
+                    && !before.needsOwnRequest()
+                    && expected == (before.expected == 0 ? 0 : before.expected + before.records.size());
+        }
+
+        public AppendRequest.Builder request(String log) {
+            return addTo(AppendRequest.newBuilder()
+                    .setLog(log)
+                    .setExpected(expected)
+                    .setExpectedSequence(expectedSequence)
+                    .setIdempotencyKey(key));
+        }
+
+        private AppendRequest.Builder addTo(AppendRequest.Builder request) {
+            records.forEach(record -> request.addRecords(Wire.toWire(record)));
+            return request;
+        }
+    }
 
     private final WriteQueues<Append, Long> queues;
 
@@ -31,29 +87,15 @@ public final class AppendQueues {
         this.queues = new WriteQueues<>(timeout, newSeries, new Appends(sender));
     }
 
-    /** @param expected the position that the first record must get; 0 for any position */
-    public static AppendRequest request(String log, long expected, List<Bytes> records) {
-        AppendRequest.Builder request = AppendRequest.newBuilder().setLog(log).setExpected(expected);
-        records.forEach(record -> request.addRecords(Wire.toWire(record)));
-        return request.build();
-    }
-
-    /**
-     * Queues an append, as {@link WriteQueues#add} does. The result is the position of its first record.
-     *
-     * @param expected the position that the first record must get; 0 for any position
-     */
-    public CompletableFuture<Long> add(String log, long expected, List<Bytes> records, boolean blocking) {
-        if (records.isEmpty()) {
-            throw new IllegalArgumentException("an append needs at least one record");
-        }
-        return queues.add(log, new Append(expected, List.copyOf(records)), blocking);
+    /** Queues an append, as {@link WriteQueues#add} does. The result is the position of its first record. */
+    public CompletableFuture<Long> add(String log, Append append, boolean blocking) {
+        return queues.add(log, append, blocking);
     }
 
     private record Appends(Sender sender) implements WriteQueues.Protocol<Append, Long> {
         @Override
         public long bytes(Append append) {
-            long bytes = 0;
+            long bytes = append.needsOwnRequest() ? WriteQueues.BATCH_BYTES_MAX / REQUESTS_MAX : 0;
             for (Bytes record : append.records()) {
                 bytes += record.length() + RECORD_OVERHEAD;
             }
@@ -61,27 +103,84 @@ public final class AppendQueues {
         }
 
         @Override
-        public boolean isConditional(Append append) {
-            return append.expected() != 0;
-        }
-
-        @Override
         public CompletableFuture<List<CompletableFuture<Long>>> send(
                 String log, List<Append> batch, SessionPool.Series series, Deadline deadline) {
-            List<Bytes> records = new ArrayList<>();
-            batch.forEach(append -> records.addAll(append.records()));
-            return sender.send(request(log, batch.get(0).expected(), records), series, deadline)
-                    .thenApply(response -> positions(batch, response.getPosition()));
+            return new Batch(sender, log, batch, series, deadline).send(batch.size());
+        }
+    }
+
+    private record Batch(
+            Sender sender, String log, List<Append> appends, SessionPool.Series series, Deadline deadline) {
+        /** Sends at most this many of the first appends. If one of them fails, tries again with fewer. */
+        CompletableFuture<List<CompletableFuture<Long>>> send(int count) {
+            List<List<Append>> runs = runs(count);
+            return sender.send(runs.stream().map(this::request).toList(), series, deadline)
+                    .thenApply(responses -> positions(runs, responses))
+                    .exceptionallyCompose(failure -> isolate(runs, Calls.cause(failure)));
         }
 
-        private static List<CompletableFuture<Long>> positions(List<Append> batch, long first) {
-            List<CompletableFuture<Long>> positions = new ArrayList<>(batch.size());
-            long position = first;
-            for (Append append : batch) {
-                positions.add(CompletableFuture.completedFuture(position));
-                position += append.records().size();
+        /** Groups the appends that can be one request. */
+        private List<List<Append>> runs(int count) {
+            List<List<Append>> runs = new ArrayList<>();
+            int start = 0;
+            for (int i = 1; i <= count && runs.size() < REQUESTS_MAX; i++) {
+                if (i == count || !appends.get(i).continues(appends.get(i - 1))) {
+                    runs.add(appends.subList(start, i));
+                    start = i;
+                }
+            }
+            return runs;
+        }
+
+        private AppendRequest request(List<Append> run) {
+            AppendRequest.Builder request = run.get(0).request(log);
+            run.subList(1, run.size()).forEach(append -> append.addTo(request));
+            return request.build();
+        }
+
+        private static List<CompletableFuture<Long>> positions(
+                List<List<Append>> runs, List<AppendResponse> responses) {
+            List<CompletableFuture<Long>> positions = new ArrayList<>();
+            for (int i = 0; i < runs.size(); i++) {
+                long position = responses.get(i).getPosition();
+                for (Append append : runs.get(i)) {
+                    positions.add(CompletableFuture.completedFuture(position));
+                    position += append.records().size();
+                }
             }
             return positions;
+        }
+
+        private CompletableFuture<List<CompletableFuture<Long>>> isolate(
+                List<List<Append>> runs, @Nullable Throwable failure) {
+            if (!(failure instanceof CairnException own
+                    && own.applied() == Applied.NO
+                    && OWN_FAILURES.contains(own.kind()))) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            int sent = runs.stream().mapToInt(List::size).sum();
+            if (runs.size() == 1 && own.kind() == Kind.WRONG_POSITION) {
+                return CompletableFuture.completedFuture(
+                        Collections.nCopies(missing(own.position()), CompletableFuture.failedFuture(own)));
+            }
+            return sent == 1
+                    ? CompletableFuture.completedFuture(List.of(CompletableFuture.failedFuture(own)))
+                    : send(
+                            runs.size() == 1
+                                    ? sent / 2
+                                    : runs.subList(0, runs.size() / 2).stream()
+                                            .mapToInt(List::size)
+                                            .sum());
+        }
+
+        /** How many appends fail with the first, because they too expect another position than the log's next. */
+        private int missing(long next) {
+            return 1
+                    + (int) appends.stream()
+                            .skip(1)
+                            .takeWhile(append ->
+                                    append.key().isEmpty() && append.expected() != 0 && append.expected() != next)
+                            .count();
         }
     }
 }

@@ -50,6 +50,14 @@ public final class Errors {
             // do.
             entry("RST_STREAM closed stream. HTTP/2 error code: CANCEL", Kind.UNAVAILABLE));
 
+    /** The errors of {@code log.proto}, by their text before the semicolon. */
+    private static final Map<String, Kind> BY_BEGINNING = Map.of(
+            "cairn: wrong position", Kind.WRONG_POSITION,
+            "cairn: trimmed", Kind.TRIMMED,
+            "cairn: deleted", Kind.DELETED,
+            "cairn: other history", Kind.OTHER_HISTORY,
+            "cairn: fenced", Kind.FENCED);
+
     private static final String NO_LEADER_TEXT = "etcdserver: no leader";
 
     private static final Metadata.Key<String> NOT_SENT =
@@ -91,16 +99,23 @@ public final class Errors {
         return new CairnException(Kind.CANCELLED, Applied.NO, text == null ? "the client is closed" : text, cause);
     }
 
+    /** The failure of a reader whose cluster has changed. Continuing would mix the records of two histories. */
+    public static CairnException otherCluster() {
+        return new CairnException(
+                Kind.OTHER_HISTORY,
+                Applied.NO,
+                "the cluster was restored or replaced while it was being read; resume after the last sequence number to learn whether that record was lost",
+                null);
+    }
+
     private static Kind kind(Status status, String text) {
         Kind known = BY_TEXT.get(text);
         if (known != null) {
             return known;
         }
-        if (text.startsWith("cairn: wrong position; ")) {
-            return Kind.WRONG_POSITION;
-        }
-        if (text.startsWith("cairn: trimmed; ")) {
-            return Kind.TRIMMED;
+        Kind ofLog = BY_BEGINNING.get(text.split(";", 2)[0]);
+        if (ofLog != null) {
+            return ofLog;
         }
         return switch (status.getCode()) {
             case INVALID_ARGUMENT -> Kind.INVALID_REQUEST;
@@ -124,6 +139,9 @@ public final class Errors {
                     FUTURE_REVISION,
                     TRIMMED,
                     WRONG_POSITION,
+                    DELETED,
+                    OTHER_HISTORY,
+                    FENCED,
                     INVALID_REQUEST,
                     NOT_FOUND,
                     FAILED_PRECONDITION,
@@ -142,7 +160,7 @@ public final class Errors {
 
     /** Whether a session remembers this failure, so that every copy of the write, earlier or later, ends the same way. */
     static boolean isRemembered(Kind kind) {
-        return kind == Kind.WRONG_POSITION || kind == Kind.REJECTED || kind == Kind.MACHINE_FAILED;
+        return BY_BEGINNING.containsValue(kind) || kind == Kind.REJECTED || kind == Kind.MACHINE_FAILED;
     }
 
     /**

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Joins a client's writes into batches. Each queue has one batch in flight, which keeps the order of calls.
  * Thread-safe.
  *
- * @param <W> a write, such as a write
+ * @param <W> a write, such as an append
  * @param <R> its result
  */
 final class WriteQueues<W, R> {
@@ -60,7 +60,9 @@ final class WriteQueues<W, R> {
         long bytes(W write);
 
         /** Whether the write could make its whole batch fail, so that it must be sent alone. */
-        boolean isConditional(W write);
+        default boolean isConditional(W write) {
+            return false;
+        }
 
         /**
          * Sends one batch, and retries it as far as that is safe.

@@ -3,13 +3,17 @@ package io.cairn.client.replica;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.client.Follower;
 import io.cairn.client.Log;
 import io.cairn.client.LogRecord;
+import io.cairn.client.Start;
 import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.DaemonThreads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -37,6 +41,9 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
 
     /** How long closing waits for the follower thread. Bounded because application code may ignore interrupts. */
     private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Set<Kind> DISCONTINUED =
+            EnumSet.of(Kind.TRIMMED, Kind.DELETED, Kind.WRONG_POSITION, Kind.OTHER_HISTORY);
 
     private final String name;
     private final Log commands;
@@ -144,18 +151,17 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     }
 
     /**
-     * Applies commands until the replica is closed or the log no longer continues from the state, because the log was
-     * trimmed or the cluster was restored.
+     * Applies commands until the replica is closed or the log no longer continues from the state, because the log was trimmed or deleted, or the cluster was restored or could not be reached.
      */
     private void follow() throws InterruptedException {
-        try (Log.Follower records = commands.follow(local.position() + 1)) {
+        try (Follower records = commands.follow(Start.position(local.position() + 1))) {
             while (!closed) {
                 LogRecord command = records.next();
                 local.apply(command);
                 writer.count(command);
             }
         } catch (CairnException e) {
-            if (e.kind() != Kind.TRIMMED && e.kind() != Kind.WRONG_POSITION) {
+            if (!e.isTransient() && !DISCONTINUED.contains(e.kind())) {
                 throw e;
             }
             LOG.log(Level.WARNING, "the replica of " + name + " starts over: " + e.getMessage());

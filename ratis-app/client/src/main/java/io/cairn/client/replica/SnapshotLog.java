@@ -6,6 +6,7 @@ import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Log;
 import io.cairn.client.LogRecord;
 import io.cairn.client.Op;
+import io.cairn.client.Start;
 import io.cairn.client.Txn;
 import io.cairn.client.replica.SavedState.Seal;
 import io.cairn.common.Bytes;
@@ -41,10 +42,10 @@ record SnapshotLog(CairnClient client, String name, long first, long next, Insta
     }
 
     private static List<LogRecord> entries(Log log, long from, long count) {
-        try (Stream<LogRecord> entries = log.read(from)) {
-            return entries.limit(count).toList();
+        try (Stream<LogRecord> entries = log.read(Start.position(from), count)) {
+            return entries.toList();
         } catch (CairnException e) {
-            if (e.kind() == Kind.TRIMMED || e.kind() == Kind.WRONG_POSITION) {
+            if (e.kind() == Kind.TRIMMED || e.kind() == Kind.DELETED || e.kind() == Kind.WRONG_POSITION) {
                 return List.of();
             }
             throw e;

@@ -7,8 +7,8 @@ import io.cairn.client.Compare;
 import io.cairn.client.DeleteOptions;
 import io.cairn.client.KeyRange;
 import io.cairn.client.KeyValue;
-import io.cairn.client.Log;
 import io.cairn.client.Op;
+import io.cairn.client.Start;
 import io.cairn.client.Txn;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,7 +29,7 @@ public final class Example {
                     .otherwise(Op.get("trail/guide"));
             System.out.println("became the guide: " + client.kv().commit(claim).succeeded());
             client.log("trail/guides")
-                    .read(Log.OLDEST)
+                    .read(Start.OLDEST)
                     .forEach(guide -> System.out.println(guide.value().text()));
 
             CompletableFuture<Integer> keys =

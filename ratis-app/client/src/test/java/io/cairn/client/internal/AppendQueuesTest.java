@@ -11,6 +11,7 @@ import io.cairn.api.log.AppendResponse;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.client.internal.AppendQueues.Append;
 import io.cairn.common.Bytes;
 import io.cairn.testkit.Await;
 import io.netty.util.concurrent.FastThreadLocalThread;
@@ -18,19 +19,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class AppendQueuesTest {
-    private record Sent(AppendRequest request, Deadline deadline, CompletableFuture<AppendResponse> response) {
+    private record Sent(
+            List<AppendRequest> requests, Deadline deadline, CompletableFuture<List<AppendResponse>> response) {
         List<String> records() {
-            return request.getRecordsList().stream()
+            return requests.stream()
+                    .flatMap(request -> request.getRecordsList().stream())
                     .map(ByteString::toStringUtf8)
                     .toList();
         }
@@ -52,15 +57,17 @@ class AppendQueuesTest {
     }
 
     private CompletableFuture<Long> append(String... records) {
-        return queues.add("l", 0, Stream.of(records).map(Bytes::utf8).toList(), false);
+        return queues.add("l", Append.at(0, Stream.of(records).map(Bytes::utf8).toList()), false);
     }
 
     /** Acknowledges the batch in flight, and returns its records. */
-    private List<String> acknowledge(long position) {
+    private List<String> acknowledge(long... positions) {
         Sent batch = sent.remove();
         assertEquals(0, sent.size(), "further batches in flight");
-        batch.response.complete(
-                AppendResponse.newBuilder().setPosition(position).build());
+        batch.response.complete(LongStream.of(positions)
+                .mapToObj(position ->
+                        AppendResponse.newBuilder().setPosition(position).build())
+                .toList());
         return batch.records();
     }
 
@@ -74,30 +81,98 @@ class AppendQueuesTest {
     }
 
     @Test
-    void shouldJoinWhatQueuedUpAndKeepConditionalAppendsApart() {
+    void shouldJoinWhatQueuedUpAndGiveAConditionARequestOfItsOwn() {
         List<CompletableFuture<Long>> appends = List.of(
                 append("a"),
                 append("b", "c"),
                 append("d"),
-                queues.add("l", 30, List.of(Bytes.utf8("e")), false),
+                queues.add("l", Append.at(30, List.of(Bytes.utf8("e"))), false),
                 append("f"));
         append("cancelled").cancel(true);
 
         assertEquals(List.of("a"), acknowledge(10));
-        assertEquals(List.of("b", "c", "d"), acknowledge(20));
-        assertEquals(30, sent.element().request.getExpected());
-        assertEquals(List.of("e"), acknowledge(30));
-        assertEquals(List.of("f"), acknowledge(40));
+        assertEquals(
+                List.of(0L, 30L, 0L),
+                sent.element().requests.stream().map(AppendRequest::getExpected).toList());
+        assertEquals(List.of("b", "c", "d", "e", "f"), acknowledge(20, 30, 40));
         assertEquals(
                 List.of(10L, 20L, 22L, 30L, 40L),
                 appends.stream().map(CompletableFuture::join).toList());
         assertEquals(0, sent.size());
     }
 
+    /** Whatever is batched, each append ends as it would have if all were sent one by one. */
+    @Test
+    void shouldEndEachAppendAsItWouldAlone() {
+        long seed = Long.getLong("cairn.seed", System.nanoTime());
+        System.out.println("-Dcairn.seed=" + seed);
+        Random random = new Random(seed);
+        ModelLog alone = new ModelLog();
+        List<String> expected = new ArrayList<>();
+        List<CompletableFuture<Long>> appends = new ArrayList<>();
+        for (int i = 0; i < 2000; i++) {
+            long position = random.nextInt(3) == 0
+                    ? 0
+                    : Math.max(1, alone.next + (random.nextInt(8) == 0 ? random.nextInt(-1, 2) : 0));
+            Append append = new Append(
+                    List.of(Bytes.utf8(random.nextInt(50) == 0 ? "bad" : "good")),
+                    position,
+                    0,
+                    random.nextInt(20) == 0 ? "key" + i : "");
+            expected.add(ending(alone.apply(List.of(append.request("l").build()))
+                    .thenApply(all -> all.get(0).getPosition())));
+            appends.add(queues.add("l", append, false));
+        }
+
+        ModelLog batched = new ModelLog();
+
+        for (Sent batch = sent.poll(); batch != null; batch = sent.poll()) {
+            CompletableFuture<List<AppendResponse>> response = batch.response;
+            batched.apply(batch.requests).whenComplete((all, failure) -> {
+                if (failure == null) {
+                    response.complete(all);
+                } else {
+                    response.completeExceptionally(failure);
+                }
+            });
+        }
+
+        assertEquals(expected, appends.stream().map(AppendQueuesTest::ending).toList());
+    }
+
+    private static String ending(CompletableFuture<Long> append) {
+        return append.isCompletedExceptionally()
+                ? failure(append)
+                : append.getNow(null).toString();
+    }
+
+    /** Applies all requests or none, and rejects the record "bad". */
+    private static final class ModelLog {
+        long next = 1;
+
+        CompletableFuture<List<AppendResponse>> apply(List<AppendRequest> requests) {
+            List<AppendResponse> responses = new ArrayList<>();
+            long position = next;
+            for (AppendRequest request : requests) {
+                if (request.getExpected() != 0 && request.getExpected() != position) {
+                    return CompletableFuture.failedFuture(
+                            new CairnException(Kind.WRONG_POSITION, Applied.NO, "next is " + position, null));
+                }
+                if (request.getRecordsList().contains(ByteString.copyFromUtf8("bad"))) {
+                    return CompletableFuture.failedFuture(new CairnException(Kind.REJECTED, Applied.NO, "bad", null));
+                }
+                responses.add(AppendResponse.newBuilder().setPosition(position).build());
+                position += request.getRecordsCount();
+            }
+            next = position;
+            return CompletableFuture.completedFuture(responses);
+        }
+    }
+
     @Test
     void shouldNotMakeOneLogWaitForAnother() {
         append("a");
-        queues.add("other", 0, List.of(Bytes.EMPTY), false);
+        queues.add("other", Append.at(0, List.of(Bytes.EMPTY)), false);
 
         assertEquals(2, sent.size());
     }
@@ -157,7 +232,8 @@ class AppendQueuesTest {
     /** The next batch is sent only after the callbacks, so it would wait for ever. */
     @Test
     void shouldRefuseABlockingAppendInACallback() {
-        CompletableFuture<Void> chained = append("a").thenRun(() -> queues.add("l", 0, List.of(Bytes.EMPTY), true));
+        CompletableFuture<Void> chained =
+                append("a").thenRun(() -> queues.add("l", Append.at(0, List.of(Bytes.EMPTY)), true));
 
         acknowledge(1);
 
@@ -175,12 +251,12 @@ class AppendQueuesTest {
             return CompletableFuture.failedFuture(unknown);
         });
         for (int i = 0; i <= 16_384; i++) {
-            queues.add("l" + i, 0, List.of(Bytes.EMPTY), false);
+            queues.add("l" + i, Append.at(0, List.of(Bytes.EMPTY)), false);
         }
         continued.clear();
 
-        queues.add("l1", 0, List.of(Bytes.EMPTY), false);
-        queues.add("l0", 0, List.of(Bytes.EMPTY), false);
+        queues.add("l1", Append.at(0, List.of(Bytes.EMPTY)), false);
+        queues.add("l0", Append.at(0, List.of(Bytes.EMPTY)), false);
 
         assertEquals(List.of(true, false), continued);
     }
@@ -209,12 +285,12 @@ class AppendQueuesTest {
 
     @Test
     void shouldFailALongQueueWithoutRecursion() {
-        CompletableFuture<AppendResponse> first = new CompletableFuture<>();
+        CompletableFuture<List<AppendResponse>> first = new CompletableFuture<>();
         CairnException closed = Errors.closed(null);
         queues = queues(Await.LONG, (request, series, deadline) -> first);
         CompletableFuture<Long> last = null;
         for (int i = 1; i < 20_000; i++) {
-            last = queues.add("l", i, List.of(Bytes.EMPTY), false);
+            last = queues.add("l", Append.at(i, List.of(Bytes.EMPTY)), false);
         }
 
         first.completeExceptionally(closed);
@@ -225,8 +301,8 @@ class AppendQueuesTest {
     @Test
     void shouldHoldABatchForAThreadThatWasJustWokenButNotForEver() {
         List<Bytes> record = List.of(Bytes.utf8("r"));
-        queues.add("l", 0, record, true);
-        queues.add("l", 0, record, true);
+        queues.add("l", Append.at(0, record), true);
+        queues.add("l", Append.at(0, record), true);
         Deadline roundTrip = Deadline.after(Duration.ofNanos(2 * WriteQueues.GATHER_NANOS_MAX));
         Await.until("a round trip", () -> roundTrip.left().isZero());
 

@@ -25,10 +25,10 @@ import java.util.zip.CRC32C;
 final class IdentityFile {
     static final String NAME = "identity";
 
-    private static final String FORMAT = "3";
+    private static final String FORMAT = "4";
 
     /** The formats of the builds that were never released. */
-    private static final Set<String> UNRELEASED_FORMATS = Set.of("format=1", "format=2");
+    private static final Set<String> UNRELEASED_FORMATS = Set.of("format=1", "format=2", "format=3");
 
     private final Path file;
 

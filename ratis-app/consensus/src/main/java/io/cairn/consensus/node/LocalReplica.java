@@ -135,7 +135,8 @@ record LocalReplica(
                 storage.snapshots().transfers(),
                 core.store().cluster().versions(),
                 supported,
-                clockSkewMillis());
+                clockSkewMillis(),
+                standstillMillis());
     }
 
     @Override
@@ -153,6 +154,10 @@ record LocalReplica(
                 ? 0
                 : core.clock().currentTimeMillis()
                         - Math.max(agreed.getAsLong(), core.store().cluster().timeMillis());
+    }
+
+    private long standstillMillis() {
+        return Math.max(0, core.store().cluster().timeMillis() - clock.millis().orElse(Long.MAX_VALUE));
     }
 
     private long firstIndex() {

@@ -414,10 +414,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
 
     private static AppliedRaftLog committedRaftLog(Core core) {
         ApplyProgress progress = core.progress();
-        return new SegmentReader(
-                core.raft()::files,
-                () -> progress.reported().index(),
-                () -> progress.delivered().index());
+        return new SegmentReader(core.raft()::files, () -> progress.delivered().index());
     }
 
     @Override

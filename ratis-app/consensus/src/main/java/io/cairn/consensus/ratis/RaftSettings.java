@@ -80,6 +80,8 @@ final class RaftSettings {
 
     private static void snapshots(RaftProperties p) {
         Snapshot.setAutoTriggerEnabled(p, false);
+        // Otherwise a stop would purge what lagging followers and the archive have yet to read.
+        Snapshot.setTriggerWhenStopEnabled(p, false);
         // Cairn transfers snapshots itself, so Ratis moves no files and swaps no directories.
         Log.Appender.setInstallSnapshotEnabled(p, false);
     }

@@ -80,9 +80,9 @@ class IdentityFileTest {
 
     @Test
     void shouldRejectAnUnknownFormat() throws IOException {
-        Files.writeString(path, Files.readString(path).replace("format=3", "format=4"));
+        Files.writeString(path, Files.readString(path).replace("format=4", "format=5"));
         StartRefusedException refused = assertThrows(StartRefusedException.class, file::read);
-        assertEquals(true, refused.getMessage().contains("format '4'"), refused.getMessage());
+        assertEquals(true, refused.getMessage().contains("format '5'"), refused.getMessage());
     }
 
     private void refusedOrSame(String damage) {

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 
 class UpgradePlannerTest {
     private static final FeaturesResponse OLD =
-            FeaturesResponse.newBuilder().setClusterVersion(5).build();
-    private static final FeaturesResponse NEW =
             FeaturesResponse.newBuilder().setClusterVersion(6).build();
-    private static final Versions CURRENT = new Versions(6, null);
-    private static final Versions BANK = new Versions(6, new Versions.Machine("Bank", 1));
+    private static final FeaturesResponse NEW =
+            FeaturesResponse.newBuilder().setClusterVersion(7).build();
+    private static final Versions CURRENT = new Versions(7, null);
+    private static final Versions BANK = new Versions(7, new Versions.Machine("Bank", 1));
 
     private final List<Member> listed = new ArrayList<>();
 
@@ -58,7 +58,7 @@ class UpgradePlannerTest {
                 List.of(
                         "member ab has not joined yet; start it, or remove it",
                         "n2 does not respond; start it, or remove it",
-                        "n3 runs a build of cluster version 5; upgrade it"),
+                        "n3 runs a build of cluster version 6; upgrade it"),
                 plan.obstacles());
         assertFalse(plan.isReady());
     }
@@ -95,9 +95,9 @@ class UpgradePlannerTest {
 
     @Test
     void shouldNotRaiseTheVersionBeyondThisBuild() {
-        FeaturesResponse next = NEW.toBuilder().setClusterVersion(7).build();
+        FeaturesResponse next = NEW.toBuilder().setClusterVersion(8).build();
         assertEquals(
-                List.of("n1 runs a build of cluster version 6; upgrade it"),
+                List.of("n1 runs a build of cluster version 7; upgrade it"),
                 plan(CURRENT, NEW, next).obstacles());
     }
 }

@@ -16,6 +16,7 @@ import io.cairn.client.KeyRange;
 import io.cairn.client.Log;
 import io.cairn.client.LogRecord;
 import io.cairn.client.Op;
+import io.cairn.client.Start;
 import io.cairn.client.admin.Auth.Permission;
 import io.cairn.common.Bytes;
 import io.cairn.embedded.CairnCluster;
@@ -105,7 +106,7 @@ class LogReplicaIT {
     private SavedState savedAfter(String word) {
         log.append(word);
         StateAt<Words> restored = snapshots.restore();
-        List<LogRecord> rest = log.read(restored.position() + 1).toList();
+        List<LogRecord> rest = log.read(Start.position(restored.position() + 1)).toList();
         rest.forEach(restored.state()::apply);
         LogRecord last = rest.get(rest.size() - 1);
         return SavedState.of(new StateAt<>(restored.state(), last.position(), last.time(), StateId.NONE));
@@ -243,7 +244,7 @@ class LogReplicaIT {
         assertNewcomer("a b", 0);
         snapshotAfter("c");
         assertEquals(List.of(3L, 2L), snapshotPositions());
-        assertEquals(2, older.read(Log.OLDEST).count());
+        assertEquals(2, older.read(Start.OLDEST).count());
     }
 
     @Test
@@ -536,7 +537,7 @@ class LogReplicaIT {
         Words large = new Words();
         IntStream.range(0, 2000)
                 .forEach(i -> large.all.add(String.format("%05d", i).repeat(10_000)));
-        LogRecord last = log.read(log.append("a")).findFirst().orElseThrow();
+        LogRecord last = log.read(Start.position(log.append("a"))).findFirst().orElseThrow();
         snapshots.write(
                 snapshots.survey(), SavedState.of(new StateAt<>(large, last.position(), last.time(), StateId.NONE)));
         try (LogReplica<Words> newcomer = LogReplica.open(client, name, Words::new)) {

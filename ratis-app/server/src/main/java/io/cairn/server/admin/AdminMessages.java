@@ -1,6 +1,7 @@
 package io.cairn.server.admin;
 
 import io.cairn.api.admin.CreateSnapshotResponse;
+import io.cairn.api.admin.DescribeOverdueResponse;
 import io.cairn.api.admin.Disk;
 import io.cairn.api.admin.ExplainRaftLogResponse;
 import io.cairn.api.admin.FinalizeUpgradeResponse;
@@ -21,7 +22,10 @@ import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.TransferStatus;
 import io.cairn.consensus.UpgradeControl;
 import io.cairn.store.UserDataUsage;
+import io.cairn.store.View;
 import io.cairn.store.command.Versions;
+import io.cairn.store.logs.Overdue;
+import io.cairn.store.timer.Hold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -150,6 +154,19 @@ public final class AdminMessages {
                 .setMachineKeys(usage.machineKeys())
                 .setTimers(usage.timers())
                 .setMachineBytes(usage.machineBytes())
+                .build();
+    }
+
+    static DescribeOverdueResponse overdue(View view) {
+        Hold hold = view.logs().hold();
+        Overdue overdue = view.logs().overdue(Math.max(view.timeMillis(), System.currentTimeMillis()));
+        return DescribeOverdueResponse.newBuilder()
+                .setHoldsExpiry(hold.expiry())
+                .setHoldsTimers(hold.timers())
+                .setLogs(hold.expiry() ? overdue.logs() : 0)
+                .setRecords(hold.expiry() ? overdue.records() : 0)
+                .setTimers(hold.timers() ? overdue.timers() : 0)
+                .addAllNames(hold.expiry() ? overdue.names() : List.of())
                 .build();
     }
 }

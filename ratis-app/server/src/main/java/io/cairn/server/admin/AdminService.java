@@ -10,6 +10,8 @@ import io.cairn.api.admin.CreateSnapshotRequest;
 import io.cairn.api.admin.CreateSnapshotResponse;
 import io.cairn.api.admin.DescribeCheckRequest;
 import io.cairn.api.admin.DescribeCheckResponse;
+import io.cairn.api.admin.DescribeOverdueRequest;
+import io.cairn.api.admin.DescribeOverdueResponse;
 import io.cairn.api.admin.ExplainRaftLogRequest;
 import io.cairn.api.admin.ExplainRaftLogResponse;
 import io.cairn.api.admin.FinalizeUpgradeRequest;
@@ -27,6 +29,8 @@ import io.cairn.api.admin.ProbePeersRequest;
 import io.cairn.api.admin.ProbePeersResponse;
 import io.cairn.api.admin.ReadEntriesRequest;
 import io.cairn.api.admin.ReadEntriesResponse;
+import io.cairn.api.admin.ReleaseOverdueRequest;
+import io.cairn.api.admin.ReleaseOverdueResponse;
 import io.cairn.api.admin.ReplaceMemberRequest;
 import io.cairn.api.admin.ReplaceMemberResponse;
 import io.cairn.api.admin.SaveBackupRequest;
@@ -47,14 +51,18 @@ import io.cairn.server.rpc.PeerInfo;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.rpc.Streaming;
+import io.cairn.server.rpc.Workers;
 import io.cairn.server.space.StoreSize;
 import io.cairn.store.View;
 import io.cairn.store.command.ClusterCommand.RecordBackup;
+import io.cairn.store.command.Command;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.model.BackupStatus;
+import io.cairn.store.timer.Hold;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -183,12 +191,30 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     @Override
     public void noteBackup(NoteBackupRequest request, StreamObserver<NoteBackupResponse> call) {
         BackupStatus note = new BackupStatus(
-                Math.max(0, request.getGoodMs()), Math.max(0, request.getIntervalMs()), request.getContinuous());
+                request.getSchedule(),
+                Math.max(0, request.getGoodMs()),
+                Math.max(0, request.getIntervalMs()),
+                request.getContinuous());
         replies.write(
                 context.proposals()
                         .propose(new RecordBackup(note), Caller.ofCall().requester()),
                 call,
                 outcome -> NoteBackupResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void describeOverdue(DescribeOverdueRequest request, StreamObserver<DescribeOverdueResponse> call) {
+        Executor lane = replies.lane(Workers.Lane.SCAN, Caller.ofCall().client());
+        replies.respond(context.reads().linearizable(), lane, call, AdminMessages::overdue);
+    }
+
+    @Override
+    public void releaseOverdue(ReleaseOverdueRequest request, StreamObserver<ReleaseOverdueResponse> call) {
+        Audit audit = Audit.ofCall();
+        replies.write(Caller.ofCall().propose(context.proposals(), new Command.ReleaseHold()), call, outcome -> {
+            audit.changed("what was overdue after a restore was released");
+            return ReleaseOverdueResponse.getDefaultInstance();
+        });
     }
 
     /**
@@ -232,16 +258,19 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         PeerStatusResponse.Builder response = peer.status().toBuilder()
                 .setCairnVersion(Version.current())
                 .setEtcdVersion(EtcdVersion.SERVER)
-                .setBackupArchiveAgeMs(entries.archivedAgeMillis())
+                .setBackupArchiveAgeMs(-1)
                 .setDbBytes(size.bytesOnDisk());
         try (View view = context.reads().local()) {
+            BackupStatus schedule = BackupStatus.mostUrgent(view.backups());
             response.setRevision(view.revision())
+                    .setBackupArchiveAgeMs(entries.archivedAgeMillis(view))
                     .setCompactRevision(view.compactedRevision())
                     .setUserData(AdminMessages.userData(view.usage()))
                     .setMachine(machine.apply(view))
-                    .setBackupAgeMs(view.backups().ageMillis(System.currentTimeMillis()))
-                    .setBackupContinuous(view.backups().continuous())
-                    .setBackupIntervalMs(view.backups().intervalMillis());
+                    .setHoldsOverdue(!view.logs().hold().equals(Hold.NONE))
+                    .setBackupAgeMs(schedule.ageMillis(System.currentTimeMillis()))
+                    .setBackupContinuous(schedule.continuous())
+                    .setBackupIntervalMs(schedule.intervalMillis());
             response.setChecks(Checks.newBuilder()
                     .setAgeMs(view.checks().ageMillis(System.currentTimeMillis()))
                     .setIntervalMs(checks.interval().toMillis())

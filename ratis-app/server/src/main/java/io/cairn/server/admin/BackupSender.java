@@ -129,7 +129,8 @@ final class BackupSender implements Streaming {
                 state.compactedRevision(),
                 files.hash(),
                 files.lineage(),
-                files.timeMillis());
+                files.timeMillis(),
+                files.sequence());
         return UnsafeByteOperations.unsafeWrap(proof.encode());
     }
 }

@@ -7,18 +7,24 @@ import io.cairn.api.admin.RaftMember;
 import io.cairn.api.admin.RaftMembers;
 import io.cairn.api.admin.ReadEntriesRequest;
 import io.cairn.api.admin.ReadEntriesResponse;
+import io.cairn.api.admin.TimeStandstill;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.AppliedRaftLog;
 import io.cairn.store.View;
+import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.Standstill;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Serves committed Raft log entries to the archiver, and remembers how far behind the archive is. The archive's age is
@@ -33,7 +39,10 @@ public final class EntrySender {
     private final AppliedRaftLog raftLog;
     private final LongSupplier clusterId;
     private final Clock clock;
-    private volatile @Nullable Report report;
+    private final long source = ThreadLocalRandom.current().nextLong();
+
+    /** By schedule. */
+    private final Map<Long, Report> reports = new ConcurrentHashMap<>();
 
     public EntrySender(AppliedRaftLog raftLog, LongSupplier clusterId, Clock clock) {
         this.raftLog = raftLog;
@@ -41,10 +50,17 @@ public final class EntrySender {
         this.clock = clock;
     }
 
-    /** Milliseconds since the archive had all acknowledged writes; -1 if no archiver has reported to this peer. */
-    public long archivedAgeMillis() {
-        Report last = report;
-        return last == null ? -1 : last.ageMillis() + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - last.nanos());
+    /**
+     * Milliseconds since the archive had all acknowledged writes, for the schedule that is furthest behind; -1 if none has
+     * reported to this peer.
+     */
+    public long archivedAgeMillis(View view) {
+        return view.backups().stream()
+                .filter(BackupStatus::continuous)
+                .flatMap(schedule -> Stream.ofNullable(reports.get(schedule.schedule())))
+                .mapToLong(last -> last.ageMillis() + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - last.nanos()))
+                .max()
+                .orElse(-1);
     }
 
     /**
@@ -57,10 +73,17 @@ public final class EntrySender {
                 .setStateIndex(view.lastEntry().index())
                 .setRevision(view.revision())
                 .setTimeMs(view.timeMillis())
+                .setSource(source)
+                .setSequence(view.logs().lastSequence())
                 .setChecksum(view.checksum());
+        view.standstills().forEach(standstill -> entries.addStandstills(message(standstill)));
         if (request.getClusterId() == entries.getClusterId()) {
             if (request.hasArchivedAgeMs() && request.getArchivedAgeMs() >= 0) {
-                report = new Report(request.getArchivedAgeMs(), clock.nanoTime());
+                reports.keySet()
+                        .retainAll(view.backups().stream()
+                                .map(BackupStatus::schedule)
+                                .toList());
+                reports.put(request.getSchedule(), new Report(request.getArchivedAgeMs(), clock.nanoTime()));
             }
             AppliedRaftLog.Page page = page(request.getFirstIndex(), entries.getStateIndex());
             entries.setFirstIndex(page.firstIndex());
@@ -107,5 +130,15 @@ public final class EntrySender {
                         .setVoter(member.voter())
                         .build())
                 .toList();
+    }
+
+    private static TimeStandstill message(Standstill standstill) {
+        return TimeStandstill.newBuilder()
+                .setStoppedMs(standstill.stoppedMillis())
+                .setEarliestMs(standstill.earliestMillis())
+                .setLatestMs(standstill.latestMillis())
+                .setFirstRevision(standstill.firstRevision())
+                .setLastRevision(standstill.lastRevision())
+                .build();
     }
 }

@@ -10,6 +10,7 @@ import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
 import io.cairn.consensus.metrics.MetricName;
+import io.cairn.store.model.Standstill;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ public final class HealthRules {
     private static final long LAG_MAX = 1000;
 
     /** The cluster's time is sampled with a timeout of one second, and may be that far behind. */
-    private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(2);
+    private static final Duration CLOCK_SKEW_MAX = Standstill.TOLERANCE;
 
     /**
      * The number of intervals after which a backup or check is overdue. One backup may fail and be retried, and a
@@ -68,7 +69,7 @@ public final class HealthRules {
 
     /**
      * Adds the gauge {@code cairn_finding} for each rule. It is 1 while the status has a finding for the rule, and NaN
-     * while the peer abstains from it, which Prometheus ignores in a minimum.
+     * while the peer abstains from it, which Prometheus ignores in a minimum. Also adds the gauges of the clocks.
      */
     public void register(Supplier<PeerStatusResponse> status) {
         Gauge<PeerStatusResponse> cached = new CachedGauge<>(SCRAPE_CACHE_TIME.toMillis(), TimeUnit.MILLISECONDS) {
@@ -77,6 +78,10 @@ public final class HealthRules {
                 return status.get();
             }
         };
+        metrics.<Gauge<Double>>register(
+                "cairn_clock_skew_seconds", () -> cached.getValue().getClockSkewMs() / 1e3);
+        metrics.<Gauge<Double>>register(
+                "cairn_time_standstill_seconds", () -> cached.getValue().getStandstillMs() / 1e3);
         for (Rule rule : Rule.values()) {
             Gauge<Double> found = () -> value(rule.label(), cached.getValue());
             metrics.register(MetricName.of("cairn_finding", "rule", rule.label()), found);
@@ -98,6 +103,7 @@ public final class HealthRules {
                         raftLog(status),
                         quota(),
                         clock(status),
+                        standstill(status),
                         certificate("client"),
                         certificate("peer"),
                         repair(status),
@@ -106,6 +112,7 @@ public final class HealthRules {
                         stall(status.getMachine()),
                         nondeterminism(status.getMachine()),
                         droppedTimer(status.getMachine()),
+                        overdue(status),
                         check(status.getChecks()),
                         backup(status),
                         archive(status))
@@ -180,6 +187,16 @@ public final class HealthRules {
                         + (skew < 0 ? " behind" : " ahead of") + " the cluster's time"));
     }
 
+    private static Optional<Finding> standstill(PeerStatusResponse status) {
+        long behind = status.getStandstillMs();
+        return when(
+                behind > CLOCK_SKEW_MAX.toMillis(),
+                () -> Rule.TIME_STANDS_STILL.ofCluster(
+                        "the cluster's time stands still, " + seconds(behind)
+                                + " ahead of the clocks, so timers and retention by age wait",
+                        behind));
+    }
+
     private Optional<Finding> certificate(String port) {
         double days = gauges.certificateDaysLeft(port).orElse(0);
         String expiry = days < 0 ? "has expired" : "expires in " + (long) Math.ceil(days) + " d";
@@ -248,6 +265,13 @@ public final class HealthRules {
                 machine.hasDroppedTimerAgeMs() && age < DROPPED_TIMER_AGE_MAX.toMillis(),
                 () -> Rule.TIMER_DROPPED.ofCluster(
                         "a timer of the state machine failed " + seconds(age) + " ago, and will not run again", age));
+    }
+
+    private static Optional<Finding> overdue(PeerStatusResponse status) {
+        return when(
+                status.getHoldsOverdue(),
+                () -> Rule.OVERDUE_HELD.ofCluster(
+                        "retention by age or timers have waited since the cluster was restored", -1));
     }
 
     private static Optional<Finding> backup(PeerStatusResponse status) {

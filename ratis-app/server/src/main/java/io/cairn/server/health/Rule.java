@@ -13,6 +13,8 @@ enum Rule {
     CLOCK_SKEWED(
             "synchronize the clocks of all members. The cluster's time is what a majority of the voters' clocks have"
                     + " reached, and never goes back"),
+    TIME_STANDS_STILL(
+            "correct the clocks that are behind, or start the members that are down. If a clock was ahead instead, the time goes on once the clocks have reached it"),
     CERTIFICATE_EXPIRING("overwrite the certificate and its key; the peer reloads them"),
     REPAIRED(
             "read evidence/reason in its data directory, and check its disk and memory; then move or delete evidence. If the state machine is reported as not deterministic, that is the cause instead"),
@@ -22,6 +24,7 @@ enum Rule {
     MACHINE_STALLED("run `cairn machine status`, which shows the call and the members that the peer waits for"),
     MACHINE_NONDETERMINISTIC("run `cairn machine status` to see the call; fix the code, and deploy it"),
     TIMER_DROPPED("run `cairn machine status` to see the timer and its failure; fix the code, and deploy it"),
+    OVERDUE_HELD("run `cairn backup overdue` to see what waits; save what you need, and then add --release"),
     BACKUP_OVERDUE("check the output of 'cairn backup schedule'" + Rule.UNSCHEDULE),
     ARCHIVE_BEHIND("check the output of 'cairn backup schedule --continuous'" + Rule.UNSCHEDULE);
 

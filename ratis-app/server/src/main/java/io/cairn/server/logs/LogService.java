@@ -1,26 +1,42 @@
 package io.cairn.server.logs;
 
+import io.cairn.api.log.AcquireCursorRequest;
 import io.cairn.api.log.AppendRequest;
 import io.cairn.api.log.AppendResponse;
+import io.cairn.api.log.CursorResponse;
+import io.cairn.api.log.DeleteCursorRequest;
+import io.cairn.api.log.DeleteLogRequest;
+import io.cairn.api.log.FollowRequest;
+import io.cairn.api.log.FollowResponse;
 import io.cairn.api.log.InfoRequest;
+import io.cairn.api.log.ListCursorsRequest;
+import io.cairn.api.log.ListCursorsResponse;
 import io.cairn.api.log.ListRequest;
 import io.cairn.api.log.ListResponse;
 import io.cairn.api.log.LogGrpc;
 import io.cairn.api.log.LogSummary;
+import io.cairn.api.log.MoveCursorRequest;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.ReadResponse;
 import io.cairn.api.log.RetainRequest;
 import io.cairn.api.log.TrimRequest;
 import io.cairn.common.Bytes;
 import io.cairn.server.rpc.Caller;
-import io.cairn.server.rpc.EtcdError;
+import io.cairn.server.rpc.ReadAttempt;
+import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.RequestIds;
+import io.cairn.server.rpc.ResponseWriter;
 import io.cairn.server.rpc.ServiceContext;
-import io.cairn.server.rpc.Streaming;
+import io.cairn.server.rpc.Workers.Lane;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.command.Command;
+import io.cairn.store.command.Operation;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.logs.LogReader;
+import io.cairn.store.logs.LogView;
+import io.cairn.store.model.Bookmark;
+import io.cairn.store.model.LogSelector;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -29,18 +45,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** cairn.v1.Log. Handlers run on event loops and never block. */
-public final class LogService implements LogGrpc.AsyncService, BindableService, Streaming {
+public final class LogService implements LogGrpc.AsyncService, BindableService {
+    /** A page of the longest names still counts as a small read. */
+    private static final int LOGS_PER_PAGE_MAX = 1000;
+
     private final ServiceContext context;
-    private final Arrivals arrivals;
+    private final Subscriptions subscriptions;
+    private final CursorLags lags;
 
     /** @param context the service context, whose proposals must honor {@link RequestIds} */
-    public LogService(ServiceContext context, Arrivals arrivals) {
+    public LogService(ServiceContext context, Subscriptions subscriptions, CursorLags lags) {
         this.context = context;
-        this.arrivals = arrivals;
-    }
-
-    static RequiredPermission toRead(String log) {
-        return RequiredPermission.read(KeyRange.single(Bytes.utf8(log)));
+        this.subscriptions = subscriptions;
+        this.lags = lags;
     }
 
     @Override
@@ -50,45 +67,94 @@ public final class LogService implements LogGrpc.AsyncService, BindableService, 
 
     @Override
     public void append(AppendRequest request, StreamObserver<AppendResponse> call) {
-        if (!context.rejectIfInvalid(call, LogMessages.check(request), request)) {
-            write(LogMessages.append(request), call, LogMessages::appended);
+        if (!context.rejectIfInvalid(call, LogRequests.check(request), request)) {
+            write(LogRequests.operation(request), call, LogResponses::appended);
         }
     }
 
     @Override
     public void trim(TrimRequest request, StreamObserver<LogSummary> call) {
-        if (!context.rejectIfInvalid(call, LogMessages.check(request), request)) {
-            write(LogMessages.trim(request), call, LogMessages::trimmed);
+        if (!context.rejectIfInvalid(call, LogRequests.check(request), request)) {
+            write(LogRequests.operation(request), call, LogResponses::trimmed);
         }
     }
 
     @Override
     public void retain(RetainRequest request, StreamObserver<LogSummary> call) {
-        if (!context.rejectIfInvalid(call, LogMessages.check(request), request)) {
-            write(LogMessages.retain(request), call, LogMessages::trimmed);
+        if (!context.rejectIfInvalid(call, LogRequests.check(request), request)) {
+            write(LogRequests.operation(request), call, LogResponses::trimmed);
+        }
+    }
+
+    @Override
+    public void delete(DeleteLogRequest request, StreamObserver<LogSummary> call) {
+        if (!context.rejectIfInvalid(call, LogRequests.check(request), request)) {
+            write(LogRequests.operation(request), call, LogResponses::trimmed);
+        }
+    }
+
+    @Override
+    public void acquireCursor(AcquireCursorRequest request, StreamObserver<CursorResponse> call) {
+        if (!context.rejectIfInvalid(call, LogRequests.check(request.getCursor(), request.getResetAfter()), request)) {
+            write(LogRequests.operation(request), call, LogResponses::cursor);
+        }
+    }
+
+    @Override
+    public void moveCursor(MoveCursorRequest request, StreamObserver<CursorResponse> call) {
+        if (!context.rejectIfInvalid(call, LogRequests.check(request), request)) {
+            write(LogRequests.operation(request), call, LogResponses::cursor);
+        }
+    }
+
+    @Override
+    public void deleteCursor(DeleteCursorRequest request, StreamObserver<CursorResponse> call) {
+        if (!context.rejectIfInvalid(call, LogRequests.check(request.getCursor()), request)) {
+            write(new Operation.DeleteCursor(LogRequests.cursor(request.getCursor())), call, LogResponses::cursor);
         }
     }
 
     private <R> void write(Command command, StreamObserver<R> call, Function<Outcome, R> response) {
-        context.replies().write(Caller.ofCall().propose(context.proposals(), command), call, response);
+        context.replies()
+                .write(LogAudit.of(command, Caller.ofCall().propose(context.proposals(), command)), call, response);
     }
 
     @Override
     public void read(ReadRequest request, StreamObserver<ReadResponse> call) {
-        EtcdError error =
-                LogMessages.check(request.getLog(), request.getFrom(), request.getLimit(), request.getWaitMs());
-        if (!context.rejectIfInvalid(call, error, request)) {
-            new LogRead(context, request, call).start(arrivals);
+        if (!context.rejectIfInvalid(call, LogRequests.check(request), request)) {
+            Caller caller = Caller.ofCall();
+            LogSelector logs = LogRequests.selector(request);
+            context.replies().encode(context.reads().linearizable(), call, (view, attempt, out) -> {
+                caller.check(view, LogRequests.toRead(logs));
+                read(view.logs(), logs, request, attempt, out);
+            });
         }
+    }
+
+    private void read(LogView view, LogSelector logs, ReadRequest request, ReadAttempt attempt, ResponseWriter out) {
+        LogReader reader = view.reader(logs);
+        Bookmark start = reader.seek(LogRequests.start(request), () -> attempt.count(0));
+        Bookmark reached = reader.read(start, new RecordPage(logs, request.getLimit(), attempt::count, out));
+        ReadResponse.Builder rest = ReadResponse.newBuilder()
+                .setClusterId(context.peer().clusterId())
+                .setAfter(reached.after())
+                .setChecked(reached.checked())
+                .setEnd(reader.end());
+        out.merge((logs.isPrefix() ? rest : rest.setLog(LogResponses.summary(view.info(logs.text())))).build());
+    }
+
+    @Override
+    public StreamObserver<FollowRequest> follow(StreamObserver<FollowResponse> call) {
+        return new FollowCall(context, subscriptions, call).start();
     }
 
     @Override
     public void info(InfoRequest request, StreamObserver<LogSummary> call) {
-        if (!context.rejectIfInvalid(call, LogMessages.check(request.getLog()), request)) {
+        if (!context.rejectIfInvalid(call, LogRequests.check(request.getLog()), request)) {
             Caller caller = Caller.ofCall();
             context.linearizable(call, view -> {
-                caller.check(view, toRead(request.getLog()));
-                return LogMessages.summary(view.logs().info(request.getLog()));
+                caller.check(view, LogRequests.toRead(LogSelector.log(request.getLog())));
+                return LogResponses.summary(view.logs().info(request.getLog()));
             });
         }
     }
@@ -96,23 +162,45 @@ public final class LogService implements LogGrpc.AsyncService, BindableService, 
     @Override
     public void list(ListRequest request, StreamObserver<ListResponse> call) {
         Caller caller = Caller.ofCall();
-        KeyRange names = KeyRange.prefix(Bytes.utf8(request.getPrefix()));
+        long limit = request.getLimit() > 0 ? Math.min(request.getLimit(), LOGS_PER_PAGE_MAX) : LOGS_PER_PAGE_MAX;
         context.replies().encode(context.reads().linearizable(), call, (view, attempt, out) -> {
             caller.check(view, RequiredPermission.USER);
-            AtomicLong left = new AtomicLong(request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE);
-            view.logs().list(names, log -> {
+            AtomicLong left = new AtomicLong(limit);
+            view.logs().list(names(request), log -> {
                 attempt.count(log.name().length());
-                if (caller.denial(view, toRead(log.name())) == null) {
-                    out.add(ListResponse.LOGS_FIELD_NUMBER, LogMessages.summary(log));
-                    left.decrementAndGet();
+                if (caller.denial(view, LogRequests.toRead(LogSelector.log(log.name()))) == null
+                        && left.decrementAndGet() >= 0) {
+                    out.add(ListResponse.LOGS_FIELD_NUMBER, LogResponses.summary(log));
                 }
-                return left.get() > 0;
+                return left.get() >= 0;
             });
+            out.merge(ListResponse.newBuilder().setMore(left.get() < 0).build());
         });
     }
 
+    private static KeyRange names(ListRequest request) {
+        KeyRange prefix = KeyRange.prefix(Bytes.utf8(request.getPrefix()));
+        Bytes after = Bytes.utf8(request.getAfter()).next();
+        return after.compareTo(prefix.start()) > 0 ? new KeyRange(after, prefix.end()) : prefix;
+    }
+
     @Override
-    public void endStreams() {
-        arrivals.stop();
+    public void listCursors(ListCursorsRequest request, StreamObserver<ListCursorsResponse> call) {
+        if (context.rejectIfInvalid(call, LogRequests.check(request), request)) {
+            return;
+        }
+        Caller caller = Caller.ofCall();
+        LogSelector logs = LogRequests.selector(request);
+        Replies replies = context.replies();
+        replies.respond(context.reads().linearizable(), replies.lane(Lane.LARGE, caller.client()), call, view -> {
+            caller.check(view, RequiredPermission.USER);
+            ListCursorsResponse.Builder response = ListCursorsResponse.newBuilder();
+            lags.of(
+                            view.logs(),
+                            cursor -> cursor.logs().overlaps(logs)
+                                    && caller.denial(view, LogRequests.toRead(cursor.logs())) == null)
+                    .forEach(lag -> response.addCursors(LogResponses.summary(lag)));
+            return response.build();
+        });
     }
 }

@@ -10,6 +10,7 @@ import io.cairn.store.command.Footprint;
 import io.cairn.store.command.MachineControl;
 import io.cairn.store.machine.Suspension;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +48,7 @@ final class Adoption {
      */
     CompletableFuture<?> step(Suspension suspension, Footprint written, MachineReports reports) {
         Predicate<MachineReport> suspended = report -> report.getSuspension() == suspension.index();
-        Footprint fence = suspension.fence().with(haveSameRevision(reports, suspended) ? written : Footprint.ALL);
+        Footprint fence = suspension.fence().with(haveSameCounters(reports, suspended) ? written : Footprint.ALL);
         if (!fence.equals(suspension.fence())) {
             return proposals.propose(new MachineControl.Suspend(suspension.index(), "", fence), Requester.CLUSTER);
         }
@@ -75,11 +76,11 @@ final class Adoption {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Once the revisions differ, so does every key that a client writes afterwards. */
-    private static boolean haveSameRevision(MachineReports reports, Predicate<MachineReport> suspended) {
+    /** Once the revisions or the sequence numbers differ, so does every key or record that a client writes afterwards. */
+    private static boolean haveSameCounters(MachineReports reports, Predicate<MachineReport> suspended) {
         return reports.received().values().stream()
                         .filter(suspended)
-                        .map(MachineReport::getRevision)
+                        .map(report -> List.of(report.getRevision(), report.getSequence()))
                         .distinct()
                         .count()
                 <= 1;

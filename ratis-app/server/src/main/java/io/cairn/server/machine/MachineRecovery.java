@@ -71,7 +71,8 @@ final class MachineRecovery {
                 Suspension.Copy copy = view.machine().copy();
                 report.setSuspension(suspension.index())
                         .setFingerprint(copy.fingerprint())
-                        .setRevision(copy.revision());
+                        .setRevision(copy.revision())
+                        .setSequence(copy.sequence());
             }
             return report.build();
         }

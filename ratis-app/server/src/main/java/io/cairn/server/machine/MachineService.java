@@ -25,6 +25,7 @@ import io.cairn.store.command.Operation;
 import io.cairn.store.command.Operation.Submit;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.session.IdempotencyKeys;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -39,9 +40,6 @@ import org.jspecify.annotations.Nullable;
 /** cairn.v1.Machine: commands and queries for the application's state machine. Never blocks. */
 public final class MachineService implements MachineGrpc.AsyncService, BindableService {
     private static final RequiredPermission MAY_QUERY = RequiredPermission.read(KeyRange.single(Submit.PERMISSION_KEY));
-
-    /** Room for a UUID with a prefix, or a SHA-256 in hexadecimal. */
-    private static final int IDEMPOTENCY_KEY_BYTES_MAX = 128;
 
     /** Bounds the outcome that a session keeps for one request. */
     private static final int COMMANDS_MAX = 256;
@@ -71,7 +69,7 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
             return EtcdError.COMMAND_COUNT;
         }
         boolean tooLong = commands.stream()
-                .anyMatch(command -> command.getIdempotencyKeyBytes().size() > IDEMPOTENCY_KEY_BYTES_MAX);
+                .anyMatch(command -> command.getIdempotencyKeyBytes().size() > IdempotencyKeys.KEY_BYTES_MAX);
         return tooLong ? EtcdError.IDEMPOTENCY_KEY : null;
     }
 

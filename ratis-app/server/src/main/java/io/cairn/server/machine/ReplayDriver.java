@@ -36,6 +36,7 @@ public final class ReplayDriver implements MachineDriver, AutoCloseable {
     private final CodeCache cache = new CodeCache(null);
     private final MachineWorker worker = new MachineWorker(MachineWorker.Limits.DEFAULT.raised());
     private volatile boolean ranOwn;
+    private volatile boolean lacksCode;
 
     /**
      * @param file the operator's own copy of the state machine; null if there is none
@@ -55,10 +56,16 @@ public final class ReplayDriver implements MachineDriver, AutoCloseable {
         return machine;
     }
 
+    /** Whether the replay has failed because it was not given the code, or not allowed to run it. */
+    public boolean lacksCode() {
+        return lacksCode;
+    }
+
     private StateMachine own(Versions versions) {
         StateMachine own = file == null ? null : file.instance();
         Versions.Machine active = versions.machine();
         if (active != null && versions.mismatchWith(own) != null) {
+            lacksCode = true;
             throw new FaultException("replaying the Raft log needs version " + active.version()
                     + " of the state machine " + active.name() + ": give it with --state-machine=FILE");
         }
@@ -70,6 +77,7 @@ public final class ReplayDriver implements MachineDriver, AutoCloseable {
             return cache.get(code, jar);
         }
         if (file == null || !file.code().checksum().equals(code.checksum())) {
+            lacksCode = true;
             throw new FaultException("replaying the Raft log needs the state machine " + code
                     + ": give that file with --state-machine=FILE, or add --run-code to run the code in the backup");
         }

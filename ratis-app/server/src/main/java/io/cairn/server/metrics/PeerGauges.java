@@ -13,10 +13,10 @@ import io.cairn.server.rpc.Reads;
 import io.cairn.server.space.StoreSize;
 import io.cairn.store.View;
 import io.cairn.store.model.Alarm;
+import io.cairn.store.model.BackupStatus;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /** A peer's status as gauges, under etcd's names where the meaning matches and Cairn's otherwise. */
@@ -49,11 +49,12 @@ public final class PeerGauges {
      *
      * @param ageMillis negative if it is not known
      */
-    public static void registerArchive(MetricRegistry registry, PeerInfo peer, Reads reads, LongSupplier ageMillis) {
+    public static void registerArchive(
+            MetricRegistry registry, PeerInfo peer, Reads reads, ToLongFunction<View> ageMillis) {
         new PeerGauges(registry, peer, reads).view("cairn_backup_archive_age_seconds", view -> {
-            long millis = ageMillis.getAsLong();
+            long millis = ageMillis.applyAsLong(view);
             double seconds = millis < 0 ? Double.POSITIVE_INFINITY : millis / MILLIS_PER_SECOND;
-            return view.backups().continuous() ? seconds : -1;
+            return BackupStatus.mostUrgent(view.backups()).continuous() ? seconds : -1;
         });
     }
 
@@ -135,8 +136,12 @@ public final class PeerGauges {
 
     /** A backup that was never made is infinitely old, so that one alert covers both missing and overdue backups. */
     private void addBackups() {
-        view("cairn_backup_age_seconds", view -> age(view.backups().ageMillis(System.currentTimeMillis())));
-        view("cairn_backup_interval_seconds", view -> view.backups().intervalMillis() / MILLIS_PER_SECOND);
+        view(
+                "cairn_backup_age_seconds",
+                view -> age(BackupStatus.mostUrgent(view.backups()).ageMillis(System.currentTimeMillis())));
+        view(
+                "cairn_backup_interval_seconds",
+                view -> BackupStatus.mostUrgent(view.backups()).intervalMillis() / MILLIS_PER_SECOND);
     }
 
     private static double age(long millis) {

@@ -3,7 +3,6 @@ package io.cairn.server.port;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import io.cairn.api.admin.AdminGrpc;
-import io.cairn.api.log.LogGrpc;
 import io.cairn.server.budget.Budget;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.rpc.EtcdError;
@@ -136,17 +135,13 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
             boolean retained = method.getType().clientSendsOneMessage();
             // Nothing would limit how long a lock or a stream holds the charge. Backup requests are exempt: they list
             // many files, but there are few of them.
-            boolean endless = OpenStreams.isStream(method) && !isBackup(method) || isLongPoll(method);
+            boolean endless = OpenStreams.isStream(method) && !isBackup(method);
             if (fieldBytes > budgets.requests().limit() || retained && endless) {
                 throw EtcdError.REQUEST_TOO_LARGE.exception();
             }
             if (retained && !chargeUntilHandled(bytes)) {
                 throw EtcdError.TOO_MANY_REQUESTS.exception();
             }
-        }
-
-        private static boolean isLongPoll(MethodDescriptor<?, ?> method) {
-            return method.getFullMethodName().equals(LogGrpc.getReadMethod().getFullMethodName());
         }
 
         private static boolean isBackup(MethodDescriptor<?, ?> method) {

@@ -2,7 +2,6 @@ package io.cairn.server.port;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
-import io.cairn.api.log.LogGrpc;
 import io.cairn.consensus.metrics.BucketTimer;
 import io.cairn.consensus.metrics.MetricName;
 import io.cairn.server.etcd.kv.SessionService;
@@ -66,8 +65,7 @@ final class CallCounts extends ServerStreamTracer.Factory {
         };
         Counter started = registry.counter(MetricName.of("grpc_server_started_total", labels));
         BucketTimer handling = BucketTimer.forCalls();
-        if (method.getMethodDescriptor().getType() == MethodType.UNARY
-                && !full.equals(LogGrpc.getReadMethod().getFullMethodName())) {
+        if (method.getMethodDescriptor().getType() == MethodType.UNARY) {
             registry.register(MetricName.of("grpc_server_handling_seconds", labels), handling);
         }
         return new Method(labels, started, handling);

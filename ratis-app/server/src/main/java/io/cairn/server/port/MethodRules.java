@@ -96,13 +96,8 @@ final class MethodRules {
     }
 
     private static Map<MethodDescriptor<?, ?>, Rule> logs() {
-        return Map.ofEntries(
-                entry(LogGrpc.getAppendMethod(), HANDLER),
-                entry(LogGrpc.getReadMethod(), HANDLER),
-                entry(LogGrpc.getTrimMethod(), HANDLER),
-                entry(LogGrpc.getRetainMethod(), HANDLER),
-                entry(LogGrpc.getInfoMethod(), HANDLER),
-                entry(LogGrpc.getListMethod(), HANDLER));
+        return LogGrpc.getServiceDescriptor().getMethods().stream()
+                .collect(Collectors.toMap(method -> method, method -> HANDLER));
     }
 
     private static Map<MethodDescriptor<?, ?>, Rule> leases() {
@@ -205,6 +200,8 @@ final class MethodRules {
                 entry(AdminGrpc.getDescribeCheckMethod(), ADMIN),
                 entry(AdminGrpc.getSaveBackupMethod(), ADMIN),
                 entry(AdminGrpc.getReadEntriesMethod(), ADMIN),
+                entry(AdminGrpc.getDescribeOverdueMethod(), ADMIN),
+                entry(AdminGrpc.getReleaseOverdueMethod(), ADMIN),
                 entry(AdminGrpc.getNoteBackupMethod(), ADMIN));
     }
 }

@@ -3,7 +3,6 @@ package io.cairn.server.port;
 import com.google.protobuf.MessageLite;
 import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.api.log.LogGrpc;
-import io.cairn.api.log.ReadRequest;
 import io.cairn.server.budget.Spool;
 import io.cairn.server.traffic.RequestedKeys;
 import io.cairn.server.traffic.Sample;
@@ -32,12 +31,6 @@ final class SampledCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private volatile int receivedBytes;
     private volatile int sentBytes;
 
-    /**
-     * Whether the call is a log read that may wait. As for a stream, its duration says nothing about the peer and is
-     * not reported.
-     */
-    private volatile boolean longPoll;
-
     SampledCall(ServerCall<Q, R> call, Sender sender, TrafficMonitor traffic) {
         super(call);
         this.sender = sender;
@@ -65,7 +58,6 @@ final class SampledCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         if (getMethodDescriptor().getType().clientSendsOneMessage()) {
             keys = RequestedKeys.of(request);
             receivedBytes = size(request);
-            longPoll = request instanceof ReadRequest read && read.getWaitMs() > 0;
         }
         if (stream && traffic.isRecorded()) {
             message(Sample.Kind.STREAM_REQUEST, RequestedKeys.of(request), size(request), 0);
@@ -94,7 +86,7 @@ final class SampledCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     private void end(Status.Code code) {
         if (!stream && ended.compareAndSet(false, true)) {
-            long nanos = longPoll ? 0 : System.nanoTime() - since;
+            long nanos = System.nanoTime() - since;
             traffic.add(
                     new Sample(Sample.Kind.CALL, method(), sender, keys, code.name(), receivedBytes, sentBytes, nanos));
         }

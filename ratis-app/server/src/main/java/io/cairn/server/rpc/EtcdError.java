@@ -90,10 +90,18 @@ public enum EtcdError {
             "cairn: this needs a higher cluster version; upgrade all members, then run `cairn upgrade finalize`",
             Code.FAILED_PRECONDITION),
     LOG_NAME(
-            "cairn: a log's name must have 1 to " + LogInfo.NAME_BYTES_MAX + " bytes and no control characters",
+            "cairn: the name of a log or a cursor must have 1 to " + LogInfo.NAME_BYTES_MAX
+                    + " bytes and no control characters",
             Code.INVALID_ARGUMENT),
     NO_RECORDS("cairn: an append needs at least one record", Code.INVALID_ARGUMENT),
     NEGATIVE("cairn: a position, limit or duration must not be negative", Code.INVALID_ARGUMENT),
+    PREFIX_POSITION("cairn: a prefix has no positions; start after a sequence number", Code.INVALID_ARGUMENT),
+    DUPLICATE_FOLLOWER("cairn: the call already has a follower with this id", Code.INVALID_ARGUMENT),
+    TOO_MANY_FOLLOWERS(
+            "cairn: this peer has as many followers as it can hold; follow a prefix instead", Code.RESOURCE_EXHAUSTED),
+    FENCED(
+            "cairn: fenced; the cursor was acquired by another consumer, reset, deleted, or restored from a backup",
+            Code.FAILED_PRECONDITION),
     NO_STATE_MACHINE("cairn: the cluster has no state machine", Code.FAILED_PRECONDITION),
     MACHINE_SUSPENDED(
             "cairn: the state machine is suspended, and this request needs it or data that it wrote; see `cairn machine status`",
@@ -102,7 +110,7 @@ public enum EtcdError {
             "cairn: another request has changed the state machine meanwhile; see `cairn machine status`",
             Code.FAILED_PRECONDITION),
     IDEMPOTENCY_KEY(
-            "cairn: an idempotency key must have at most 128 bytes, and cannot be used in a transaction",
+            "cairn: an idempotency key must have at most 128 bytes, and a command in a transaction cannot have one",
             Code.INVALID_ARGUMENT),
     ALREADY_APPLIED("cairn: the write was applied, but its answer was lost", Code.ALREADY_EXISTS),
     COMMAND_COUNT("cairn: a request must have 1 to 256 commands", Code.INVALID_ARGUMENT),
@@ -145,26 +153,6 @@ public enum EtcdError {
             trailers.put(NOT_SENT_TRAILER, "true");
         }
         return status.asRuntimeException(trailers);
-    }
-
-    /**
-     * The error for a request that named a position that does not match the end of its log. Clients parse the text; see
-     * {@code log.proto}.
-     */
-    public static StatusRuntimeException wrongPosition(String log, long next) {
-        return Status.FAILED_PRECONDITION
-                .withDescription("cairn: wrong position; the next position of the log " + log + " is " + next)
-                .asRuntimeException();
-    }
-
-    /**
-     * The error for a read that began before the first position of its log. Clients parse the text; see
-     * {@code log.proto}.
-     */
-    public static StatusRuntimeException trimmed(String log, long first) {
-        return Status.OUT_OF_RANGE
-                .withDescription("cairn: trimmed; the first position of the log " + log + " is " + first)
-                .asRuntimeException();
     }
 
     public static EtcdError of(Outcome.Reason reason) {

@@ -6,6 +6,7 @@ import io.cairn.consensus.TooStaleException;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.server.budget.SpoolException;
 import io.cairn.statemachine.Rejection;
+import io.cairn.store.logs.GapException;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.MachineFailure;
 import io.grpc.Status;
@@ -40,6 +41,9 @@ public final class Failures {
         }
         if (cause instanceof UnavailableException unavailable) {
             return EtcdError.of(unavailable.reason()).exception();
+        }
+        if (cause instanceof GapException gap) {
+            return LogErrors.of(gap.gap());
         }
         if (cause instanceof TooStaleException stale) {
             return Status.UNAVAILABLE.withDescription(stale.getMessage()).asRuntimeException();
@@ -90,7 +94,7 @@ public final class Failures {
                 .asRuntimeException();
     }
 
-    static Throwable unwrapped(Throwable thrown) {
+    public static Throwable unwrapped(Throwable thrown) {
         Throwable cause = thrown;
         while (cause instanceof CompletionException && cause.getCause() != null) {
             cause = cause.getCause();

@@ -130,8 +130,12 @@ public final class Replies {
 
     /** Queries the view that the future yields, without responding. Completes on a {@link #reader}. */
     public <T> CompletableFuture<T> query(CompletableFuture<View> future, Function<View, T> query) {
+        return query(future, reader(), query);
+    }
+
+    /** Like {@link #query(CompletableFuture, Function)}, on the given executor. */
+    public <T> CompletableFuture<T> query(CompletableFuture<View> future, Executor reader, Function<View, T> query) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        Executor reader = reader();
         future.whenComplete((view, error) -> {
             if (error != null) {
                 result.completeExceptionally(error);
@@ -213,7 +217,13 @@ public final class Replies {
             throw EtcdError.ALREADY_APPLIED.exception();
         }
         if (outcome instanceof Outcome.WrongPosition wrong) {
-            throw EtcdError.wrongPosition(wrong.log(), wrong.next());
+            throw LogErrors.wrongPosition(wrong.log(), wrong.next());
+        }
+        if (outcome instanceof Outcome.Gap gap) {
+            throw LogErrors.of(gap.gap());
+        }
+        if (outcome instanceof Outcome.Fenced) {
+            throw EtcdError.FENCED.exception();
         }
         if (outcome instanceof Outcome.Failed failed) {
             throw Failures.ofMachine(failed.cause());

@@ -9,6 +9,7 @@ import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchRequest;
 import io.cairn.api.log.AppendRequest;
+import io.cairn.api.log.DeleteLogRequest;
 import io.cairn.api.log.InfoRequest;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.RetainRequest;
@@ -48,7 +49,9 @@ public record RequestedKeys(ByteString key, ByteString end) {
         } else if (request instanceof AppendRequest append) {
             keys.add(log(append.getLogBytes()));
         } else if (request instanceof ReadRequest read) {
-            keys.add(log(read.getLogBytes()));
+            keys.add(log(read.hasPrefix() ? read.getPrefixBytes() : read.getLogBytes()));
+        } else if (request instanceof DeleteLogRequest delete) {
+            keys.add(log(delete.getLogBytes()));
         } else if (request instanceof TrimRequest trim) {
             keys.add(log(trim.getLogBytes()));
         } else if (request instanceof RetainRequest retain) {
@@ -77,7 +80,8 @@ public record RequestedKeys(ByteString key, ByteString end) {
             case REQUEST_APPEND -> op.getRequestAppend();
             case REQUEST_TRIM -> op.getRequestTrim();
             case REQUEST_RETAIN -> op.getRequestRetain();
-            case REQUEST_SUBMIT, REQUEST_NOT_SET -> op;
+            case REQUEST_DELETE_LOG -> op.getRequestDeleteLog();
+            case REQUEST_SUBMIT, REQUEST_MOVE_CURSOR, REQUEST_NOT_SET -> op;
         };
     }
 

@@ -96,7 +96,7 @@ class AdminServiceIT {
         server.peer.respondWith(new Outcome.Published(FakePeer.REVISION));
         server.admin().noteBackup(request);
         RecordBackup proposed = assertInstanceOf(RecordBackup.class, server.peer.proposed.poll());
-        assertEquals(new BackupStatus(request.getGoodMs(), 60_000), proposed.status());
+        assertEquals(new BackupStatus(0, request.getGoodMs(), 60_000, false), proposed.status());
         assertEquals(-1, status().getBackupAgeMs(), "none that this peer has heard of");
         server.peer.backups = proposed.status();
         assertEquals(60_000, status().getBackupIntervalMs());
@@ -105,8 +105,10 @@ class AdminServiceIT {
 
     @Test
     void shouldReportTheAgeOfTheArchiveAndReadNoEntriesWithoutAMajority() {
+        server.peer.backups = new BackupStatus(7, 0, 1000, true);
         ReadEntriesRequest request = ReadEntriesRequest.newBuilder()
                 .setClusterId(server.peer.clusterId())
+                .setSchedule(7)
                 .setArchivedAgeMs(5000)
                 .build();
         server.admin().readEntries(request.toBuilder().setClusterId(1).build());

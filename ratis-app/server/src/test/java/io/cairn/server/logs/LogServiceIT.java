@@ -3,11 +3,12 @@ package io.cairn.server.logs;
 import static io.cairn.server.rpc.TestServer.error;
 import static io.cairn.server.rpc.TestServer.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnknownFieldSet;
 import io.cairn.api.etcd.AlarmRequest;
 import io.cairn.api.etcd.AlarmType;
 import io.cairn.api.etcd.AuthEnableRequest;
@@ -21,12 +22,21 @@ import io.cairn.api.etcd.AuthenticateRequest;
 import io.cairn.api.etcd.Permission;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
+import io.cairn.api.log.AcquireCursorRequest;
 import io.cairn.api.log.AppendRequest;
+import io.cairn.api.log.CursorName;
+import io.cairn.api.log.CursorSummary;
+import io.cairn.api.log.DeleteLogRequest;
+import io.cairn.api.log.FollowRequest;
+import io.cairn.api.log.FollowResponse;
+import io.cairn.api.log.Heartbeat;
 import io.cairn.api.log.InfoRequest;
+import io.cairn.api.log.ListCursorsRequest;
 import io.cairn.api.log.ListRequest;
 import io.cairn.api.log.LogGrpc;
 import io.cairn.api.log.LogRetention;
 import io.cairn.api.log.LogSummary;
+import io.cairn.api.log.MoveCursorRequest;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.ReadResponse;
 import io.cairn.api.log.RetainRequest;
@@ -34,14 +44,18 @@ import io.cairn.api.log.TrimRequest;
 import io.cairn.common.Bytes;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.server.budget.TestBudgets;
+import io.cairn.server.rpc.Audit;
 import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.StoreServer;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Records;
+import io.cairn.store.model.LogSelector;
 import io.cairn.testkit.Await;
 import io.grpc.Metadata;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -49,16 +63,21 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +85,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** The real client port over a real store. */
 class LogServiceIT {
@@ -109,21 +129,69 @@ class LogServiceIT {
                 .toList();
     }
 
-    private Future<ReadResponse> waitAt(long position, Metadata headers) {
-        Future<ReadResponse> poll = LogGrpc.newFutureStub(run.server.channel)
-                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-                .read(from(position).setWaitMs(Long.MAX_VALUE).build());
-        Await.until("a waiting reader", () -> run.server.arrivals.count() == 1);
-        return poll;
+    /** A Follow call whose responses are taken one by one. */
+    private final class Following implements ClientResponseObserver<FollowRequest, FollowResponse> {
+        private final BlockingQueue<Object> received = new LinkedBlockingQueue<>();
+        private ClientCallStreamObserver<FollowRequest> call;
+
+        Following(Metadata headers) {
+            LogGrpc.newStub(run.server.channel)
+                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                    .follow(this);
+        }
+
+        Following create(long id, ReadRequest.Builder read) {
+            call.onNext(FollowRequest.newBuilder().setId(id).setCreate(read).build());
+            return this;
+        }
+
+        /** Throws the status that ends the call. */
+        FollowResponse any() {
+            call.request(1);
+            Object next = Await.value("a response", () -> received.poll(1, TimeUnit.SECONDS), Objects::nonNull);
+            if (next instanceof RuntimeException failure) {
+                throw failure;
+            }
+            return (FollowResponse) next;
+        }
+
+        FollowResponse next() {
+            return Stream.generate(this::any)
+                    .filter(response -> !response.hasHeartbeat())
+                    .findFirst()
+                    .orElseThrow();
+        }
+
+        @Override
+        public void beforeStart(ClientCallStreamObserver<FollowRequest> started) {
+            call = started;
+            call.disableAutoRequestWithInitial(0);
+        }
+
+        @Override
+        public void onNext(FollowResponse response) {
+            received.add(response);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            received.add(failure);
+        }
+
+        @Override
+        public void onCompleted() {}
     }
 
-    /** Well within the minute after which the wait would end by itself. */
-    private static ReadResponse soon(Future<ReadResponse> poll) throws Throwable {
-        try {
-            return poll.get(30, TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            throw e.getCause();
-        }
+    /** Returns once the peer has accepted the follower. */
+    private Following followEmpty(long id, Metadata headers) {
+        Following following = new Following(headers).create(id, from(1));
+        assertEquals(List.of(), texts(following.next()));
+        return following;
+    }
+
+    private static List<String> texts(FollowResponse page) {
+        return texts(
+                ReadResponse.newBuilder().addAllRecords(page.getRecordsList()).build());
     }
 
     @Test
@@ -140,18 +208,15 @@ class LogServiceIT {
                         .setLog("l")
                         .setBefore(Long.MAX_VALUE)
                         .build())));
-        for (long wait : new long[] {0, 50_000}) {
-            assertEquals(wrong, error(() -> logs.read(from(5).setWaitMs(wait).build())));
-            assertEquals(
-                    wrong,
-                    error(() -> logs.read(from(Long.MAX_VALUE).setWaitMs(wait).build())));
-            assertEquals(
-                    "OUT_OF_RANGE cairn: trimmed; the first position of the log l is 3",
-                    error(() -> logs.read(from(2).setWaitMs(wait).build())));
-            assertEquals(List.of("3c"), texts(logs.read(from(0).setWaitMs(wait).build())));
-        }
+        assertEquals(wrong, error(() -> logs.read(from(5).build())));
+        assertEquals(wrong, error(() -> logs.read(from(Long.MAX_VALUE).build())));
+        assertEquals(wrong, error(new Following(new Metadata()).create(0, from(5))::next));
+        assertEquals(
+                "OUT_OF_RANGE cairn: trimmed; the first position of the log l is 3",
+                error(() -> logs.read(from(2).build())));
+        assertEquals(List.of("3c"), texts(logs.read(from(0).build())));
         assertEquals(List.of(), texts(logs.read(from(4).build())));
-        assertEquals(0, run.server.arrivals.count());
+        assertEquals(0, run.server.subscriptions.count());
     }
 
     @Test
@@ -169,7 +234,16 @@ class LogServiceIT {
         String negative = wire(EtcdError.NEGATIVE);
         assertEquals(negative, error(() -> logs.read(from(-1).build())));
         assertEquals(negative, error(() -> logs.read(from(1).setLimit(-1).build())));
-        assertEquals(negative, error(() -> logs.read(from(1).setWaitMs(-1).build())));
+        assertEquals(negative, error(() -> logs.read(from(1).setLast(-1).build())));
+        assertEquals(
+                wire(EtcdError.PREFIX_POSITION),
+                error(() -> logs.read(from(1).setPrefix("l").build())));
+        assertEquals(
+                wire(EtcdError.LOG_NAME),
+                inTxn(RequestOp.newBuilder().setRequestMoveCursor(MoveCursorRequest.getDefaultInstance())));
+        assertEquals(
+                wire(EtcdError.LOG_NAME),
+                inTxn(RequestOp.newBuilder().setRequestDeleteLog(DeleteLogRequest.getDefaultInstance())));
         assertEquals(
                 negative,
                 inTxn(RequestOp.newBuilder()
@@ -195,8 +269,53 @@ class LogServiceIT {
         assertEquals("{\"position\":\"1\"}", post("log/append", "{'log': 'l', 'records': ['YQ==']}"));
         assertTrue(post("kv/txn", "{'success': [{'request_append': {'log': 'l', 'records': ['Yg==']}}]}")
                 .contains("{\"response_append\":{\"position\":\"2\"}}"));
-        assertTrue(post("log/read", "{'log': 'l', 'from': 2, 'wait_ms': 1}")
-                .startsWith("{\"records\":[{\"position\":\"2\",\"value\":\"Yg==\"}]"));
+        assertTrue(post("log/read", "{'log': 'l', 'from': 2}")
+                .startsWith("{\"records\":[{\"position\":\"2\",\"value\":\"Yg==\",\"sequence\":\"2\"}]"));
+    }
+
+    @Test
+    void shouldServeEventsAndResumeAfterTheLastOne() throws Exception {
+        append("l/1", "a");
+        append("other", "x");
+        append("l/2", "b");
+        HttpResponse<Stream<String>> events = get("prefix=l/", "Last-Event-ID", "1-1");
+        assertEquals(Optional.of("text/event-stream"), events.headers().firstValue("Content-Type"));
+        Iterator<String> lines = events.body()
+                .filter(line -> !line.isEmpty() && !line.equals(":"))
+                .iterator();
+        assertEquals("id: 3-3", lines.next());
+        assertEquals("data: {\"position\":\"1\",\"value\":\"Yg==\",\"sequence\":\"3\",\"log\":\"l/2\"}", lines.next());
+
+        run.apply(new Operation.Txn(
+                List.of(),
+                List.of(new Operation.Append("l/3", Records.of(List.of(Bytes.EMPTY)), 0), new Operation.Trim("l/3", 2)),
+                List.of()));
+
+        assertEquals(
+                "event: error",
+                Stream.generate(lines::next)
+                        .filter(line -> !line.startsWith("id: "))
+                        .findFirst()
+                        .orElseThrow());
+        assertEquals(
+                "data: {\"code\":11,\"message\":\"cairn: trimmed; the first position of the log l/3 is 2\"}",
+                lines.next());
+        for (String bad : List.of("", "log=l&prefix=l", "log=l&after=x", "log=l&form=1", "log=l&from=1&last=1")) {
+            assertEquals(400, get(bad, "Accept", "*/*").statusCode(), bad);
+        }
+    }
+
+    private HttpResponse<Stream<String>> get(String query, String header, String value)
+            throws IOException, InterruptedException {
+        URI uri = URI.create(
+                "http://127.0.0.1:" + ((InetSocketAddress) run.server.address()).getPort() + "/v3/log/follow?" + query);
+        return HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(uri)
+                                .version(HttpClient.Version.HTTP_1_1)
+                                .header(header, value)
+                                .build(),
+                        BodyHandlers.ofLines());
     }
 
     private String post(String path, String json) throws IOException, InterruptedException {
@@ -240,20 +359,6 @@ class LogServiceIT {
         }
     }
 
-    /** Its fields would be charged to the budget of all requests for as long as it waits. */
-    @Test
-    void shouldRejectAReadThatIsPaddedWithFields() {
-        UnknownFieldSet.Builder padding = UnknownFieldSet.newBuilder();
-        IntStream.range(100, 200).forEach(field -> padding.mergeVarintField(field, 1));
-        ReadRequest padded = ReadRequest.newBuilder()
-                .setLog("l")
-                .setWaitMs(1)
-                .setUnknownFields(padding.build())
-                .build();
-
-        assertEquals(wire(EtcdError.REQUEST_TOO_LARGE), error(() -> logs.read(padded)));
-    }
-
     @Test
     void shouldBoundPagesButReturnARecordOfAnySize() {
         append("l", Collections.nCopies(5000, "").toArray(String[]::new));
@@ -275,63 +380,148 @@ class LogServiceIT {
     }
 
     @Test
-    void shouldWakeAReaderWithoutAReadIndex() throws Throwable {
+    void shouldPushWithoutAReadIndexAndOnePageForEachAcknowledgment() {
+        Following following = followEmpty(7, new Metadata());
         run.server.peer.barrier = new CompletableFuture<>();
-        Future<ReadResponse> poll = waitAt(1, new Metadata());
-        append("other", "x");
-        assertEquals(1, run.server.arrivals.count());
 
         append("l", "a");
+        assertEquals(List.of("1a"), texts(following.next()));
+        append("l", "b");
+        append("l", "c");
+        following.call.onNext(
+                FollowRequest.newBuilder().setId(7).setAcknowledge(true).build());
 
-        assertEquals(List.of("1a"), texts(soon(poll)));
-        assertEquals(List.of("1a"), texts(logs.read(from(1).setWaitMs(1).build())));
-        assertNull(run.server.peer.barriers.get("linearizable"));
+        assertEquals(List.of("2b", "3c"), texts(following.next()));
     }
 
     @Test
-    void shouldCatchUpBeforeItDeniesAPosition() throws Throwable {
+    void shouldCatchUpBeforeItDeniesAPosition() {
         run.server.peer.barrier = new CompletableFuture<>();
-        Future<ReadResponse> poll = LogGrpc.newFutureStub(run.server.channel)
-                .read(from(2).setWaitMs(50_000).build());
+        Following following = new Following(new Metadata()).create(1, from(2));
         Await.until("a ReadIndex", () -> run.server.peer.barriers.containsKey("linearizable"));
 
         append("l", "a", "b");
         run.server.peer.barrier.complete(null);
 
-        assertEquals(List.of("2b"), texts(soon(poll)));
+        assertEquals(List.of("2b"), texts(following.next()));
     }
 
     @Test
-    void shouldFailAWaitThatEndsOnAPeerThatIsCutOff() {
-        assertEquals(List.of(), texts(logs.read(from(1).setWaitMs(1).build())));
+    void shouldEndTheCallOnAPeerThatIsCutOff() {
+        Following following = followEmpty(1, new Metadata());
+        append("other", "x");
+        assertEquals(
+                Heartbeat.newBuilder().setSequence(1).addIds(1).build(),
+                following.any().getHeartbeat());
+
         run.server.peer.barrier =
                 CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_LEADER));
 
-        assertEquals(
-                wire(EtcdError.NO_LEADER),
-                error(() -> logs.read(from(1).setWaitMs(1).build())));
+        assertEquals(wire(EtcdError.NO_LEADER), error(following::next));
     }
 
     @Test
-    void shouldEndAWaitOnCancelAndOnShutdown() {
-        waitAt(1, new Metadata()).cancel(true);
-        Await.until("no reader", Duration.ofSeconds(30), () -> run.server.arrivals.count() == 0);
+    void shouldEndFollowersOnCancelAndOnShutdown() {
+        followEmpty(1, new Metadata()).call.cancel("gone", null);
+        Await.until("no follower", () -> run.server.subscriptions.count() == 0);
 
-        Future<ReadResponse> poll = waitAt(1, new Metadata());
+        Following following = followEmpty(1, new Metadata());
         run.server.stop(Duration.ofSeconds(20));
-
-        assertEquals(wire(EtcdError.STOPPED), error(() -> soon(poll)));
+        assertEquals(wire(EtcdError.STOPPED), error(following::next));
     }
 
     @Test
-    void shouldBoundTheReadersThatWaitButServeTheOthers() {
-        append("l", "a");
-        IntStream.range(0, Arrivals.WAITING_MAX).forEach(i -> run.server.arrivals.next("other"));
+    void shouldRefuseOnlyTheFollowerThatIsOneTooMany() {
+        Following following = followEmpty(1, new Metadata());
+        IntStream.range(1, Subscriptions.COUNT_MAX)
+                .forEach(i -> run.server.subscriptions.add(LogSelector.log("other"), () -> {}));
 
         assertEquals(
-                wire(EtcdError.TOO_MANY_REQUESTS),
-                error(() -> logs.read(from(2).setWaitMs(1).build())));
-        assertEquals(List.of("1a"), texts(logs.read(from(1).setWaitMs(1).build())));
+                EtcdError.TOO_MANY_FOLLOWERS.text(),
+                following.create(2, from(1)).next().getError().getMessage());
+        append("l", "a");
+        assertEquals(List.of("1a"), texts(following.next()));
+    }
+
+    @Test
+    void shouldStopReadingForAClientThatDoesNot() {
+        Following following = followEmpty(0, new Metadata());
+        String large = "x".repeat(RecordPage.BYTES_MAX);
+        IntStream.range(0, 200).forEach(i -> append("l", large));
+
+        logs.trim(TrimRequest.newBuilder().setLog("l").setBefore(201).build());
+
+        AtomicInteger sent = new AtomicInteger();
+        assertEquals(
+                "OUT_OF_RANGE cairn: trimmed; the first position of the log l is 201",
+                error(() -> Stream.generate(following::next).forEach(page -> sent.incrementAndGet())));
+        assertTrue(sent.get() < 50, sent + " pages");
+    }
+
+    @Test
+    void shouldNotLetAProducerRemoveRecordsOrAReaderOfOneLogReadItsPrefix() {
+        append("w", "a");
+        LogGrpc.LogBlockingStub user = logs.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(readerOfL()));
+        CursorName.Builder cursor = CursorName.newBuilder().setLog("l").setName("w");
+
+        user.append(records("w", "b").build());
+        callsOn(user, "w").subList(1, 4).forEach(removal -> assertEquals(DENIED, error(removal)));
+        assertEquals(
+                DENIED,
+                error(() -> user.read(ReadRequest.newBuilder().setPrefix("l").build())));
+        user.acquireCursor(AcquireCursorRequest.newBuilder().setCursor(cursor).build());
+        for (CursorName.Builder other :
+                List.of(cursor.clone().setPrefix("l"), cursor.clone().setName("theirs"))) {
+            assertEquals(
+                    DENIED,
+                    error(() -> user.acquireCursor(
+                            AcquireCursorRequest.newBuilder().setCursor(other).build())));
+        }
+        asRoot().acquireCursor(AcquireCursorRequest.newBuilder()
+                .setCursor(cursor.clone().setPrefix(""))
+                .build());
+        assertEquals(
+                List.of(cursor.build()),
+                user.listCursors(ListCursorsRequest.getDefaultInstance()).getCursorsList().stream()
+                        .map(CursorSummary::getCursor)
+                        .toList());
+    }
+
+    private LogGrpc.LogBlockingStub asRoot() {
+        return logs.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token("root")));
+    }
+
+    @Test
+    void shouldLogWhoRemovesRecords() {
+        append("l", "a");
+        readerOfL();
+        ListAppender<ILoggingEvent> audit = new ListAppender<>();
+        ch.qos.logback.classic.Logger logger = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger(Audit.class);
+        logger.setLevel(Level.INFO);
+        logger.addAppender(audit);
+        audit.start();
+        try {
+            asRoot().trim(TrimRequest.newBuilder().setLog("l").setBefore(2).build());
+            RequestOp delete = RequestOp.newBuilder()
+                    .setRequestDeleteLog(DeleteLogRequest.newBuilder().setLog("l"))
+                    .build();
+            run.server
+                    .kv()
+                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token("root")))
+                    .txn(TxnRequest.newBuilder()
+                            .addSuccess(delete)
+                            .addFailure(delete)
+                            .build());
+
+            Await.until("two lines", () -> audit.list.size() >= 2);
+            assertEquals(
+                    List.of("Trim[log=l, before=2] by root", "DeleteLog[log=l, forced=false] by root"),
+                    audit.list.stream()
+                            .map(line -> line.getFormattedMessage().replaceAll(" from .*", ""))
+                            .toList());
+        } finally {
+            logger.detachAppender(audit);
+        }
     }
 
     @Test
@@ -348,14 +538,15 @@ class LogServiceIT {
                         .map(LogSummary::getName)
                         .toList());
         callsOn(reader, "secret").forEach(call -> assertEquals(DENIED, error(call)));
-        callsOn(reader, "l").subList(0, 3).forEach(write -> assertEquals(DENIED, error(write)));
+        callsOn(reader, "l").subList(0, 4).forEach(write -> assertEquals(DENIED, error(write)));
         callsOn(logs, "l").forEach(call -> assertEquals(wire(EtcdError.USER_NAME_EMPTY), error(call)));
         assertEquals(wire(EtcdError.USER_NAME_EMPTY), error(() -> logs.list(ListRequest.getDefaultInstance())));
+        assertEquals(wire(EtcdError.USER_NAME_EMPTY), error(new Following(new Metadata())::any));
     }
 
     @Test
-    void shouldEndAWaitWhenThePermissionIsRevoked() {
-        Future<ReadResponse> poll = waitAt(1, readerOfL());
+    void shouldEndAFollowerWhenThePermissionIsRevoked() {
+        Following following = followEmpty(0, readerOfL());
 
         auth().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token("root")))
                 .userRevokeRole(AuthUserRevokeRoleRequest.newBuilder()
@@ -363,28 +554,33 @@ class LogServiceIT {
                         .setRole("r")
                         .build());
 
-        assertEquals(DENIED, error(() -> soon(poll)));
+        assertEquals(DENIED, error(following::next));
     }
 
-    /** The three writes come first. */
+    /** The four writes come first. */
     private static List<Executable> callsOn(LogGrpc.LogBlockingStub stub, String log) {
         return List.of(
                 () -> stub.append(records(log, "x").build()),
                 () -> stub.trim(
                         TrimRequest.newBuilder().setLog(log).setBefore(2).build()),
                 () -> stub.retain(RetainRequest.newBuilder().setLog(log).build()),
+                () -> stub.delete(DeleteLogRequest.newBuilder().setLog(log).build()),
                 () -> stub.info(InfoRequest.newBuilder().setLog(log).build()),
-                () -> stub.read(from(1).setLog(log).build()),
-                () -> stub.read(from(1).setLog(log).setWaitMs(50_000).build()),
-                () -> stub.read(from(2).setLog(log).setWaitMs(Long.MAX_VALUE).build()));
+                () -> stub.read(from(1).setLog(log).build()));
     }
 
-    /** Enables authentication, and logs in as a user who may only read the log l. */
+    /** Enables authentication, and logs in as a user who may only read the log l and write w. */
     private Metadata readerOfL() {
         auth().roleAdd(AuthRoleAddRequest.newBuilder().setName("r").build());
         auth().roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
                 .setName("r")
                 .setPerm(Permission.newBuilder().setKey(ByteString.copyFromUtf8("l")))
+                .build());
+        auth().roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
+                .setName("r")
+                .setPerm(Permission.newBuilder()
+                        .setPermType(Permission.Type.WRITE)
+                        .setKey(ByteString.copyFromUtf8("w")))
                 .build());
         Map.of("u", "r", "root", "root").forEach((user, role) -> {
             auth().userAdd(AuthUserAddRequest.newBuilder().setName(user).build());

@@ -61,7 +61,7 @@ class PeerMetricsTest {
     void shouldReportTheAgeOfTheLastBackup() {
         PeerGauges.register(registry, peer, peer, peer, 1000);
         // The clock has since been set back: the age is zero, not negative.
-        peer.backups = new BackupStatus(System.currentTimeMillis() + 3_600_000, 90_500);
+        peer.backups = new BackupStatus(0, System.currentTimeMillis() + 3_600_000, 90_500, false);
         assertTrue(text().contains("\ncairn_backup_age_seconds 0\n"));
         assertTrue(text().contains("\ncairn_backup_interval_seconds 90.5\n"));
     }

@@ -34,6 +34,10 @@ import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.UserAddOptions;
 import io.cairn.api.log.AppendRequest;
+import io.cairn.api.log.FollowRequest;
+import io.cairn.api.log.FollowResponse;
+import io.cairn.api.log.LogGrpc;
+import io.cairn.api.log.ReadRequest;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.machine.SubmitAllRequest;
 import io.cairn.api.machine.SubmitRequest;
@@ -42,14 +46,19 @@ import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.MemberControl.MemberChangeException.Reason;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.store.command.Outcome;
+import io.cairn.store.model.LogSelector;
+import io.cairn.testkit.Await;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -130,7 +139,7 @@ class ErrorTableIT {
     private static List<Row> logs() {
         return List.of(
                 row(
-                        "INVALID_ARGUMENT cairn: a log's name must have 1 to 255 bytes and no control characters",
+                        "INVALID_ARGUMENT cairn: the name of a log or a cursor must have 1 to 255 bytes and no control characters",
                         t -> t.run.server.logs().append(AppendRequest.getDefaultInstance())),
                 row(
                         "INVALID_ARGUMENT cairn: an append needs at least one record",
@@ -290,6 +299,22 @@ class ErrorTableIT {
                 unavailable(wire(EtcdError.NOT_FINALIZED), UnavailableException.Reason.NOT_FINALIZED),
                 outcome(EtcdError.MACHINE_SUSPENDED, new Outcome.Rejected(1, Outcome.Reason.MACHINE_SUSPENDED)),
                 outcome(EtcdError.MACHINE_CHANGED, new Outcome.Rejected(1, Outcome.Reason.MACHINE_CHANGED)),
+                outcome(EtcdError.FENCED, new Outcome.Fenced(1)),
+                row(
+                        wire(EtcdError.PREFIX_POSITION),
+                        t -> t.run.server
+                                .logs()
+                                .read(ReadRequest.newBuilder()
+                                        .setPrefix("l")
+                                        .setFrom(1)
+                                        .build())),
+                row(wire(EtcdError.DUPLICATE_FOLLOWER), t -> t.followTwice()),
+                row(wire(EtcdError.TOO_MANY_FOLLOWERS), t -> {
+                    Stream.generate(() -> LogSelector.log("l"))
+                            .takeWhile(log -> t.run.server.subscriptions.add(log, () -> {}) != null)
+                            .forEach(log -> {});
+                    t.followTwice();
+                }),
                 outcome(EtcdError.ALREADY_APPLIED, new Outcome.AlreadyApplied(1)),
                 row(
                         wire(EtcdError.IDEMPOTENCY_KEY),
@@ -485,5 +510,28 @@ class ErrorTableIT {
 
     private void addRole(String name) {
         auth().roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
+    }
+
+    private void followTwice() {
+        CompletableFuture<RuntimeException> ended = new CompletableFuture<>();
+        StreamObserver<FollowRequest> requests = LogGrpc.newStub(run.server.channel)
+                .follow(new StreamObserver<>() {
+                    @Override
+                    public void onNext(FollowResponse response) {}
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        ended.complete((RuntimeException) failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                });
+        FollowRequest create = FollowRequest.newBuilder()
+                .setCreate(ReadRequest.newBuilder().setLog("l"))
+                .build();
+        requests.onNext(create);
+        requests.onNext(create);
+        throw ended.orTimeout(Await.LONG.toSeconds(), TimeUnit.SECONDS).join();
     }
 }

@@ -24,6 +24,7 @@ import io.cairn.server.integrity.CheckControl;
 import io.cairn.server.space.Defragmentation;
 import io.cairn.server.space.PhysicalCompaction;
 import io.cairn.server.space.StoreSize;
+import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Keys;
 import io.cairn.store.UserDataUsage;
 import io.cairn.store.View;
@@ -60,8 +61,10 @@ import io.cairn.store.model.Member;
 import io.cairn.store.model.PageRequest;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.Restore;
+import io.cairn.store.model.Standstill;
 import io.cairn.store.model.TokenKey;
 import io.cairn.store.offline.UserDataExport;
+import io.cairn.store.row.RowTable;
 import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.Collections;
@@ -74,6 +77,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -400,8 +404,21 @@ public final class FakePeer
         }
 
         @Override
+        public List<Standstill> standstills() {
+            return List.of();
+        }
+
+        @Override
         public LogView logs() {
-            throw new UnsupportedOperationException();
+            return new LogView(() -> new RowTable() {
+                @Override
+                public byte[] row(Bytes key) {
+                    return null;
+                }
+
+                @Override
+                public void scan(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {}
+            });
         }
 
         @Override
@@ -558,8 +575,8 @@ public final class FakePeer
         }
 
         @Override
-        public BackupStatus backups() {
-            return backups;
+        public List<BackupStatus> backups() {
+            return List.of(backups);
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.cairn.server.rpc;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.WatchRequest;
+import io.cairn.api.log.LogGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -31,7 +32,7 @@ final class RawCalls {
 
     /**
      * Returns the final status of a single-message call as "CODE text", ignoring earlier responses. Watch stays open
-     * after its client half-closes, so an extra watch is requested and the first response counts as the end.
+     * after its client half-closes, so an extra watch is requested and the first response counts as the end. So does the first response of Follow.
      */
     static String end(Channel channel, MethodDescriptor<?, ?> method, Metadata headers, byte[] request) {
         MethodDescriptor<byte[], byte[]> raw = MethodDescriptor.newBuilder(new Raw(), new Raw())
@@ -43,11 +44,13 @@ final class RawCalls {
         CompletableFuture<Status> end = new CompletableFuture<>();
         boolean watch =
                 method.getFullMethodName().equals(WatchGrpc.getWatchMethod().getFullMethodName());
+        boolean follow =
+                method.getFullMethodName().equals(LogGrpc.getFollowMethod().getFullMethodName());
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
                     public void onMessage(byte[] response) {
-                        if (watch) {
+                        if (watch || follow) {
                             end.complete(Status.OK);
                         }
                     }

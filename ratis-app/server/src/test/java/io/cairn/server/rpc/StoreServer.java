@@ -35,7 +35,7 @@ public final class StoreServer implements AutoCloseable {
         this.server = server;
         store = Store.open(directory, StoreOptions.DEFAULTS);
         store.listen(server.pump);
-        store.listenToAppends(server.arrivals);
+        store.listenToLogs(server.subscriptions);
         Participant self = new Participant(FakePeer.MEMBER, "127.0.0.1:2380", true);
         store.applyConfiguration(new EntryId(1, ++index), new Configuration(List.of(self), List.of()));
         server.peer.onPropose = command -> CompletableFuture.completedFuture(apply(command));

@@ -38,8 +38,9 @@ import io.cairn.server.etcd.maintenance.MaintenanceService;
 import io.cairn.server.etcd.watch.WatchPump;
 import io.cairn.server.etcd.watch.WatchService;
 import io.cairn.server.health.HealthRules;
-import io.cairn.server.logs.Arrivals;
+import io.cairn.server.logs.CursorLags;
 import io.cairn.server.logs.LogService;
+import io.cairn.server.logs.Subscriptions;
 import io.cairn.server.machine.MachineService;
 import io.cairn.server.metrics.KvCounts;
 import io.cairn.server.port.ClientServer;
@@ -86,7 +87,7 @@ public final class TestServer implements AutoCloseable {
     public final Queue<Throwable> stops = new ConcurrentLinkedQueue<>();
     public final ManagedChannel channel;
     public final WatchPump pump;
-    public final Arrivals arrivals = new Arrivals();
+    public final Subscriptions subscriptions = new Subscriptions();
     private final Workers workers = new Workers();
     private final Passwords passwords = new Passwords(4);
     public final MaintenanceService maintenanceService;
@@ -134,7 +135,7 @@ public final class TestServer implements AutoCloseable {
         AuthorizedMembers members = new AuthorizedMembers(context, peer);
         List<BindableService> services = List.of(
                 new KvService(context, peer, new KvCounts(registry)),
-                new LogService(context, arrivals),
+                new LogService(context, subscriptions, new CursorLags()),
                 new MachineService(
                         context,
                         (query, after, caller, check) -> after.thenApply(view -> {

@@ -27,10 +27,10 @@ class DocsTest {
     private static final Pattern DECLARED = Pattern.compile(
             "(?m)(?:\\b(?:class|interface|enum|record) (?=[A-Z])|^\\s*(?:service|rpc|message) |^package |^import [\\w.]*\\.)([\\w.]+)");
 
-    /** Names from etcd's Go code, java.lang, Ratis, Spring and Dropwizard Metrics, and those that shading makes. */
+    /** Names from etcd's Go code, java.lang, Ratis, Spring, Dropwizard Metrics and browsers, and those that shading makes. */
     private static final Pattern FOREIGN = Pattern.compile(
             "io\\.cairn\\.shaded.*|Test[A-Z]\\w*|WithRequireLeader|PeerAutoTLS|InitialCorruptCheck|CompactHashCheck"
-                    + "|Error|RuntimeException|System|VirtualMachineError|NullPointerException|IllegalStateException|OnRevokedEvent|MetricFilter|FollowerInfoImpl");
+                    + "|Error|RuntimeException|System|VirtualMachineError|NullPointerException|IllegalStateException|OnRevokedEvent|MetricFilter|FollowerInfoImpl|EventSource");
 
     private static final Pattern LINK = Pattern.compile("\\]\\((?![a-z]+:)([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");

@@ -73,6 +73,13 @@ final class Archiver implements BackupLoop.Archiving {
     private CommittedEntries.Builder pending = CommittedEntries.newBuilder();
 
     private long pendingBytes;
+
+    /** The run of a peer whose Raft log is known to have {@link #lastEntry}. */
+    private OptionalLong checkedSource = OptionalLong.empty();
+
+    /** The last entry that was read or found in the archive; null if the next entry does not follow one. */
+    private @Nullable CommittedEntry lastEntry;
+
     private long writtenNanos;
 
     /** The highest revision that the cluster is known to have reached. */
@@ -143,8 +150,9 @@ final class Archiver implements BackupLoop.Archiving {
     @Override
     public void requireSameCluster() throws IOException {
         if (replaced) {
-            throw new IOException("the cluster has started again without its data: " + store.location()
-                    + " has its Raft log up to a later entry. Restore it, or give the schedule another target");
+            throw new IOException(
+                    "the cluster has started again without its data, or from an older copy of it: " + store.location()
+                            + " has entries that the cluster lacks. Restore it, or give the schedule another target");
         }
     }
 
@@ -188,11 +196,15 @@ final class Archiver implements BackupLoop.Archiving {
             return true;
         }
         refuseStranger(page);
+        if (!checkedSource.equals(OptionalLong.of(page.getSource()))) {
+            refuseOtherHistory(page.getSource());
+        }
         if (page.getFirstIndex() > nextIndex()) {
             skipTo(page.getFirstIndex());
         }
         for (CommittedEntry entry : page.getEntriesList()) {
             pending.addEntries(entry);
+            lastEntry = entry;
             pendingBytes += entry.getSerializedSize();
         }
         if (page.getStateIndex() != nextIndex() - 1) {
@@ -201,7 +213,10 @@ final class Archiver implements BackupLoop.Archiving {
         pending.setStateIndex(page.getStateIndex())
                 .setRevision(page.getRevision())
                 .setTimeMs(page.getTimeMs())
-                .setChecksum(page.getChecksum());
+                .setChecksum(page.getChecksum())
+                .setSequence(page.getSequence())
+                .clearStandstills()
+                .addAllStandstills(page.getStandstillsList());
         readNanos = OptionalLong.of(began);
         if (pending.getEntriesCount() == 0) {
             caughtUp();
@@ -224,6 +239,8 @@ final class Archiver implements BackupLoop.Archiving {
                 .setRevision(end.revision())
                 .setTimeMs(end.time().toEpochMilli());
         revision = newest.map(Point::of).orElse(end).max(end).revision();
+        lastEntry = store.archive(clusterId).entry(end.index()).orElse(null);
+        checkedSource = OptionalLong.empty();
         replaced = false;
         readNanos = OptionalLong.empty();
         archivedNanos = OptionalLong.empty();
@@ -242,6 +259,26 @@ final class Archiver implements BackupLoop.Archiving {
         revision = page.getRevision();
     }
 
+    /**
+     * Fails unless the peer has the entry that the archive ends with. A peer whose disk was set back writes other entries at
+     * the same indexes, possibly in the same term, and may be past the end of the archive by the time it is asked.
+     */
+    private void refuseOtherHistory(long peer) throws IOException {
+        if (lastEntry != null) {
+            CommittedEntries page = source.read(pending.getClusterId(), nextIndex() - 1, archivedAge());
+            if (page.getFirstIndex() == nextIndex() - 1 && page.getEntriesCount() > 0) {
+                replaced |= !content(page.getEntries(0)).equals(content(lastEntry));
+                requireSameCluster();
+            }
+        }
+        checkedSource = OptionalLong.of(peer);
+    }
+
+    /** Peers forget after a while that an entry was skipped. */
+    private static CommittedEntry content(CommittedEntry entry) {
+        return entry.toBuilder().clearSkipped().build();
+    }
+
     private void skipTo(long index) throws IOException {
         write();
         if (nextIndex() > 1) {
@@ -249,6 +286,7 @@ final class Archiver implements BackupLoop.Archiving {
                     + " the Raft log has a gap until the next backup, which is due now");
         }
         pending.setFirstIndex(index);
+        lastEntry = null;
         readNanos = OptionalLong.empty();
         runStart = new Place(pending.getClusterId(), index - 1);
     }

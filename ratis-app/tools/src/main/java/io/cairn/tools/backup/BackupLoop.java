@@ -243,18 +243,22 @@ final class BackupLoop {
     }
 
     /**
-     * Returns the outdated backups that may be deleted. The backup that closes a gap in the archive must not displace
-     * the only backup from which the moments before the gap can be restored.
+     * Returns the outdated backups that may be deleted. The first backup of a restorable range is the only way to the moments
+     * before the second, so it stays while its period is kept. It also stays for a day if its whole range would go.
      */
     private List<StoredBackup> deletable(BackupInventory backups) throws IOException {
         List<StoredBackup> outdated = new ArrayList<>(outdated(backups));
-        List<RestorableRange> ranges =
-                RestorableRange.of(target, backups.goodSince(now().minus(RANGE_KEPT_FOR)), damaged -> {}).stream()
-                        .filter(range -> range.hasArchive() && outdated.containsAll(range.backups()))
-                        .toList();
-        for (RestorableRange range : ranges.subList(Math.max(0, ranges.size() - KEPT_RANGES_MAX), ranges.size())) {
-            outdated.remove(range.backups().get(0));
-        }
+        Set<BackupName> inKeptPeriods = schedule.keep().inKeptPeriods(backups.good());
+        List<StoredBackup> recent = backups.goodSince(now().minus(RANGE_KEPT_FOR));
+        List<StoredBackup> firsts = RestorableRange.of(target, backups.goodSince(Instant.MIN), damaged -> {}).stream()
+                .filter(RestorableRange::hasArchive)
+                .filter(range -> inKeptPeriods.contains(
+                                BackupInventory.name(range.backups().get(0)))
+                        || recent.contains(range.backups().get(0)) && outdated.containsAll(range.backups()))
+                .map(range -> range.backups().get(0))
+                .filter(outdated::contains)
+                .toList();
+        outdated.removeAll(firsts.subList(Math.max(0, firsts.size() - KEPT_RANGES_MAX), firsts.size()));
         return outdated;
     }
 

@@ -2,10 +2,13 @@ package io.cairn.tools.backup;
 
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
+import io.cairn.client.admin.Backups;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.tools.storage.BackupStore;
+import io.cairn.tools.storage.S3Address;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -49,7 +52,15 @@ public record BackupScheduler(
         try (BackupStore target = saver.staging().open(location);
                 BackupStore store = BackupStore.open(location)) {
             Archiver archiver = new Archiver(
-                    new PeerEntries(reader.endpoints(), reader.backups()::readEntries),
+                    new PeerEntries(
+                            reader.endpoints(),
+                            (endpoint, cluster, first, age, timeout) -> reader.backups()
+                                    .readEntries(
+                                            endpoint,
+                                            cluster,
+                                            first,
+                                            age.map(since -> new Backups.Archived(identity(location), since)),
+                                            timeout)),
                     store,
                     Clock.SYSTEM,
                     saver.listener()::info);
@@ -71,18 +82,26 @@ public record BackupScheduler(
         }
     }
 
+    /** The name by which the cluster knows the schedule that saves to this location, however that is spelled. */
+    public static String identity(String location) {
+        return S3Address.is(location)
+                ? S3Address.parse(location).toString()
+                : Path.of(location).toAbsolutePath().normalize().toString();
+    }
+
     private BackupLoop loop(BackupStore target, BackupLoop.Archiving archiving, boolean continuous) throws IOException {
         BackupSaver.requireRocksDb();
         return new BackupLoop(
                 schedule,
                 target,
-                new LiveCluster(saver, saved, continuous),
+                new LiveCluster(saver, saved, identity(location), continuous),
                 archiving,
                 Clock.SYSTEM,
                 saver.listener()::info);
     }
 
-    private record LiveCluster(BackupSaver saver, Consumer<BackupSaver.Result> saved, boolean continuous)
+    private record LiveCluster(
+            BackupSaver saver, Consumer<BackupSaver.Result> saved, String location, boolean continuous)
             implements BackupLoop.Cluster {
         @Override
         public long id() {
@@ -116,7 +135,7 @@ public record BackupScheduler(
 
         @Override
         public void recordSchedule(Optional<Instant> good, Duration interval) {
-            saver.client().backups().recordSchedule(good, interval, continuous);
+            saver.client().backups().recordSchedule(location, good, interval, continuous);
         }
     }
 }

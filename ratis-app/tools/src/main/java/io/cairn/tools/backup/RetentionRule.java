@@ -5,6 +5,7 @@ import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The retention rule: keeps the last backup in each of the given number of hours, days and weeks (UTC). Only periods
@@ -28,27 +31,40 @@ public record RetentionRule(int hourly, int daily, int weekly) {
 
     /** Returns the backups to keep, which always include the newest. */
     Set<BackupName> kept(Collection<BackupName> backups) {
-        List<BackupName> newestFirst =
-                new TreeSet<>(backups).descendingSet().stream().toList();
         Set<BackupName> kept = new LinkedHashSet<>();
-        keep(newestFirst, hourly, backup -> backup.time().truncatedTo(ChronoUnit.HOURS), kept);
-        keep(newestFirst, daily, RetentionRule::day, kept);
-        keep(newestFirst, weekly, backup -> day(backup).with(DayOfWeek.MONDAY), kept);
+        periods(backups).forEach(period -> kept.add(period.get(0)));
         return Collections.unmodifiableSet(kept);
     }
 
-    private static void keep(
-            List<BackupName> newestFirst, int periods, Function<BackupName, Object> periodOf, Set<BackupName> kept) {
+    /** Returns the backups in the periods that the rule keeps, whether or not they are the last of their period. */
+    Set<BackupName> inKeptPeriods(Collection<BackupName> backups) {
+        return periods(backups).flatMap(List::stream).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** The backups of each period that is kept, newest first. */
+    private Stream<List<BackupName>> periods(Collection<BackupName> backups) {
+        List<BackupName> newestFirst =
+                new TreeSet<>(backups).descendingSet().stream().toList();
+        return Stream.of(
+                        periods(newestFirst, hourly, backup -> backup.time().truncatedTo(ChronoUnit.HOURS)),
+                        periods(newestFirst, daily, RetentionRule::day),
+                        periods(newestFirst, weekly, backup -> day(backup).with(DayOfWeek.MONDAY)))
+                .flatMap(Function.identity());
+    }
+
+    private static Stream<List<BackupName>> periods(
+            List<BackupName> newestFirst, int count, Function<BackupName, Object> periodOf) {
+        List<List<BackupName>> periods = new ArrayList<>();
         Object last = "";
-        int left = periods;
         for (BackupName backup : newestFirst) {
             Object period = periodOf.apply(backup);
-            if (!period.equals(last) && left > 0) {
-                kept.add(backup);
-                left--;
+            if (!period.equals(last)) {
+                periods.add(new ArrayList<>());
             }
+            periods.get(periods.size() - 1).add(backup);
             last = period;
         }
+        return periods.stream().limit(count);
     }
 
     private static LocalDate day(BackupName backup) {

@@ -57,7 +57,23 @@ final class CommandText {
         if (operation instanceof Operation.Trim trim) {
             return "trim " + shown(trim.log()) + " " + trim.before();
         }
+        if (operation instanceof Operation.CursorWrite write) {
+            return cursor(write);
+        }
+        if (operation instanceof Operation.DeleteLog delete && delete.forced()) {
+            return "delete-log --force " + shown(delete.log());
+        }
         return operation instanceof Operation.LogWrite write ? name(write) + " " + shown(write.log()) : name(operation);
+    }
+
+    private static String cursor(Operation.CursorWrite write) {
+        String cursor = " " + shown(write.cursor().logs().toString()) + " "
+                + shown(write.cursor().name());
+        if (write instanceof Operation.AcquireCursor acquire
+                && acquire.resetAfter().isPresent()) {
+            return "reset-cursor" + cursor + " " + acquire.resetAfter().getAsLong();
+        }
+        return name(write) + cursor + (write instanceof Operation.MoveCursor move ? " " + move.after() : "");
     }
 
     private static String branch(List<Operation> operations) {

@@ -6,6 +6,7 @@ import io.cairn.api.admin.RaftMember;
 import io.cairn.api.admin.RaftMembers;
 import io.cairn.server.machine.MachineFile;
 import io.cairn.server.machine.ReplayDriver;
+import io.cairn.store.Milestone;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.command.BatchCodec.MalformedBatchException;
@@ -28,16 +29,33 @@ import org.jspecify.annotations.Nullable;
  * Files of the archive, and the moment up to which they are replayed.
  *
  * @param source supplies the verified files that continue the backup, in order
- * @param lastRevision the revision to stop at, right after the timer or command that creates it; {@link #NO_LIMIT} for
- *     no limit
+ * @param last the milestone to stop at
  * @param lastMillis the time to stop at; later entries are left out; {@link #NO_LIMIT} for no limit
  * @param compare whether the replayed state must match the peer's state at the end of each file
  */
-record ArchiveReplay(Source source, long files, long lastRevision, long lastMillis, boolean compare) {
+record ArchiveReplay(Source source, long files, Milestone last, long lastMillis, boolean compare) {
     static final long NO_LIMIT = Long.MAX_VALUE;
 
     /** Bounds the memory for deleting compacted history. */
     private static final int COLLECTED_ROWS = 10_000;
+
+    /** The replay does not pass through the position that it is to stop at. */
+    static final class MissedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        MissedException(String message) {
+            super(message);
+        }
+    }
+
+    /** The replay needs a state machine that it was not given, or may not run. */
+    static final class MissingCodeException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        MissingCodeException(String message) {
+            super(message);
+        }
+    }
 
     /** Yields one file after the other. */
     interface Source {
@@ -48,10 +66,14 @@ record ArchiveReplay(Source source, long files, long lastRevision, long lastMill
     void replay(Store store, @Nullable MachineFile machine, boolean runsKeptCode, ToolListener listener)
             throws IOException {
         Skipped skipped = new Skipped(new HashSet<>(), compare);
-        try (ReplayDriver driver = new ReplayDriver(machine, runsKeptCode, skipped)) {
+        ReplayDriver driver = new ReplayDriver(machine, runsKeptCode, skipped);
+        try (driver) {
             store.drive(driver);
             replay(store, skipped, listener);
         } catch (FaultException e) {
+            if (driver.lacksCode()) {
+                throw new MissingCodeException(String.valueOf(e.getMessage()));
+            }
             throw new ToolException(String.valueOf(e.getMessage()), e);
         }
     }
@@ -81,12 +103,18 @@ record ArchiveReplay(Source source, long files, long lastRevision, long lastMill
     }
 
     private void replay(Store store, Skipped skipped, ToolListener listener) throws IOException {
+        if (last instanceof Milestone.Position && store.hasReached(last)) {
+            throw new MissedException("was saved after that record");
+        }
         boolean reached = false;
         for (long done = 0; done < files; done++) {
             listener.progress("replaying the Raft log: " + done + " of " + files + " files done", 0, 1);
             CommittedEntries file = source.next();
             reached = reached || !apply(file, store, skipped);
             collectGarbage(store);
+        }
+        if (last instanceof Milestone.Position && !reached) {
+            throw new MissedException("and its archive do not reach that record");
         }
         if (store.timeMillis() > lastMillis) {
             throw new ToolException("this backup has writes of " + Instant.ofEpochMilli(store.timeMillis())
@@ -109,9 +137,9 @@ record ArchiveReplay(Source source, long files, long lastRevision, long lastMill
                 if (archived.getSkipped()) {
                     skipped.indexes().add(entryId.index());
                 }
-                store.applyUpTo(lastRevision, entryId, entry.timeMillis(), entry.batches());
+                store.applyUpTo(last, entryId, entry.timeMillis(), entry.batches());
             }
-            if (store.revision() >= lastRevision) {
+            if (store.hasReached(last)) {
                 return false;
             }
             if (compare && entryId.index() == file.getStateIndex()) {
@@ -150,9 +178,9 @@ record ArchiveReplay(Source source, long files, long lastRevision, long lastMill
                     && view.timeMillis() == file.getTimeMs()
                     && view.checksum() == file.getChecksum();
             if (!same && view.lastEntry().index() <= file.getStateIndex()) {
-                throw new ToolException("after entry " + file.getStateIndex() + ", the replay differs from what the"
-                        + " peer had. Its state machine may be nondeterministic, or not the one given; begin with another"
-                        + " backup. To accept the difference, add --skip-hash-check");
+                throw new ToolException(
+                        "after entry " + file.getStateIndex()
+                                + ", the replay differs from what the peer had. Its state machine may be nondeterministic or not the one given, or a peer was set back to an older copy of its disk; begin with another backup. To accept the difference, restore with --skip-hash-check");
             }
         }
     }

@@ -5,6 +5,7 @@ import io.cairn.server.etcd.snapshotfile.SnapshotReader;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
 import io.cairn.tools.storage.Archive;
+import io.cairn.tools.storage.BackupAddress;
 import io.cairn.tools.storage.BackupInventory;
 import io.cairn.tools.storage.BackupStore;
 import io.cairn.tools.storage.DirectoryBackups;
@@ -19,13 +20,18 @@ import java.util.List;
 import java.util.Optional;
 
 /** Verifies backups: reads all files, opens a scratch copy, and compares its hash with that of the source peer. Thread-safe. */
-public record BackupVerifier(Staging staging, ToolListener listener) {
+public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListener listener) {
+    /** A verifier that runs no state machine. */
+    public BackupVerifier(Staging staging, ToolListener listener) {
+        this(staging, ReplayMachine.NONE, listener);
+    }
+
     /**
-     * Verifies a backup and the archive up to the next backup, and records the result beside the backup. Blocks.
+     * Verifies a backup, replays the archive up to the next backup, and records the result beside the backup. Blocks.
      *
      * @param source one backup, a snapshot file, or a location of backups, which selects its newest backup
      * @throws ToolException if the backup is corrupt
-     * @throws IOException if the backup cannot be read, or the archive after it is damaged
+     * @throws IOException if the backup cannot be read, or the archive after it is damaged or does not continue it
      */
     public VerifiedBackup verify(String source) throws IOException {
         VerifiedBackup verified = staging.local(source, found -> verifyLocal(found.path(), listener));
@@ -52,7 +58,7 @@ public record BackupVerifier(Staging staging, ToolListener listener) {
         }
     }
 
-    private static void verifyArchive(BackupStore store, String name) throws IOException {
+    private void verifyArchive(BackupStore store, String name) throws IOException {
         List<StoredBackup> all = store.list();
         Optional<StoredBackup> backup = BackupStore.named(all, name);
         Optional<Long> clusterId = backup.flatMap(StoredBackup::clusterId);
@@ -67,6 +73,24 @@ public record BackupVerifier(Staging staging, ToolListener listener) {
         if (!problems.isEmpty()) {
             throw new IOException(problems.get(0)
                     + "; the backup itself is intact. `cairn backup list` shows what can still be restored");
+        }
+        BackupAddress address = new BackupAddress(store.location(), Optional.of(name));
+        replay(store, address, RestorePlanner.of(store, address).upToIndex(backup.get(), next));
+    }
+
+    /** Checksums show that the files are intact, but only a replay shows that they continue the backup's history. */
+    private void replay(BackupStore store, BackupAddress address, RestorePlan plan) throws IOException {
+        if (plan.files().isEmpty()) {
+            return;
+        }
+        Replayer replayer =
+                new Replayer(store, address, staging, new RestoreOptions(Optional.empty(), machine, true), listener);
+        Path directory = S3Address.is(store.location()) ? staging.directory() : Path.of(store.location());
+        try (ScratchDirectory scratch =
+                new ScratchDirectory(directory.resolve(plan.backup().name()))) {
+            replayer.replay(List.of(plan), scratch.newPath("replay"), (backup, state) -> state);
+        } catch (ArchiveReplay.MissingCodeException needsCode) {
+            listener.warn("the archive's files are intact, but were not replayed: " + needsCode.getMessage());
         }
     }
 }

@@ -18,6 +18,8 @@ import io.cairn.tools.ToolListener;
 import io.cairn.tools.storage.BackupAddress;
 import io.cairn.tools.storage.BackupChoice;
 import io.cairn.tools.storage.BackupStore;
+import io.cairn.tools.storage.RestorableRange;
+import io.cairn.tools.storage.StoredBackup;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,7 +30,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** Reads keys out of a backup, for a revert. */
-public record KeyExport(Staging staging, ToolListener listener) {
+public record KeyExport(Staging staging, ReplayMachine machine, ToolListener listener) {
     /** The size of one page of keys, which bounds heap use. */
     private static final long PAGE_BYTES = 1 << 20;
 
@@ -42,29 +44,65 @@ public record KeyExport(Staging staging, ToolListener listener) {
      * @param moment the moment to read; empty for the newest state
      */
     public void write(String source, Optional<Moment> moment, String prefix, Path file) throws IOException {
-        long revision = staging.local(moment.isEmpty() ? source : containing(source, moment.get()), found -> {
-            listener.info("reading " + found.path().getFileName());
-            return write(found.path(), moment, KeyRange.prefix(Bytes.utf8(prefix)), file);
-        });
+        KeyRange range = KeyRange.prefix(Bytes.utf8(prefix));
+        Optional<BackupAddress> address = BackupAddress.parse(source);
+        long revision = moment.isPresent() && address.isPresent()
+                ? writeMoment(source, address.get(), moment.get(), range, file)
+                : writeBackup(source, moment, range, file);
         String state = moment.orElse(null) instanceof Moment.Time time ? time.describe() : "the old state";
         listener.info(state + " is revision " + revision + " of the backup");
     }
 
-    private static String containing(String source, Moment moment) throws IOException {
-        BackupAddress address = BackupAddress.parse(source).orElse(null);
-        if (address == null || address.backup().isPresent()) {
-            return source;
-        }
-        try (BackupStore store = BackupStore.open(source)) {
-            return address.of(new BackupChoice(source, store.list()).firstAfter(moment));
+    /** Reads the history of a later backup if that has the moment, and otherwise replays the archive onto an earlier one. */
+    private long writeMoment(String source, BackupAddress address, Moment moment, KeyRange range, Path file)
+            throws IOException {
+        try (BackupStore store = BackupStore.open(address.location())) {
+            if (moment instanceof Moment.Position) {
+                return replay(store, address, moment, range, file);
+            }
+            try {
+                if (address.backup().isPresent()) {
+                    return writeBackup(source, Optional.of(moment), range, file);
+                }
+                StoredBackup later = new BackupChoice(source, store.list()).firstAfter(moment);
+                RestorePlanner.of(store, address).requireMovingTime(later, moment);
+                return writeBackup(address.of(later), Optional.of(moment), range, file);
+            } catch (IOException | ToolException notInBackup) {
+                if (RestorableRange.of(store, store.list(), damaged -> {}).stream()
+                        .noneMatch(RestorableRange::hasArchive)) {
+                    throw notInBackup;
+                }
+                listener.info(notInBackup.getMessage() + "; trying the archive");
+                return replay(store, address, moment, range, file);
+            }
         }
     }
 
+    private long replay(BackupStore store, BackupAddress address, Moment moment, KeyRange range, Path file)
+            throws IOException {
+        Replayer replayer =
+                new Replayer(store, address, staging, new RestoreOptions(Optional.of(moment), machine, true), listener);
+        try (ScratchDirectory scratch = new ScratchDirectory(file)) {
+            return replayer.replay(
+                    RestorePlanner.of(store, address).to(moment),
+                    scratch.newPath("replay"),
+                    (backup, state) -> write(state, Optional.empty(), range, file));
+        }
+    }
+
+    private long writeBackup(String source, Optional<Moment> moment, KeyRange range, Path file) throws IOException {
+        return staging.local(source, found -> {
+            listener.info("reading " + found.path().getFileName());
+            try (RestoreInput input =
+                    RestoreInput.open(found.path(), file, new SnapshotReader.Options(true, false), listener)) {
+                return write(input, moment, range, file);
+            }
+        });
+    }
+
     /** Returns the revision that was read. */
-    private long write(Path backup, Optional<Moment> moment, KeyRange range, Path file) throws IOException {
-        try (ScratchDirectory scratch = new ScratchDirectory(file);
-                RestoreInput input =
-                        RestoreInput.open(backup, file, new SnapshotReader.Options(true, false), listener)) {
+    private static long write(StoreFiles input, Optional<Moment> moment, KeyRange range, Path file) throws IOException {
+        try (ScratchDirectory scratch = new ScratchDirectory(file)) {
             Path copy = scratch.newPath("copy");
             input.verifyCopy(Seed.copy(input.files(), copy), copy);
             try (Store store = Store.open(copy, StoreOptions.DEFAULTS);
@@ -77,6 +115,9 @@ public record KeyExport(Staging staging, ToolListener listener) {
     }
 
     private static long revisionAt(Moment moment, View view) {
+        if (moment instanceof Moment.Position) {
+            throw ToolException.badArguments("a position names a moment only in a location with an archive");
+        }
         return moment instanceof Moment.Time time
                 ? revisionAt(time.instant(), view, Instant.ofEpochMilli(view.timeMillis()))
                 : checked(((Moment.Revision) moment).revision(), view);

@@ -1,5 +1,6 @@
 package io.cairn.tools.restore;
 
+import io.cairn.client.admin.Backups;
 import io.cairn.common.DurableFiles;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.bootstrap.RestoreTarget;
@@ -7,6 +8,7 @@ import io.cairn.consensus.bootstrap.RestoredData;
 import io.cairn.consensus.bootstrap.RestoredData.Contents;
 import io.cairn.store.Store;
 import io.cairn.store.View;
+import io.cairn.store.logs.Overdue;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.MachineCode;
 import io.cairn.store.offline.Seed;
@@ -106,12 +108,31 @@ final class NewDataDirectories implements AutoCloseable {
         listener.progress("hashing the data", 0, 1);
         try (Store store = Store.open(workspace(), StoreOptions.DEFAULTS);
                 View view = store.view()) {
-            if (view.usage().logs() > 0 || view.usage().timers() > 0) {
-                listener.warn("logs and timers go on from the restored state: later positions are given out again, and"
-                        + " timers that fired later fire again. Restart the programs that read logs");
-            }
+            warnOfLogs(view);
             warnOfIdleMachine(view.machineState());
             return new Contents(source.clusterId(), view.lastEntry().index(), view.revision(), view.stateHash());
+        }
+    }
+
+    private void warnOfLogs(View view) {
+        if (view.usage().logs() > 0) {
+            listener.warn(
+                    "logs go on from the restored state: later positions are given out again, but no sequence number is. Followers fail, and consumers must acquire their cursors again");
+        }
+        Overdue overdue = view.logs().overdue(Math.max(view.timeMillis(), System.currentTimeMillis()));
+        if (overdue.records() > 0 || overdue.timers() > 0) {
+            listener.warn(new Backups.Overdue(
+                                    overdue.records() > 0,
+                                    overdue.timers() > 0,
+                                    overdue.logs(),
+                                    overdue.records(),
+                                    overdue.timers(),
+                                    overdue.names())
+                            .describe()
+                    + ". The new cluster holds them back until `cairn backup overdue --release`");
+        } else if (view.usage().timers() > 0 || view.usage().logs() > 0) {
+            listener.info(
+                    "no record or timer is overdue; if one is when the peers start, `cairn backup overdue` shows it");
         }
     }
 

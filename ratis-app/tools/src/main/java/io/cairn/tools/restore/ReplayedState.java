@@ -26,7 +26,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A store's state with a Raft log replayed onto it. Built from copies, leaving the old cluster's files untouched. */
-record ReplayedState(Snapshot snapshot, Instant time) implements StoreFiles {
+record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implements StoreFiles {
 
     /**
      * Replays the Raft log of a surviving directory, including entries not known to be committed: some of them may have
@@ -84,7 +84,9 @@ record ReplayedState(Snapshot snapshot, Instant time) implements StoreFiles {
         Snapshot made =
                 SnapshotStore.open(scratch.resolve("snapshots"), 1).create(info, store::writeCheckpoint, () -> false);
         ReplayedState recovered = new ReplayedState(
-                Objects.requireNonNull(made, "never aborted"), Instant.ofEpochMilli(store.timeMillis()));
+                Objects.requireNonNull(made, "never aborted"),
+                Instant.ofEpochMilli(store.timeMillis()),
+                store.usage().logs() > 0);
         Inspection.verify(recovered.files());
         return recovered;
     }

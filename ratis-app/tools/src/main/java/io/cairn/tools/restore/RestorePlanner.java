@@ -1,6 +1,9 @@
 package io.cairn.tools.restore;
 
+import io.cairn.api.admin.CommittedEntries;
+import io.cairn.api.admin.TimeStandstill;
 import io.cairn.api.archive.ArchiveFile;
+import io.cairn.store.model.Standstill;
 import io.cairn.tools.Moment;
 import io.cairn.tools.storage.Archive;
 import io.cairn.tools.storage.BackupAddress;
@@ -12,9 +15,13 @@ import io.cairn.tools.storage.RestorableRange.Point;
 import io.cairn.tools.storage.StoredBackup;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +35,9 @@ import java.util.stream.Collectors;
  * {@link IOException} tells the operator what can be restored instead.
  */
 final class RestorePlanner {
+    /** How many files at the end of an archive are tried, in case the last ones are damaged. */
+    private static final int LAST_FILES_MAX = 16;
+
     private final BackupStore store;
     private final BackupAddress address;
     private final List<StoredBackup> backups;
@@ -119,22 +129,130 @@ final class RestorePlanner {
     }
 
     /**
-     * Plans a restore to a moment, starting from the backup that the address names, or else from the last backup before
-     * the moment.
+     * Plans a restore to a moment, starting from the backup that the address names, or else from the last backup before the
+     * moment. For a position, it returns a plan from each backup up to the next, newest first.
      */
+    List<RestorePlan> to(Moment moment) throws IOException {
+        return moment instanceof Moment.Position ? eachBackup(moment) : List.of(at(moment));
+    }
+
+    private boolean isNamed(StoredBackup backup) {
+        return address.backup().map(backup.name()::equals).orElse(true);
+    }
+
+    private Map<Long, List<StoredBackup>> candidates() {
+        return byCluster(backup -> isNamed(backup) && backup.problem().isEmpty());
+    }
+
+    private List<RestorePlan> eachBackup(Moment moment) throws IOException {
+        Collection<List<StoredBackup>> clusters = candidates().values();
+        if (clusters.isEmpty()) {
+            throw noIntactBackup();
+        }
+        if (clusters.size() > 1) {
+            throw ambiguous(
+                    moment + " may mean a record of several clusters in " + address.location(),
+                    clusters.stream().flatMap(List::stream).toList());
+        }
+        List<RestorePlan> plans = new ArrayList<>();
+        List<StoredBackup> oldestFirst = clusters.iterator().next();
+        for (int i = oldestFirst.size() - 1; i >= 0; i--) {
+            plans.add(upToIndex(
+                    oldestFirst.get(i),
+                    i + 1 < oldestFirst.size() ? oldestFirst.get(i + 1).index() : Long.MAX_VALUE));
+        }
+        return plans;
+    }
+
+    /** Plans the replay of a backup's archive up to the file that has this entry, or as far as it goes. */
+    RestorePlan upToIndex(StoredBackup base, long index) throws IOException {
+        return withArchive(base, file -> file.lastIndex() >= index);
+    }
+
+    /** @param moment a revision or a time */
     RestorePlan at(Moment moment) throws IOException {
-        Predicate<StoredBackup> named =
-                backup -> address.backup().map(backup.name()::equals).orElse(true);
-        Map<Long, List<StoredBackup>> clusters =
-                byCluster(named.and(backup -> backup.problem().isEmpty()));
+        Map<Long, List<StoredBackup>> clusters = candidates();
         for (List<StoredBackup> ofCluster : clusters.values()) {
             Optional<RestorePlan> plan = reach(ofCluster, moment);
             if (plan.isPresent()) {
+                requireMovingTime(ofCluster.get(0), moment);
                 requireOneLineage(plan.get(), clusters, moment);
+                if (moment instanceof Moment.Revision && plan.get().files().isEmpty()) {
+                    requireOneState(plan.get().backup(), moment);
+                }
                 return plan.get();
             }
         }
-        throw outsideRanges(moment, backups.stream().filter(named).toList());
+        for (List<StoredBackup> ofCluster : clusters.values()) {
+            requireMovingTime(ofCluster.get(0), moment);
+        }
+        throw outsideRanges(moment, backups.stream().filter(this::isNamed).toList());
+    }
+
+    /** Fails if the cluster's time stood still at this moment. Only later files know of it if a clock was ahead. */
+    void requireMovingTime(StoredBackup backup, Moment moment) throws IOException {
+        if (!(moment instanceof Moment.Time given)) {
+            return;
+        }
+        Instant time = given.instant();
+        for (TimeStandstill wire : lastFile(backup, file -> true).getStandstillsList()) {
+            Standstill standstill = new Standstill(
+                    wire.getStoppedMs(),
+                    wire.getEarliestMs(),
+                    wire.getLatestMs(),
+                    wire.getFirstRevision(),
+                    wire.getLastRevision());
+            if (standstill.contains(time)) {
+                throw new IOException(standstill.explain(time, standstill.firstRevision(), standstill.lastRevision())
+                        + ", or earlier ones if a clock was ahead. Name a revision or LOG@POSITION");
+            }
+        }
+    }
+
+    /** Fails if a backup already has the revision, and logs went on while the revision stayed the same. */
+    private void requireOneState(StoredBackup backup, Moment revision) throws IOException {
+        long sequence = backups.stream()
+                .filter(other -> other.manifest().isPresent()
+                        && other.clusterId().equals(backup.clusterId())
+                        && compare(Point.of(other), revision) == 0)
+                .mapToLong(RestorePlanner::sequence)
+                .reduce(
+                        lastFile(backup, file -> compare(Point.after(file), revision) == 0)
+                                .getSequence(),
+                        Math::max);
+        if (sequence > sequence(backup)) {
+            throw new IOException(
+                    describe(revision) + " is ambiguous: records have no revisions, and logs changed after "
+                            + backup.name()
+                            + " while the revision stayed the same. Name a time or LOG@POSITION; or name a backup, without --at");
+        }
+    }
+
+    private static long sequence(StoredBackup backup) {
+        return backup.state().value("sequence").map(Long::parseLong).orElse(0L);
+    }
+
+    /** The content of the last intact file after a backup that the filter accepts; empty if there is none. */
+    private CommittedEntries lastFile(StoredBackup backup, Predicate<ArchiveFile> filter) throws IOException {
+        Archive archive = store.archive(backup.clusterId().orElseThrow());
+        Deque<ArchiveFile> files = new ArrayDeque<>();
+        archive.scan(backup.index() + 1, (file, damaged) -> {
+            if (!damaged && filter.test(file)) {
+                files.push(file);
+            }
+            if (files.size() > LAST_FILES_MAX) {
+                files.removeLast();
+            }
+            return true;
+        });
+        for (ArchiveFile file : files) {
+            try {
+                return archive.read(file);
+            } catch (Archive.DamagedArchiveException ignored) {
+                // A restore that needs this file reports the damage.
+            }
+        }
+        return CommittedEntries.getDefaultInstance();
     }
 
     private Optional<RestorePlan> reach(List<StoredBackup> oldestFirst, Moment moment) throws IOException {
@@ -192,13 +310,24 @@ final class RestorePlanner {
             }
         }
         if (candidates.stream().anyMatch(backup -> backup.clusterId().orElseThrow() != plan.clusterId())) {
-            throw new IOException(describe(moment) + " may mean clusters in " + address.location()
-                    + " that are unrelated or ran at the same time. Specify the backup to begin with:"
-                    + candidates.stream()
-                            .map(backup -> "\n  " + address.of(backup) + "  (cluster "
-                                    + Long.toHexString(backup.clusterId().orElseThrow()) + ")")
-                            .collect(Collectors.joining()));
+            throw ambiguous(
+                    describe(moment) + " may mean clusters in " + address.location()
+                            + " that are unrelated or ran at the same time",
+                    candidates);
         }
+    }
+
+    private IOException ambiguous(String problem, List<StoredBackup> candidates) {
+        return new IOException(problem + ". Specify the backup to begin with:"
+                + candidates.stream()
+                        .map(backup -> "\n  " + address.of(backup) + "  (cluster "
+                                + Long.toHexString(backup.clusterId().orElseThrow()) + ")")
+                        .collect(Collectors.joining()));
+    }
+
+    private IOException noIntactBackup() {
+        return new IOException("there is no intact backup "
+                + address.backup().map(name -> name + " ").orElse("") + "in " + address.location());
     }
 
     private boolean spans(List<StoredBackup> oldestFirst, Moment moment) {
@@ -210,8 +339,7 @@ final class RestorePlanner {
     private IOException outsideRanges(Moment moment, List<StoredBackup> considered) throws IOException {
         List<RestorableRange> ranges = RestorableRange.of(store, considered, damaged -> {});
         if (ranges.isEmpty()) {
-            return new IOException("there is no intact backup "
-                    + address.backup().map(name -> name + " ").orElse("") + "in " + address.location());
+            return noIntactBackup();
         }
         return new IOException(describe(moment) + " cannot be restored: " + reason(moment, ranges)
                 + ranges.stream().map(range -> "\n  " + describe(range)).collect(Collectors.joining()));

@@ -1,17 +1,13 @@
 package io.cairn.tools.restore;
 
-import io.cairn.common.DurableFiles;
 import io.cairn.server.etcd.snapshotfile.SnapshotReader;
-import io.cairn.server.machine.MachineFile;
 import io.cairn.tools.Moment;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
-import io.cairn.tools.storage.Archive;
 import io.cairn.tools.storage.BackupAddress;
 import io.cairn.tools.storage.BackupStore;
 import io.cairn.tools.storage.RestoreSource;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -61,13 +57,12 @@ public final class Restorer {
                 planner.archiveLeftOut().ifPresent(listener::warn);
                 return run.copy(source);
             }
-            RestorePlan plan = options.at().isEmpty()
-                    ? planner.latest()
-                    : planner.at(options.at().get());
-            String backup = address.get().of(plan.backup());
-            return plan.files().isEmpty()
-                    ? run.copy(backup)
-                    : run.replay(backup, store.archive(plan.clusterId()), plan);
+            List<RestorePlan> plans = options.at().isEmpty()
+                    ? List.of(planner.latest())
+                    : planner.to(options.at().get());
+            return plans.get(0).files().isEmpty() && !(options.at().orElse(null) instanceof Moment.Position)
+                    ? run.copy(address.get().of(plans.get(0).backup()))
+                    : run.replay(new Replayer(store, address.get(), staging, options, listener), plans);
         }
     }
 
@@ -98,46 +93,24 @@ public final class Restorer {
             });
         }
 
-        Result replay(String backup, Archive archive, RestorePlan plan) throws IOException {
-            return staging.local(backup, found -> {
-                listener.info("restoring " + found.path().getFileName() + " and the archive after it");
-                try (ArchiveReader files = new ArchiveReader(archive, plan)) {
-                    return replay(
-                            found,
-                            new ArchiveReplay(
-                                    files, plan.files().size(), lastRevision(), lastMillis(), options.checkHash()));
-                }
-            });
-        }
-
-        private Result replay(RestoreSource found, ArchiveReplay archive) throws IOException {
-            MachineFile machine = options.machine().load();
-            try (NewDataDirectories members = NewDataDirectories.open(cluster, listener);
-                    SavedBackup saved = SavedBackup.of(found.path())) {
-                Path scratch = members.workspace().resolveSibling("replay");
-                ReplayedState state = ReplayedState.of(
-                        saved, archive, machine, options.machine().runsKeptCode(), scratch, listener);
-                List<RestoredMember> restored = members.fill(
-                        state, highestRevision(found), options.machine().runsKeptCode());
-                DurableFiles.delete(scratch);
-                listener.info("replayed the Raft log of cluster " + Long.toHexString(state.clusterId())
-                        + " up to revision " + state.revision() + " at " + state.time());
-                return new Result(restored, Optional.of(state.time()));
+        Result replay(Replayer replayer, List<RestorePlan> plans) throws IOException {
+            try (NewDataDirectories members = NewDataDirectories.open(cluster, listener)) {
+                return replayer.replay(plans, members.workspace().resolveSibling("replay"), (found, state) -> {
+                    List<RestoredMember> restored = members.fill(
+                            state, highestRevision(found), options.machine().runsKeptCode());
+                    listener.info("replayed the Raft log of cluster " + Long.toHexString(state.clusterId())
+                            + " up to revision " + state.revision() + " at " + state.time());
+                    if (options.at().orElse(null) instanceof Moment.Revision && state.hasLogs()) {
+                        listener.warn(
+                                "records have no revisions, so those that were appended after that revision and before the next are left out. To keep them, name a time or LOG@POSITION");
+                    }
+                    return new Result(restored, Optional.of(state.time()));
+                });
             }
         }
 
         private long highestRevision(RestoreSource found) {
             return Math.max(found.highestRevision(), archivedRevision);
-        }
-
-        private long lastRevision() {
-            return options.at().orElse(null) instanceof Moment.Revision last ? last.revision() : ArchiveReplay.NO_LIMIT;
-        }
-
-        private long lastMillis() {
-            return options.at().orElse(null) instanceof Moment.Time last
-                    ? last.instant().toEpochMilli()
-                    : ArchiveReplay.NO_LIMIT;
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.cairn.tools.storage;
 
 import io.cairn.api.admin.CommittedEntries;
+import io.cairn.api.admin.CommittedEntry;
 import io.cairn.api.archive.ArchiveFile;
 import java.io.IOException;
 import java.time.Duration;
@@ -77,6 +78,18 @@ public record Archive(long clusterId, BackupStore store) {
             return !isLast.test(file);
         });
         return files;
+    }
+
+    /** Reads one entry. Empty if no intact file has it. */
+    public Optional<CommittedEntry> entry(long index) throws IOException {
+        for (ArchiveFile file : after(index - 1, first -> true)) {
+            try {
+                return Optional.of(read(file).getEntries((int) (index - file.firstIndex())));
+            } catch (DamagedArchiveException e) {
+                return Optional.empty();
+            }
+        }
+        return Optional.empty();
     }
 
     /** @param entries the content of the new file, with at least one entry */

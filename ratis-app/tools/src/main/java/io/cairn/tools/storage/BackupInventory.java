@@ -55,7 +55,8 @@ public record BackupInventory(String location, long clusterId, List<StoredBackup
                 .min();
     }
 
-    private static BackupName name(StoredBackup own) {
+    /** @param own one of {@link #own} */
+    public static BackupName name(StoredBackup own) {
         return BackupName.parse(own.name()).orElseThrow();
     }
 

@@ -4,6 +4,7 @@ import io.cairn.client.Header;
 import io.cairn.tools.Moment;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.restore.KeyExport;
+import io.cairn.tools.restore.ReplayMachine;
 import io.cairn.tools.restore.Staging;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,12 @@ import java.util.Optional;
  * Undoes changes to the keys under a prefix, while the cluster serves its clients. Saves all differences in the staging
  * directory before it begins to write. Calls block and fail like those of {@link PrefixHistory}. Not thread-safe.
  */
-public record Revert(PrefixHistory keys, Changes changes, Staging staging) {
+public record Revert(PrefixHistory keys, Changes changes, Staging staging, ReplayMachine machine) {
+    /** A revert that runs no state machine if it replays an archive. */
+    public Revert(PrefixHistory keys, Changes changes, Staging staging) {
+        this(keys, changes, staging, ReplayMachine.NONE);
+    }
+
     /**
      * The maximum age of a saved plan that is resumed. After this long, the same arguments probably refer to a new
      * mistake.
@@ -112,7 +118,7 @@ public record Revert(PrefixHistory keys, Changes changes, Staging staging) {
             throws IOException, InterruptedException {
         Path file = SavedPlan.temporaryFile(SavedPlan.createDirectory(staging.directory()));
         try {
-            new KeyExport(staging, keys.listener()).write(backup, moment, keys.prefix(), file);
+            new KeyExport(staging, machine, keys.listener()).write(backup, moment, keys.prefix(), file);
             try (KeyFile before = new KeyFile(file)) {
                 new KeyComparison(before, keys.keysAt(last), false).run(keys.listener(), sink);
             }

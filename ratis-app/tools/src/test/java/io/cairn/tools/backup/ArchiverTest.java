@@ -53,6 +53,11 @@ class ArchiverTest implements Clock {
     private int entryBytes;
     private boolean hasKeys = true;
     private boolean down;
+    private long source;
+
+    /** From this index on, the peers have other entries than before. */
+    private long rewrittenFrom = Long.MAX_VALUE;
+
     private Optional<Duration> age = Optional.empty();
     private long nanos;
     private Archiver archiver;
@@ -82,10 +87,16 @@ class ArchiverTest implements Clock {
         if (entryBytes > 0) {
             page.getEntriesBuilderList().forEach(entry -> entry.setCommands(ByteString.copyFrom(new byte[entryBytes])));
         }
+        for (int i = (int) Math.min(page.getEntriesCount(), Math.max(0, rewrittenFrom - first));
+                i < page.getEntriesCount();
+                i++) {
+            page.getEntriesBuilder(i).setCommands(ByteString.copyFromUtf8("other"));
+        }
         if (cluster != clusterId) {
             page.clear();
         }
         return page.setClusterId(clusterId)
+                .setSource(source)
                 .setStateIndex(last)
                 .setRevision(hasKeys ? last : 10)
                 .build()
@@ -309,5 +320,23 @@ class ArchiverTest implements Clock {
         assertEquals(40, files().get(files().size() - 1).lastIndex());
         assertEquals(1, lines("has started again without its data"), steps.toString());
         assertThrows(IOException.class, archiver::requireSameCluster);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNeverSpliceInTheHistoryOfAPeerThatWasSetBackAndIsAheadAgain(boolean restarts) throws IOException {
+        run(3, 5);
+        source++;
+        run(3, 0);
+        assertEquals(List.of("10-40"), SampleArchive.ranges(store));
+
+        source++;
+        rewrittenFrom = 30;
+        last = 60;
+        archiver = restarts ? newArchiver() : archiver;
+        run(30, 5);
+
+        assertEquals(List.of("10-40"), SampleArchive.ranges(store));
+        assertEquals(1, lines("or from an older copy of it"), steps.toString());
     }
 }

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -276,6 +277,31 @@ class BackupLoopTest {
         };
         run(Duration.ofHours(2));
         assertEquals(List.of(Duration.ZERO, Duration.ofHours(1)), cluster.made);
+    }
+
+    @Test
+    void shouldKeepTheBeginningOfARangeUntilItsPeriodIsNoLongerKept() throws Exception {
+        BackupStore store = new DirectoryBackups(directory);
+        List<String> beginnings = new ArrayList<>();
+        archiving = new BackupLoop.Archiving() {
+            @Override
+            public void backedUp(long clusterId, long newest) {}
+
+            @Override
+            public boolean needsBackup() {
+                return true;
+            }
+        };
+        time.now = time.now.truncatedTo(ChronoUnit.HOURS);
+        for (long backup = 100; backup <= 150; backup += 10) {
+            cluster.revision = backup;
+            loop(new RetentionRule(2, 0, 0)).once();
+            store.archive(cluster.id).add(SampleArchive.entries(backup + 1, backup + 10));
+            beginnings.add(SampleArchive.ranges(store).get(0).substring(0, 3));
+            time.now = time.now.plus(Duration.ofMinutes(30));
+        }
+
+        assertEquals(List.of("100", "100", "100", "100", "130", "130"), beginnings);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.cairn.api.admin.CommittedEntry;
 import io.cairn.api.admin.RaftMember;
 import io.cairn.api.admin.RaftMembers;
 import io.cairn.common.Bytes;
+import io.cairn.store.Milestone;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.command.Batch;
@@ -104,12 +105,13 @@ class ArchiveReplayTest {
     }
 
     private void replay(long lastRevision, long lastMillis) throws IOException {
-        new ArchiveReplay(files.iterator()::next, files.size(), lastRevision, lastMillis, true)
+        new ArchiveReplay(files.iterator()::next, files.size(), new Milestone.Revision(lastRevision), lastMillis, true)
                 .replay(store, null, false, ToolListener.NONE);
     }
 
     private void assertRefused(long lastMillis, String reason) {
-        ToolException failure = assertThrows(ToolException.class, () -> replay(ArchiveReplay.NO_LIMIT, lastMillis));
+        Exception failure = assertThrows(Exception.class, () -> replay(ArchiveReplay.NO_LIMIT, lastMillis));
+        assertTrue(failure instanceof ToolException || failure instanceof IOException, failure.toString());
         assertTrue(failure.getMessage().contains(reason), failure.getMessage());
     }
 
@@ -193,7 +195,7 @@ class ArchiveReplayTest {
         log.set(2, log.get(2).toBuilder().setSkipped(true).build());
         archive(1, 2000);
 
-        new ArchiveReplay(files.iterator()::next, 1, ArchiveReplay.NO_LIMIT, ArchiveReplay.NO_LIMIT, false)
+        new ArchiveReplay(files.iterator()::next, 1, Milestone.NONE, ArchiveReplay.NO_LIMIT, false)
                 .replay(store, null, false, ToolListener.NONE);
 
         assertEquals(List.of(3L), store.machine().skipped());

@@ -35,7 +35,7 @@ class KeyExportTest {
 
     private List<String> export(String prefix, Optional<Moment> moment) throws IOException {
         Path out = folder.resolve("keys");
-        new KeyExport(new Staging(folder.resolve("staging")), ToolListener.NONE)
+        new KeyExport(new Staging(folder.resolve("staging")), ReplayMachine.NONE, ToolListener.NONE)
                 .write(backup.toString(), moment, prefix, out);
         List<String> keys = new ArrayList<>();
         try (InputStream in = Files.newInputStream(out)) {

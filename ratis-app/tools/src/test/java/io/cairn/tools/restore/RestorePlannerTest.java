@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.api.admin.CommittedEntries;
 import io.cairn.api.admin.CommittedEntry;
+import io.cairn.api.admin.TimeStandstill;
 import io.cairn.api.archive.ArchiveFile;
 import io.cairn.tools.Moment;
 import io.cairn.tools.ToolException;
@@ -289,5 +290,42 @@ class RestorePlannerTest {
         assertTrue(failure.getMessage().endsWith("--at=" + second(20) + " restores up to revision 20"));
         assertRefused(() -> planner().latest(), "entry 21 is missing or damaged");
         assertPlan(planner().at(time(20)), backup, 20);
+    }
+
+    @Test
+    void shouldRefuseARevisionAtWhichLogsWentOn() throws IOException {
+        Path first = backup(CLUSTER, 10, 1, "sequence 5");
+        backup(CLUSTER, 20, 1, "sequence 5");
+        assertPlan(planner().at(revision(1)), first);
+
+        backup(CLUSTER, 30, 1, "sequence 6");
+
+        assertRefused(() -> planner().at(revision(1)), "revision 1 is ambiguous", "LOG@POSITION");
+    }
+
+    @Test
+    void shouldRefuseTheTimesOfAStandstillButOnlyForItsOwnCluster() throws IOException {
+        backup(10);
+        archive(11, 20);
+        archive(CLUSTER)
+                .add(CommittedEntries.newBuilder()
+                        .setClusterId(CLUSTER)
+                        .setFirstIndex(21)
+                        .addEntries(CommittedEntry.getDefaultInstance())
+                        .setRevision(21)
+                        .setTimeMs(second(20).toEpochMilli())
+                        .addStandstills(TimeStandstill.newBuilder()
+                                .setEarliestMs(second(15).toEpochMilli())
+                                .setLatestMs(Long.MAX_VALUE)
+                                .setFirstRevision(20)
+                                .setLastRevision(21))
+                        .build());
+        Path successor = backup(COPY, 100, 1000, restoredIn(50));
+        archive(COPY, 101, 110, 1010, 110);
+
+        assertRefused(() -> planner().at(time(16)), "is ambiguous", "the revisions 20 to 21");
+        assertRefused(() -> planner().at(time(25)), "is ambiguous");
+        assertEquals(1, planner().at(time(14)).files().size());
+        assertPlan(planner().at(time(105)), successor, 110);
     }
 }

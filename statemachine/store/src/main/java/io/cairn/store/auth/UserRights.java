@@ -73,7 +73,12 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
             return mayWrite(delete.range()) && (!delete.prevKv() || mayRead(delete.range()));
         }
         if (operation instanceof Operation.LogWrite write) {
-            return mayWrite(KeyRange.single(Bytes.utf8(write.log())));
+            KeyRange name = KeyRange.single(Bytes.utf8(write.log()));
+            return mayWrite(name) && (write instanceof Operation.Append || mayRead(name));
+        }
+        if (operation instanceof Operation.CursorWrite write) {
+            return mayRead(write.cursor().logs().range())
+                    && mayWrite(KeyRange.single(Bytes.utf8(write.cursor().name())));
         }
         if (operation instanceof Operation.Submit || operation instanceof Operation.SubmitAll) {
             return mayWrite(KeyRange.single(Operation.Submit.PERMISSION_KEY));

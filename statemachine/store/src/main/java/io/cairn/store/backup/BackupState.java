@@ -16,9 +16,16 @@ import java.util.List;
  * @param hash etcd's HashKV at the revision
  * @param lineage the restores that led to the cluster, newest first
  * @param timeMillis a time, by the clock of the Raft log, after which the files hold no changes; 0 if unknown
+ * @param sequence the last sequence number of the logs
  */
 public record BackupState(
-        String peer, long revision, long compactedRevision, int hash, List<Restore> lineage, long timeMillis) {
+        String peer,
+        long revision,
+        long compactedRevision,
+        int hash,
+        List<Restore> lineage,
+        long timeMillis,
+        long sequence) {
     /** Name of the file beside the manifest. */
     public static final String NAME = "state";
 
@@ -27,6 +34,7 @@ public record BackupState(
 
     private static final String RESTORE = "restore ";
     private static final String TIME = "time ";
+    private static final String SEQUENCE = "sequence ";
 
     public BackupState {
         lineage = List.copyOf(lineage);
@@ -45,6 +53,9 @@ public record BackupState(
         }
         if (timeMillis != 0) {
             lines.add(TIME + timeMillis);
+        }
+        if (sequence != 0) {
+            lines.add(SEQUENCE + sequence);
         }
         return CheckedText.encode(lines);
     }
@@ -74,14 +85,19 @@ public record BackupState(
                             .filter(line -> line.startsWith(RESTORE))
                             .map(BackupState::restore)
                             .toList(),
-                    values.stream()
-                            .skip(LINES.length)
-                            .filter(line -> line.startsWith(TIME))
-                            .mapToLong(line -> Long.parseLong(line.substring(TIME.length())))
-                            .findFirst()
-                            .orElse(0));
+                    number(values, TIME),
+                    number(values, SEQUENCE));
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new CorruptSnapshotException(NAME, "is malformed: " + e.getMessage(), e);
         }
+    }
+
+    private static long number(List<String> values, String label) {
+        return values.stream()
+                .skip(LINES.length)
+                .filter(line -> line.startsWith(label))
+                .mapToLong(line -> Long.parseLong(line.substring(label.length())))
+                .findFirst()
+                .orElse(0);
     }
 }

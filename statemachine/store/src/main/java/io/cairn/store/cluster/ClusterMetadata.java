@@ -28,10 +28,10 @@ public record ClusterMetadata(
         List<Member> members,
         List<Invitation> invitations,
         List<Alarm> alarms,
-        BackupStatus backups,
+        List<BackupStatus> backups,
         CheckStatus checks) {
-    public static final ClusterMetadata NONE = new ClusterMetadata(
-            Configuration.EMPTY, List.of(), List.of(), List.of(), BackupStatus.NONE, CheckStatus.NONE);
+    public static final ClusterMetadata NONE =
+            new ClusterMetadata(Configuration.EMPTY, List.of(), List.of(), List.of(), List.of(), CheckStatus.NONE);
 
     private static final Comparator<Member> BY_ID = (a, b) -> Long.compareUnsigned(a.id(), b.id());
 
@@ -39,6 +39,7 @@ public record ClusterMetadata(
         members = List.copyOf(members);
         invitations = List.copyOf(invitations);
         alarms = List.copyOf(alarms);
+        backups = List.copyOf(backups);
     }
 
     /**
@@ -103,7 +104,7 @@ public record ClusterMetadata(
     }
 
     ClusterMetadata with(BackupStatus status) {
-        return new ClusterMetadata(configuration, members, invitations, alarms, status, checks);
+        return new ClusterMetadata(configuration, members, invitations, alarms, status.applyTo(backups), checks);
     }
 
     ClusterMetadata with(CheckStatus status) {

@@ -39,9 +39,8 @@ public final class ClusterMetadataCodec {
             out.writeFixed64(alarm.member()).writeByte(alarm.type().ordinal());
             out.writeByte(alarm.automatic() ? 1 : 0);
         }
-        out.writeVarint(clusterMetadata.backups().verifiedMillis());
-        out.writeVarint(clusterMetadata.backups().intervalMillis());
-        out.writeByte(clusterMetadata.backups().continuous() ? 1 : 0);
+        out.writeVarint(clusterMetadata.backups().size());
+        clusterMetadata.backups().forEach(schedule -> schedule.write(out));
         write(out, clusterMetadata.checks());
         return out.toArray();
     }
@@ -67,7 +66,7 @@ public final class ClusterMetadataCodec {
                 () -> new Invitation(in.readFixed64(), in.readTexts(), in.readByte() == 1, in.readFixed64()));
         List<Alarm> alarms =
                 in.readList(() -> new Alarm(in.readFixed64(), alarmType(in.readByte()), in.readByte() == 1));
-        BackupStatus backups = new BackupStatus(in.readVarint(), in.readVarint(), in.readByte() == 1);
+        List<BackupStatus> backups = in.readList(() -> BackupStatus.read(in));
         return new ClusterMetadata(configuration, members, invitations, alarms, backups, readChecks(in));
     }
 

@@ -44,8 +44,7 @@ public record ClusterRules(ClusterMetadata clusterMetadata, Outcome outcome) {
             return set(before, set, revision);
         }
         if (command instanceof RecordBackup backup) {
-            return new ClusterRules(
-                    before.with(backup.status().after(before.backups())), new Outcome.Published(revision));
+            return new ClusterRules(before.with(backup.status()), new Outcome.Published(revision));
         }
         Reason reason = rejection(before, command);
         return reason != null

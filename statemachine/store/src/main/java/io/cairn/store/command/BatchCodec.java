@@ -30,12 +30,11 @@ import java.util.List;
  *          | 14 member:fixed64 bytes:varint
  *          | 50 nonce:fixed64 | 51 slot:varint nonce:fixed64 sequence:varint operation      (no range)
  *          | 20..28, 40, 41: see AuthCodec | 30..38: see ClusterCodec
- *          | 60 upgrade | 61 | 62..67 as operations | 70..74: see MachineControlCodec
+ *          | 60 upgrade | 61 | 68 | 62..67, 80..84 as operations | 70..74: see MachineControlCodec
  * operation= 1 put | 2 deleteRange | 3 range | 4 txn
- *          | 62 log expected:varint records | 63 log before:varint | 64 log retention | 65 body
+ *          | 62..64, 80..84: see LogCodec | 65 body
  *          | 66 body key | 67 count (body key)*              (no 67 in a txn)
  * upgrade  = cluster:varint machine:varint name?              (no name after machine version 0)
- * retention= records:varint bytes:varint ageMillis:varint
  * put      = flags:byte key value lease:varint           flags: 1 prevKv, 2 ignoreValue, 4 ignoreLease
  * delete   = flags:byte keys                             flags: 1 prevKv
  * range    = flags:byte keys limit revision order:byte target:byte minMod maxMod minCreate maxCreate
@@ -144,9 +143,15 @@ public final class BatchCodec {
             return COMMAND_OVERHEAD + range.range().start().length() + endLength(range.range());
         }
         if (operation instanceof Operation.LogWrite write) {
-            long records =
-                    write instanceof Operation.Append append ? append.records().size() : 0;
+            long records = write instanceof Operation.Append append
+                    ? append.records().size() + 3L * append.key().length()
+                    : 0;
             return COMMAND_OVERHEAD + sizeOf(List.of(write.log())) + records;
+        }
+        if (operation instanceof Operation.CursorWrite write) {
+            return COMMAND_OVERHEAD
+                    + sizeOf(
+                            List.of(write.cursor().logs().text(), write.cursor().name()));
         }
         if (operation instanceof Operation.Submit submit) {
             return COMMAND_OVERHEAD + submit.body().length() + 3L * submit.key().length();

@@ -21,7 +21,6 @@ import io.cairn.store.command.Operation.Range;
 import io.cairn.store.command.Operation.Txn;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.Principal;
-import io.cairn.store.model.Retention;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -85,11 +84,12 @@ final class BatchDecoder {
             case Tag.PUBLISH_ENTRY_LIMIT -> new PublishEntryLimit(in.readFixed64(), in.readVarint());
             case Tag.OPEN_SESSION -> new OpenSession(in.readFixed64());
             case Tag.SESSION_WRITE -> sessionWrite();
-            case Tag.APPEND, Tag.TRIM, Tag.RETAIN -> logWrite(tag);
+
             case Tag.SUBMIT -> new Operation.Submit(in.readBytes());
             case Tag.SUBMIT_WITH_KEY -> submitWithKey();
             case Tag.SUBMIT_ALL -> submitAll();
             case Tag.TICK -> new Command.Tick();
+            case Tag.RELEASE_HOLD -> new Command.ReleaseHold();
             case Tag.UPGRADE -> upgrade();
             default -> other(tag);
         };
@@ -104,6 +104,9 @@ final class BatchDecoder {
     }
 
     private Command other(int tag) throws UnknownCommandException {
+        if (LogCodec.read(tag, in) instanceof Command write) {
+            return write;
+        }
         AuthCommand auth = AuthCodec.read(tag, in);
         if (auth != null) {
             return auth;
@@ -126,7 +129,7 @@ final class BatchDecoder {
             case Tag.DELETE_RANGE -> deleteRange();
             case Tag.RANGE -> range();
             case Tag.TXN -> txn(depth + 1);
-            case Tag.APPEND, Tag.TRIM, Tag.RETAIN -> logWrite(tag);
+
             case Tag.SUBMIT -> new Operation.Submit(in.readBytes());
             case Tag.SUBMIT_WITH_KEY -> submitWithKey();
             case Tag.SUBMIT_ALL -> {
@@ -135,7 +138,7 @@ final class BatchDecoder {
                 }
                 yield submitAll();
             }
-            default -> throw new UnknownCommandException("operation with unknown tag " + tag);
+            default -> logOperation(tag);
         };
     }
 
@@ -156,15 +159,12 @@ final class BatchDecoder {
         return new Command.Upgrade((int) version, Versions.Machine.read(in));
     }
 
-    private Operation.LogWrite logWrite(int tag) {
-        String log = in.readText();
-        if (tag == Tag.RETAIN) {
-            return new Operation.Retain(log, Retention.read(in));
+    private Operation logOperation(int tag) throws UnknownCommandException {
+        Operation operation = LogCodec.read(tag, in);
+        if (operation == null) {
+            throw new UnknownCommandException("operation with unknown tag " + tag);
         }
-        long position = in.readVarint();
-        return tag == Tag.TRIM
-                ? new Operation.Trim(log, position)
-                : new Operation.Append(log, Records.unpack(in.readBytes()), position);
+        return operation;
     }
 
     private Put put() throws UnknownCommandException {

@@ -87,6 +87,8 @@ final class BatchEncoder {
             Versions.Machine.write(out, upgrade.machine());
         } else if (command instanceof Command.Tick) {
             out.writeByte(Tag.TICK);
+        } else if (command instanceof Command.ReleaseHold) {
+            out.writeByte(Tag.RELEASE_HOLD);
         } else if (command instanceof AuthCommand auth) {
             AuthCodec.write(out, auth);
         } else {
@@ -104,13 +106,10 @@ final class BatchEncoder {
             range(range);
         } else if (operation instanceof Txn txn) {
             txn(txn);
-        } else if (operation instanceof Operation.Append append) {
-            out.writeByte(Tag.APPEND).writeText(append.log()).writeVarint(append.expected());
-            out.writeBytes(append.records().packed());
-        } else if (operation instanceof Operation.Trim trim) {
-            out.writeByte(Tag.TRIM).writeText(trim.log()).writeVarint(trim.before());
-        } else if (operation instanceof Operation.Retain retain) {
-            retain.retention().write(out.writeByte(Tag.RETAIN).writeText(retain.log()));
+        } else if (operation instanceof Operation.LogWrite write) {
+            LogCodec.write(out, write);
+        } else if (operation instanceof Operation.CursorWrite write) {
+            LogCodec.write(out, write);
         } else if (operation instanceof Operation.Submit submit) {
             submit(submit);
         } else if (operation instanceof Operation.SubmitAll all) {

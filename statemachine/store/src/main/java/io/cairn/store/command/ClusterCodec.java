@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * remove  = 32 id:fixed64
  * update  = 33 id:fixed64 count peerUrl*
  * alarm   = 34 member:fixed64 type:byte flags:byte                        flags: 1 active, 2 automatic
- * backup  = 35 good:varint every:varint                                   milliseconds; 36 if continuous
+ * backup  = 35 schedule:fixed64 good:varint every:varint continuous:byte  milliseconds
  * check   = 37
  * report  = 38 index:varint member:fixed64 damaged:byte hash:varint note
  * </pre>
@@ -53,9 +53,7 @@ final class ClusterCodec {
             out.writeByte(Tag.SET_ALARM).writeFixed64(alarm.member());
             out.writeByte(alarm.type().ordinal()).writeByte(flags);
         } else if (command instanceof RecordBackup backup) {
-            out.writeByte(backup.status().continuous() ? Tag.RECORD_CONTINUOUS_BACKUP : Tag.RECORD_BACKUP);
-            out.writeVarint(backup.status().verifiedMillis())
-                    .writeVarint(backup.status().intervalMillis());
+            backup.status().write(out.writeByte(Tag.RECORD_BACKUP));
         } else if (command instanceof BeginCheck) {
             out.writeByte(Tag.BEGIN_CHECK);
         } else if (command instanceof ReportCheck check) {
@@ -73,8 +71,7 @@ final class ClusterCodec {
             case Tag.REMOVE_MEMBER -> new RemoveMember(in.readFixed64());
             case Tag.UPDATE_MEMBER -> new UpdateMember(in.readFixed64(), in.readTexts());
             case Tag.SET_ALARM -> setAlarm(in);
-            case Tag.RECORD_BACKUP, Tag.RECORD_CONTINUOUS_BACKUP ->
-                new RecordBackup(new BackupStatus(in.readVarint(), in.readVarint(), tag != Tag.RECORD_BACKUP));
+            case Tag.RECORD_BACKUP -> new RecordBackup(BackupStatus.read(in));
             case Tag.BEGIN_CHECK -> new BeginCheck();
             case Tag.REPORT_CHECK -> new ReportCheck(in.readVarint(), CheckStatus.Report.read(in));
             default -> null;

@@ -44,7 +44,7 @@ public sealed interface ClusterCommand extends Command {
      */
     record SetAlarm(Alarm alarm, boolean active) implements ClusterCommand {}
 
-    /** Updates the backup status; see {@link BackupStatus#after}. Idempotent. */
+    /** Updates the backup status; see {@link BackupStatus#applyTo}. Idempotent. */
     record RecordBackup(BackupStatus status) implements ClusterCommand {}
 
     /** Makes every member verify its data and hash its state as of this entry; see {@link CheckStatus}. */

@@ -9,7 +9,7 @@ package io.cairn.store.command;
  */
 public final class ClusterVersion {
     /** The version of a new cluster. Lower numbers belong to builds that were never released, whose backups are converted. */
-    public static final int OLDEST = 5;
+    public static final int OLDEST = 6;
 
     private ClusterVersion() {}
 

@@ -14,6 +14,8 @@ public sealed interface Command
                 DeleteRange,
                 Txn,
                 Operation.LogWrite,
+                Operation.CursorWrite,
+                Command.ReleaseHold,
                 Operation.Submit,
                 Operation.SubmitAll,
                 MachineControl,
@@ -97,6 +99,9 @@ public sealed interface Command
 
     /** Does nothing. Its entry carries the time, so that timers fire and records expire while no client writes. */
     record Tick() implements Command {}
+
+    /** Ends the {@link io.cairn.store.timer.Hold} of a restore. */
+    record ReleaseHold() implements Command {}
 
     /**
      * Raises the active versions; see {@link Versions#raisedTo}. Every member must support them.

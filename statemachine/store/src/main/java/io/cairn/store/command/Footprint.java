@@ -103,6 +103,9 @@ public record Footprint(List<KeyRange> ranges) {
         if (operation instanceof Operation.LogWrite write) {
             return Stream.of(KeyRange.single(Bytes.utf8(write.log())));
         }
+        if (operation instanceof Operation.CursorWrite write) {
+            return Stream.of(write.cursor().logs().range());
+        }
         return operation instanceof Operation.Txn txn
                 ? txn.compares().stream().map(Operation.Compare::range)
                 : Stream.empty();

@@ -2,11 +2,13 @@ package io.cairn.store.command;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
+import io.cairn.store.model.CursorId;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.Retention;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -124,21 +126,28 @@ public sealed interface Operation {
     /** Changes a log. Logs are not keys: they have no history, and leave the revision as it is. */
     sealed interface LogWrite extends Command, Operation {
         /**
-         * The name of the log; see {@link LogInfo#checkName}. Writing to a log requires permission to write the key
-         * with the same name.
+         * The name of the log; see {@link LogInfo#checkName}. Appending requires permission to write the key with the
+         * same name. The other writes remove records, and require permission to read it too.
          */
         String log();
     }
 
     /**
-     * Appends records at consecutive positions.
+     * Appends records at consecutive positions. If an expectation is not met, the whole command ends as
+     * {@link Outcome.WrongPosition}.
      *
-     * @param expected the position that the first record must get, or the whole command ends as
-     *     {@link Outcome.WrongPosition}; 0 for any
+     * @param records at least one
+     * @param expected the position that the first record must get; 0 for any
+     * @param expectedSequence the sequence number that the log's last record must have; 0 for any
+     * @param key the idempotency key; empty for none
      */
-    record Append(String log, Records records, long expected) implements LogWrite {
+    record Append(String log, Records records, long expected, long expectedSequence, String key) implements LogWrite {
         public Append {
             LogInfo.checkName(log);
+        }
+
+        public Append(String log, Records records, long expected) {
+            this(log, records, expected, 0, "");
         }
     }
 
@@ -158,6 +167,40 @@ public sealed interface Operation {
             LogInfo.checkName(log);
         }
     }
+
+    /**
+     * Removes a log with its records and its retention. The outcome describes the log as it was.
+     *
+     * @param forced false to reject the deletion while a cursor has not passed the log's last record
+     */
+    record DeleteLog(String log, boolean forced) implements LogWrite {
+        public DeleteLog {
+            LogInfo.checkName(log);
+        }
+    }
+
+    /** Changes a named cursor. Requires permission to read its logs, and to write the key with the cursor's name. */
+    sealed interface CursorWrite extends Command, Operation {
+        CursorId cursor();
+    }
+
+    /**
+     * Makes the caller the cursor's only consumer. A new cursor is before the oldest record. Ends as {@link Outcome.Gap} if
+     * records that the cursor has not passed were removed, unless it is reset.
+     *
+     * @param resetAfter the sequence number to put the cursor at; empty to leave it where it is
+     */
+    record AcquireCursor(CursorId cursor, OptionalLong resetAfter) implements CursorWrite {}
+
+    /**
+     * Moves a cursor forward. The whole command ends as {@link Outcome.Fenced} unless the epoch is the cursor's.
+     *
+     * @param epoch from the outcome of {@link AcquireCursor}
+     * @param after the sequence number of the last record that is consumed
+     */
+    record MoveCursor(CursorId cursor, long epoch, long after) implements CursorWrite {}
+
+    record DeleteCursor(CursorId cursor) implements CursorWrite {}
 
     /**
      * A client's command for the {@link io.cairn.statemachine.StateMachine}. If the state machine throws, the whole

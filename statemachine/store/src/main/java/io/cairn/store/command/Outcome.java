@@ -4,6 +4,7 @@ import io.cairn.common.Bytes;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.Lease;
+import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogInfo;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ public sealed interface Outcome {
     /** @param first position of the first appended record */
     record Appended(long revision, long first) implements Outcome {}
 
-    /** @param log the state of the log after a trim or a change of its retention */
+    /** @param log the state of the log after a trim or a change of its retention, or before its deletion */
     record Trimmed(long revision, LogInfo log) implements Outcome {}
 
     /**
@@ -43,11 +44,25 @@ public sealed interface Outcome {
      */
     record WrongPosition(long revision, String log, long next) implements Outcome {}
 
+    /**
+     * A cursor after a write, or before its deletion; all 0 if there was none to delete.
+     *
+     * @param epoch the sequence number at which it was acquired
+     * @param after the sequence number of the last record that is consumed
+     */
+    record Cursor(long revision, long epoch, long after) implements Outcome {}
+
+    /** The cursor was acquired by another consumer, deleted, or restored. The command changed nothing. */
+    record Fenced(long revision) implements Outcome {}
+
+    /** The cursor cannot go on without missing records. The command changed nothing. */
+    record Gap(long revision, LogGap gap) implements Outcome {}
+
     /** The result from the application's state machine. */
     record MachineResult(long revision, Bytes result) implements Outcome {}
 
     /**
-     * The state machine threw a {@link io.cairn.statemachine.Rejection} or another throwable. The command changed
+     * A write to a log or a cursor was rejected, or the state machine threw a {@link io.cairn.statemachine.Rejection} or another throwable. The command changed
      * nothing.
      */
     record Failed(long revision, Throwable cause) implements Outcome {}

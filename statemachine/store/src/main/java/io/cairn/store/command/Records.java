@@ -47,7 +47,8 @@ public final class Records implements Iterable<Bytes> {
         return packed.length();
     }
 
-    Bytes packed() {
+    /** The records, each after its length. */
+    public Bytes packed() {
         return packed;
     }
 

@@ -30,6 +30,13 @@ final class Tag {
     static final int SUBMIT = 65;
     static final int SUBMIT_WITH_KEY = 66;
     static final int SUBMIT_ALL = 67;
+    static final int RELEASE_HOLD = 68;
+
+    static final int DELETE_LOG = 80;
+    static final int ACQUIRE_CURSOR = 81;
+    static final int RESET_CURSOR = 82;
+    static final int MOVE_CURSOR = 83;
+    static final int DELETE_CURSOR = 84;
 
     static final int STORE_CODE = 70;
     static final int ACTIVATE_CODE = 71;
@@ -43,7 +50,7 @@ final class Tag {
     static final int UPDATE_MEMBER = 33;
     static final int SET_ALARM = 34;
     static final int RECORD_BACKUP = 35;
-    static final int RECORD_CONTINUOUS_BACKUP = 36;
+
     static final int BEGIN_CHECK = 37;
     static final int REPORT_CHECK = 38;
 

@@ -33,8 +33,7 @@ final class RowChanges {
         }
         entry.newest().forEach(this::addKey);
         entry.userData().changes().forEach((key, row) -> {
-            // A log is read from its first retained record on, so no scan steps over its trimmed chunks.
-            if (row.isPresent() || !UserDataRows.LOG_CHUNK.includes(key)) {
+            if (UserDataRows.family(key) == Family.USER_DATA) {
                 add(row.isPresent() ? added : deleted, Family.USER_DATA, key);
             }
         });

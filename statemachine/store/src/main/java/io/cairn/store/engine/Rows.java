@@ -9,9 +9,11 @@ import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.row.Family;
 import io.cairn.store.row.RowKeys;
 import io.cairn.store.row.RowTable;
+import io.cairn.store.row.UserDataRows;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -106,12 +108,12 @@ public final class Rows implements State {
 
     @Override
     public RowTable meta() {
-        return new StoredTable(this, Family.META);
+        return new StoredTable(this, key -> Family.META);
     }
 
     @Override
     public RowTable userData() {
-        return new StoredTable(this, Family.USER_DATA);
+        return new StoredTable(this, UserDataRows::family);
     }
 
     @Override
@@ -210,10 +212,11 @@ public final class Rows implements State {
         }
     }
 
-    private record StoredTable(Rows rows, Family family) implements RowTable {
+    /** @param family the family of each row; a scan stays within one */
+    private record StoredTable(Rows rows, Function<Bytes, Family> family) implements RowTable {
         @Override
         public byte @Nullable [] row(Bytes key) {
-            return rows.read(family, key.unsafeArray());
+            return rows.read(family.apply(key), key.unsafeArray());
         }
 
         @Override
@@ -222,7 +225,7 @@ public final class Rows implements State {
                 return;
             }
             Bytes end = range.end();
-            try (Scan scan = rows.scan(family, end == null ? null : end.unsafeArray())) {
+            try (Scan scan = rows.scan(family.apply(range.start()), end == null ? null : end.unsafeArray())) {
                 boolean more = scan.seek(range.start().unsafeArray());
                 while (more && visitor.test(Bytes.unsafeWrap(scan.key()), scan.value())) {
                     more = scan.next();

@@ -83,7 +83,7 @@ public final class StateHash {
             case HISTORY -> RowKeys.historyMain(key) > compacted || isKeptInHistory(key, value, index);
             case INDEX -> RowKeys.indexMain(key) > compacted || isKeptInIndex(key, value);
             case META -> MetaRows.isReplicated(key);
-            case USER_DATA, LATEST, LEASE -> true;
+            case USER_DATA, RECORDS, LATEST, LEASE -> true;
         };
     }
 

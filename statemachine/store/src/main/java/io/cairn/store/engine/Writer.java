@@ -9,9 +9,11 @@ import io.cairn.store.row.LocalRows;
 import io.cairn.store.row.RowKeys;
 import io.cairn.store.row.RowKeys.IndexValue;
 import io.cairn.store.row.TableOverlay;
+import io.cairn.store.row.UserDataRows;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -59,8 +61,8 @@ public final class Writer implements AutoCloseable {
         addHistory(database, state);
         addIndex(database, state);
         addLatest(database, state);
-        add(database, Family.META, state.meta());
-        add(database, Family.USER_DATA, state.userData());
+        add(database, key -> Family.META, state.meta());
+        add(database, UserDataRows::family, state.userData());
         add(database, state.leases());
         return after.withChecksum(checksum.value());
     }
@@ -91,11 +93,16 @@ public final class Writer implements AutoCloseable {
         }
     }
 
-    private void add(Database database, Family family, TableOverlay rows) throws RocksDBException {
+    private void add(Database database, Function<Bytes, Family> families, TableOverlay rows) throws RocksDBException {
         for (Map.Entry<Bytes, Optional<byte[]>> row : rows.changes().entrySet()) {
-            set(database, family, row.getKey().unsafeArray(), row.getValue().orElse(null));
+            set(
+                    database,
+                    families.apply(row.getKey()),
+                    row.getKey().unsafeArray(),
+                    row.getValue().orElse(null));
         }
         for (KeyRange range : rows.discarded()) {
+            Family family = families.apply(range.start());
             byte[] start = range.start().unsafeArray();
             byte[] end = Objects.requireNonNull(range.end()).unsafeArray();
             checksum.add(family, start, end);

@@ -1,5 +1,6 @@
 package io.cairn.store.entry;
 
+import io.cairn.statemachine.Rejection;
 import io.cairn.store.command.Outcome;
 import java.util.function.LongFunction;
 
@@ -13,6 +14,11 @@ public final class AbortException extends RuntimeException {
     public AbortException(LongFunction<Outcome> outcome) {
         super(null, null, false, false);
         this.outcome = outcome;
+    }
+
+    /** Rejects the command with a reason for its client, as a state machine does. */
+    public static AbortException rejecting(String reason) {
+        return new AbortException(revision -> new Outcome.Failed(revision, new Rejection(reason)));
     }
 
     public Outcome outcome(long revision) {

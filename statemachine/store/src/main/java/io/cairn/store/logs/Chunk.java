@@ -14,34 +14,38 @@ import java.util.List;
  * finds its chunk.
  *
  * <pre>
- * key = 'r' name 0 last:fixed64
- * row = first:varint offset:varint timeMillis:varint count:varint record*
+ * key = 'd' log:fixed64 last:fixed64
+ * row = first:varint sequence:varint previous:varint offset:varint timeMillis:varint count:varint record*
  * </pre>
  *
+ * @param first the position of the first record
+ * @param sequence the sequence number of the first record; those of the others follow it
+ * @param previous the sequence number of the log's record before the first; 0 if there was none
  * @param offset the offset of the first record; see {@link LogHead}
  * @param records at least one
  */
-record Chunk(long first, long offset, long timeMillis, List<Bytes> records) {
-    /** A chunk ends once it has this many bytes. Reading one record reads its chunk, and only whole chunks are deleted. */
-    static final int BYTES_GOAL = 32 << 10;
+record Chunk(long first, long sequence, long previous, long offset, long timeMillis, List<Bytes> records) {
+    /** Only a single record makes a larger chunk. Reading one record reads its chunk, and trimming one rewrites it. */
+    static final int BYTES_MAX = 32 << 10;
 
     /** Bounds the heap that decoding tiny records takes. */
     static final int RECORDS_MAX = 1024;
 
-    private static final int HEADER_BYTES_MAX = 40;
+    private static final int HEADER_BYTES_MAX = 60;
 
-    static Bytes key(String log, long position) {
-        return UserDataRows.LOG_CHUNK.key(Bytes.utf8(log).next(), UserDataRows.sortable(position));
+    /** @param log the {@link LogHead#id} */
+    static Bytes key(long log, long position) {
+        return UserDataRows.LOG_CHUNK.key(UserDataRows.sortable(log), UserDataRows.sortable(position));
     }
 
     /** The rows of the chunks whose last position is at least {@code from} and below {@code to}. */
-    static KeyRange range(String log, long from, long to) {
+    static KeyRange range(long log, long from, long to) {
         return new KeyRange(key(log, from), key(log, to));
     }
 
     /** @param position a position between the log's first and last positions, inclusive */
     static Chunk at(RowTable table, LogHead log, long position) {
-        return table.first(range(log.name(), position, log.next()), 1).stream()
+        return table.first(range(log.id(), position, log.next()), 1).stream()
                 .map(row -> decode(row.getValue()))
                 .filter(chunk -> chunk.first <= position)
                 .findFirst()
@@ -54,7 +58,14 @@ record Chunk(long first, long offset, long timeMillis, List<Bytes> records) {
 
     static Chunk decode(byte[] row) {
         return MetaRows.parse(
-                row, in -> new Chunk(in.readVarint(), in.readVarint(), in.readVarint(), in.readList(in::readBytes)));
+                row,
+                in -> new Chunk(
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readList(in::readBytes)));
     }
 
     byte[] encode() {
@@ -62,8 +73,9 @@ record Chunk(long first, long offset, long timeMillis, List<Bytes> records) {
         for (Bytes record : records) {
             size += ByteWriter.sizeOf(record.length());
         }
-        ByteWriter out = new ByteWriter(size).writeVarint(first).writeVarint(offset);
-        out.writeVarint(timeMillis).writeVarint(records.size());
+        ByteWriter out =
+                new ByteWriter(size).writeVarint(first).writeVarint(sequence).writeVarint(previous);
+        out.writeVarint(offset).writeVarint(timeMillis).writeVarint(records.size());
         records.forEach(out::writeBytes);
         return out.toArray();
     }
@@ -73,8 +85,26 @@ record Chunk(long first, long offset, long timeMillis, List<Bytes> records) {
         return first + records.size();
     }
 
+    long lastSequence() {
+        return sequence + records.size() - 1;
+    }
+
     Bytes record(long position) {
         return records.get((int) (position - first));
+    }
+
+    long sequenceOf(long position) {
+        return sequence + (position - first);
+    }
+
+    /** The sequence number of the log's record before a position of this chunk. */
+    long sequenceBefore(long position) {
+        return position == first ? previous : sequenceOf(position - 1);
+    }
+
+    /** The first position of this chunk with a higher sequence number, or else {@link #next}. */
+    long positionAfter(long other) {
+        return first + Math.max(0, Math.min(other, lastSequence()) + 1 - sequence);
     }
 
     /** @param position from {@link #first} to {@link #next}, inclusive */
@@ -84,5 +114,12 @@ record Chunk(long first, long offset, long timeMillis, List<Bytes> records) {
             sum += record(before).length();
         }
         return sum;
+    }
+
+    /** The chunk without the records before one of its positions. */
+    Chunk from(long position) {
+        List<Bytes> kept = records.subList((int) (position - first), records.size());
+        return new Chunk(
+                position, sequenceOf(position), sequenceBefore(position), offsetOf(position), timeMillis, kept);
     }
 }

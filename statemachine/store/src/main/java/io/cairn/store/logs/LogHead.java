@@ -9,13 +9,27 @@ import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
 
 /**
- * The row that describes a log: first, next, firstOffset and nextOffset as fixed64, then the retention. An offset is
- * the sum of the lengths of all records before a position, trimmed ones included.
+ * The row that describes a log: the numbers as varints, then the retention. An offset is the sum of the lengths of all
+ * records before a position, trimmed ones included.
+ *
+ * @param id the sequence number at which the log was created, which tells it from deleted logs with its name; 0 if the
+ *     log does not exist
+ * @param lastSequence the sequence number of the last record, even if it is trimmed; 0 if there was none
+ * @param lastTrim the sequence number of the last trim; 0 if there was none. See {@link Removals}
  */
-public record LogHead(String name, long first, long next, long firstOffset, long nextOffset, Retention retention) {
+public record LogHead(
+        String name,
+        long id,
+        long first,
+        long next,
+        long firstOffset,
+        long nextOffset,
+        long lastSequence,
+        long lastTrim,
+        Retention retention) {
     static LogHead load(RowTable table, String name) {
         byte[] row = table.row(key(name));
-        return row == null ? new LogHead(name, 1, 1, 0, 0, Retention.NONE) : decode(name, row);
+        return row == null ? new LogHead(name, 0, 1, 1, 0, 0, 0, 0, Retention.NONE) : decode(name, row);
     }
 
     public static LogHead decode(String name, byte[] row) {
@@ -23,10 +37,13 @@ public record LogHead(String name, long first, long next, long firstOffset, long
                 row,
                 in -> new LogHead(
                         name,
-                        in.readFixed64(),
-                        in.readFixed64(),
-                        in.readFixed64(),
-                        in.readFixed64(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint(),
                         Retention.read(in)));
     }
 
@@ -35,25 +52,47 @@ public record LogHead(String name, long first, long next, long firstOffset, long
     }
 
     byte[] encode() {
-        ByteWriter out = new ByteWriter().writeFixed64(first).writeFixed64(next);
-        retention.write(out.writeFixed64(firstOffset).writeFixed64(nextOffset));
+        ByteWriter out = new ByteWriter().writeVarint(id).writeVarint(first).writeVarint(next);
+        out.writeVarint(firstOffset)
+                .writeVarint(nextOffset)
+                .writeVarint(lastSequence)
+                .writeVarint(lastTrim);
+        retention.write(out);
         return out.toArray();
+    }
+
+    boolean exists() {
+        return id != 0;
     }
 
     boolean isEmpty() {
         return first == next;
     }
 
-    LogHead after(Chunk chunk) {
-        return new LogHead(name, first, chunk.next(), firstOffset, chunk.offsetOf(chunk.next()), retention);
+    /** The log, created at this sequence number unless it exists. */
+    LogHead createdAt(long sequence) {
+        return exists() ? this : new LogHead(name, sequence, first, next, firstOffset, nextOffset, 0, 0, retention);
     }
 
-    LogHead from(long position, long offset) {
-        return new LogHead(name, position, next, offset, nextOffset, retention);
+    LogHead after(Chunk chunk) {
+        return new LogHead(
+                name,
+                id,
+                first,
+                chunk.next(),
+                firstOffset,
+                chunk.offsetOf(chunk.next()),
+                chunk.lastSequence(),
+                lastTrim,
+                retention);
+    }
+
+    LogHead from(long position, long offset, long trim) {
+        return new LogHead(name, id, position, next, offset, nextOffset, lastSequence, trim, retention);
     }
 
     LogHead with(Retention other) {
-        return new LogHead(name, first, next, firstOffset, nextOffset, other);
+        return new LogHead(name, id, first, next, firstOffset, nextOffset, lastSequence, lastTrim, other);
     }
 
     public LogInfo info() {

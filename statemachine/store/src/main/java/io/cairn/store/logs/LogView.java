@@ -3,13 +3,19 @@ package io.cairn.store.logs;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.View;
+import io.cairn.store.model.CursorId;
+import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogInfo;
+import io.cairn.store.model.LogSelector;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
+import io.cairn.store.timer.Hold;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** The logs of a {@link View}, usable until the view is closed. Thread-safe. */
+/** The logs and cursors of a {@link View}, usable until the view is closed. Thread-safe. */
 public final class LogView {
     private final Supplier<RowTable> table;
 
@@ -17,15 +23,29 @@ public final class LogView {
         this.table = table;
     }
 
-    /** @param timeMillis the time of the entry that appended the record, in milliseconds since the epoch */
-    public record LogRecord(long position, long timeMillis, Bytes value) {}
+    /**
+     * @param sequence the record's place among the records of all logs; see {@link Sequences}
+     * @param timeMillis the time of the entry that appended the record, in milliseconds since the epoch
+     */
+    public record LogRecord(String log, long position, long sequence, long timeMillis, Bytes value) {}
+
+    /**
+     * @param after the sequence number of the last record that was consumed
+     * @param gap what keeps the cursor from going on; null if nothing does
+     */
+    public record Cursor(CursorId id, long after, @Nullable LogGap gap) {}
 
     /** Returns a log's positions, size and retention. Costs one lookup. */
     public LogInfo info(String name) {
         return LogHead.load(table.get(), name).info();
     }
 
-    /** Visits the logs that were ever written and whose names are in the range, in order, until the visitor returns false. */
+    /** The last sequence number that was given out. Costs one lookup. */
+    public long lastSequence() {
+        return Sequences.last(table.get());
+    }
+
+    /** Visits the logs whose names are in the range, in order, until the visitor returns false. */
     public void list(KeyRange names, Predicate<LogInfo> visitor) {
         table.get()
                 .scan(
@@ -35,43 +55,28 @@ public final class LogView {
                                         .info()));
     }
 
-    /**
-     * Visits records in order, until the visitor returns false or the log ends. The cost depends only on what is visited.
-     *
-     * @param log the result of {@link #info} in this view
-     * @param from the position to start at; at least the log's first position
-     */
-    public void read(LogInfo log, long from, Predicate<LogRecord> visitor) {
-        if (from < log.first()) {
-            throw new IllegalArgumentException("position " + from + " is trimmed");
-        }
-        Reader reader = new Reader(log.name(), from, visitor);
-        table.get().scan(Chunk.range(log.name(), from, log.next()), (key, row) -> reader.visit(Chunk.decode(row)));
-        if (reader.wanted && reader.position < log.next()) {
-            throw Chunk.missing(log.name(), reader.position);
-        }
+    /** All cursors; their number is bounded. */
+    public List<Cursor> cursors() {
+        return CursorRow.all(table.get()).stream()
+                .map(row -> new Cursor(row.id(), row.after(), row.gap()))
+                .toList();
     }
 
-    private static final class Reader {
-        private final String log;
-        private final Predicate<LogRecord> visitor;
-        private long position;
-        private boolean wanted = true;
+    /** Returns a reader of these logs. It is not thread-safe. */
+    public LogReader reader(LogSelector logs) {
+        RowTable rows = table.get();
+        return logs.isPrefix()
+                ? new PrefixReader(rows, logs)
+                : new SingleLogReader(rows, LogHead.load(rows, logs.text()));
+    }
 
-        Reader(String log, long from, Predicate<LogRecord> visitor) {
-            this.log = log;
-            this.position = from;
-            this.visitor = visitor;
-        }
+    /** What a restore holds back, or would if the cluster began at this time. Reads a chunk or a few of each such log. */
+    public Overdue overdue(long nowMillis) {
+        return Overdue.at(table.get(), nowMillis, Long.MAX_VALUE);
+    }
 
-        boolean visit(Chunk chunk) {
-            if (chunk.first() > position) {
-                throw Chunk.missing(log, position);
-            }
-            for (; wanted && position < chunk.next(); position++) {
-                wanted = visitor.test(new LogRecord(position, chunk.timeMillis(), chunk.record(position)));
-            }
-            return wanted;
-        }
+    /** What is held back since a restore. Costs one lookup. */
+    public Hold hold() {
+        return Hold.of(table.get());
     }
 }

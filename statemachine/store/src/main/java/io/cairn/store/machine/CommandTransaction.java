@@ -8,7 +8,7 @@ import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Overlay;
 import io.cairn.store.entry.CommandRefusedException;
 import io.cairn.store.entry.EntryBudget;
-import io.cairn.store.logs.Logs;
+import io.cairn.store.logs.LogRules;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.row.TableOverlay;
@@ -37,7 +37,7 @@ public final class CommandTransaction implements Transaction {
      * @param budget a callback that is charged with the heap bytes that a change is about to use; may throw a
      *     {@link CommandRefusedException}
      */
-    public record Context(Overlay state, Logs logs, Timers timers, long nowMillis, LongConsumer budget) {}
+    public record Context(Overlay state, LogRules logs, Timers timers, long nowMillis, LongConsumer budget) {}
 
     private final Context entry;
     private final Versions versions;

@@ -61,7 +61,10 @@ public record MachineRows(RowTable table) {
 
     /** This store's data when the state machine was last suspended because the data differed. */
     public Suspension.Copy copy() {
-        return read(COPY, in -> new Suspension.Copy(in.readFixed64(), in.readVarint()), new Suspension.Copy(0, 0));
+        return read(
+                COPY,
+                in -> new Suspension.Copy(in.readFixed64(), in.readVarint(), in.remaining() > 0 ? in.readVarint() : 0),
+                new Suspension.Copy(0, 0, 0));
     }
 
     public DroppedTimers dropped() {
@@ -117,6 +120,7 @@ public record MachineRows(RowTable table) {
                 new ByteWriter()
                         .writeFixed64(copy.fingerprint())
                         .writeVarint(copy.revision())
+                        .writeVarint(copy.sequence())
                         .toArray());
     }
 

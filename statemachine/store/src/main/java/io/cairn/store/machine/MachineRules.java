@@ -15,6 +15,7 @@ import io.cairn.store.engine.Overlay;
 import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.entry.CommandRefusedException;
 import io.cairn.store.entry.EntryBudget;
+import io.cairn.store.logs.Sequences;
 import io.cairn.store.machine.MachineState.Source;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.MachineCode;
@@ -115,7 +116,7 @@ public final class MachineRules {
         // The running checksum does not cover this entry yet, in which the state machine may already have run.
         long fingerprint =
                 (long) entry.checksum() << Integer.SIZE | Integer.toUnsignedLong(new MachineRows(table).checksum());
-        MachineRows.put(table, new Suspension.Copy(fingerprint, overlay.revision()));
+        MachineRows.put(table, new Suspension.Copy(fingerprint, overlay.revision(), Sequences.last(table)));
         MachineRows.putReason(table, command.reason());
         set(state.with(new Suspension(index(), entry.timeMillis(), true, command.fence(), OptionalLong.empty())));
     }

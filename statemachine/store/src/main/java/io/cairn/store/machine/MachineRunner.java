@@ -10,6 +10,7 @@ import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.machine.EntryAttempt.Call;
 import io.cairn.store.model.MachineFailure;
 import io.cairn.store.row.TableOverlay;
+import io.cairn.store.session.IdempotencyKeys;
 import io.cairn.store.timer.Timers;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +72,7 @@ public final class MachineRunner {
         if (obstacle != null) {
             throw new CommandRefusedException(obstacle);
         }
-        Bytes result = command.key().isEmpty() ? null : keys.result(origin.user(), command);
+        Bytes result = command.key().isEmpty() ? null : keys.result(IdempotencyKeys.Use.of(origin.user(), command));
         if (result == null) {
             result = run(
                     new Call(Call.Kind.COMMAND, command.body()),
@@ -83,7 +84,7 @@ public final class MachineRunner {
 
     private void remember(Submit command, Origin origin, Bytes result) {
         if (!command.key().isEmpty()) {
-            keys.remember(origin.user(), command, result, entry.nowMillis());
+            keys.remember(IdempotencyKeys.Use.of(origin.user(), command), result, entry.nowMillis());
         }
     }
 

@@ -18,7 +18,7 @@ public record Suspension(long index, long timeMillis, boolean diverged, Footprin
      * One peer's data when the suspension began. Peers that had the same data then still have, since nothing
      * nondeterministic runs meanwhile.
      */
-    public record Copy(long fingerprint, long revision) {}
+    public record Copy(long fingerprint, long revision, long sequence) {}
 
     static Suspension afterStall(long index, long timeMillis) {
         return new Suspension(index, timeMillis, false, Footprint.NONE, OptionalLong.empty());

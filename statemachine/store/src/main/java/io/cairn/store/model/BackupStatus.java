@@ -1,14 +1,30 @@
 package io.cairn.store.model;
 
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
 /**
- * The backup scheduler's last report to the cluster. Times come from the scheduler's clock, not a peer's.
+ * The last report of one backup schedule to the cluster. Times come from the schedule's clock, not a peer's.
  *
+ * @param schedule tells schedules apart by the location that they save to
  * @param verifiedMillis creation time of the newest verified backup, in epoch milliseconds; 0 if none
  * @param intervalMillis the backup interval; 0 if no backups are expected
  * @param continuous whether the Raft log is archived too
  */
-public record BackupStatus(long verifiedMillis, long intervalMillis, boolean continuous) {
-    public static final BackupStatus NONE = new BackupStatus(0, 0);
+public record BackupStatus(long schedule, long verifiedMillis, long intervalMillis, boolean continuous) {
+    /** As the schedule of a report without an interval, ends all schedules. */
+    public static final long ALL = 0;
+
+    public static final BackupStatus NONE = new BackupStatus(ALL, 0, 0, false);
+
+    /** Each is part of the cluster's metadata. A further schedule replaces the one that has been overdue the longest. */
+    private static final int SCHEDULES_MAX = 16;
+
+    /** Schedules that have ended come last, the newest backup first. */
+    private static final Comparator<BackupStatus> MOST_URGENT_FIRST =
+            Comparator.comparing(BackupStatus::hasEnded).thenComparingLong(BackupStatus::urgency);
 
     /** @throws IllegalArgumentException if the time or the interval is negative */
     public BackupStatus {
@@ -17,20 +33,57 @@ public record BackupStatus(long verifiedMillis, long intervalMillis, boolean con
         }
     }
 
-    /** Creates the status of a schedule that does not archive the Raft log. */
-    public BackupStatus(long verifiedMillis, long intervalMillis) {
-        this(verifiedMillis, intervalMillis, false);
+    private boolean hasEnded() {
+        return intervalMillis == 0;
     }
 
-    /**
-     * Returns this status. If it has no verified backup, the result keeps the verified backup of the previous status.
-     */
-    public BackupStatus after(BackupStatus before) {
-        return verifiedMillis == 0 ? new BackupStatus(before.verifiedMillis, intervalMillis, continuous) : this;
+    /** A backup is reported once it is two intervals old. */
+    private long urgency() {
+        return hasEnded() || verifiedMillis == 0 ? -verifiedMillis : verifiedMillis + 2 * intervalMillis;
+    }
+
+    /** Returns the schedules after this report. A report without a verified backup keeps the schedule's previous one. */
+    public List<BackupStatus> applyTo(List<BackupStatus> before) {
+        Predicate<BackupStatus> concerned = old -> old.schedule == schedule || schedule == ALL && hasEnded();
+        long previous = before.stream()
+                .filter(concerned)
+                .mapToLong(BackupStatus::verifiedMillis)
+                .max()
+                .orElse(0);
+        List<BackupStatus> others = before.stream()
+                .filter(concerned.negate())
+                .filter(old -> !old.hasEnded())
+                .sorted(MOST_URGENT_FIRST)
+                .toList();
+        BackupStatus next =
+                new BackupStatus(schedule, verifiedMillis == 0 ? previous : verifiedMillis, intervalMillis, continuous);
+        return Stream.concat(others.stream().skip(others.size() < SCHEDULES_MAX ? 0 : 1), Stream.of(next))
+                .toList();
+    }
+
+    /** The schedule that is overdue first, so that no other one hides it. It counts as continuous if any is. */
+    public static BackupStatus mostUrgent(List<BackupStatus> schedules) {
+        BackupStatus first = schedules.stream().min(MOST_URGENT_FIRST).orElse(NONE);
+        return new BackupStatus(
+                first.schedule,
+                first.verifiedMillis,
+                first.intervalMillis,
+                schedules.stream().anyMatch(BackupStatus::continuous));
     }
 
     /** Age of the newest verified backup; -1 if there is none. */
     public long ageMillis(long nowMillis) {
         return verifiedMillis == 0 ? -1 : Math.max(0, nowMillis - verifiedMillis);
+    }
+
+    public static BackupStatus read(ByteReader in) {
+        return new BackupStatus(in.readFixed64(), in.readVarint(), in.readVarint(), in.readByte() != 0);
+    }
+
+    public void write(ByteWriter out) {
+        out.writeFixed64(schedule)
+                .writeVarint(verifiedMillis)
+                .writeVarint(intervalMillis)
+                .writeByte(continuous ? 1 : 0);
     }
 }

@@ -6,8 +6,9 @@ package io.cairn.store.model;
  * @param records the maximum number of records
  * @param bytes the maximum total length of the records
  * @param ageMillis the maximum time since a record was appended
+ * @param waitsForCursors whether a record is kept beyond the bounds until all cursors on its log have passed it
  */
-public record Retention(long records, long bytes, long ageMillis) {
+public record Retention(long records, long bytes, long ageMillis, boolean waitsForCursors) {
     /** Keeps everything. */
     public static final Retention NONE = new Retention(0, 0, 0);
 
@@ -18,11 +19,21 @@ public record Retention(long records, long bytes, long ageMillis) {
         }
     }
 
+    /** A retention that does not wait for cursors. */
+    public Retention(long records, long bytes, long ageMillis) {
+        this(records, bytes, ageMillis, false);
+    }
+
     public static Retention read(ByteReader in) {
+        return new Retention(in.readVarint(), in.readVarint(), in.readVarint(), in.readByte() != 0);
+    }
+
+    /** Reads the encoding in the backups of unreleased builds. */
+    public static Retention readBounds(ByteReader in) {
         return new Retention(in.readVarint(), in.readVarint(), in.readVarint());
     }
 
     public void write(ByteWriter out) {
-        out.writeVarint(records).writeVarint(bytes).writeVarint(ageMillis);
+        out.writeVarint(records).writeVarint(bytes).writeVarint(ageMillis).writeByte(waitsForCursors ? 1 : 0);
     }
 }

@@ -4,6 +4,11 @@ import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.MetaRows;
+import io.cairn.store.engine.Overlay;
+import io.cairn.store.engine.Rows;
+import io.cairn.store.engine.StoreMetadata;
+import io.cairn.store.engine.Writer;
+import io.cairn.store.logs.OldLogs;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.row.Family;
@@ -11,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -20,17 +26,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Converts a copy of a backup that an unreleased build made, at a cluster version below {@link ClusterVersion#OLDEST}.
- * This is the only class that knows the old formats. They differ from the current format in three rows of
- * {@link MetaRows}:
+ * Only this class and {@link OldLogs} know the old formats. They also differ in up to three rows of {@link MetaRows}:
  *
  * <pre>
  * applied      may end before the time or before the checksum, which then are 0
  * machine      begins with a byte that is 1 if the state machine's keys were those of the key-value store
- * membership   may end early. It is deleted, since a restore names new members
+ * membership   has other fields. It is deleted, since a restore names new members
  * </pre>
  */
 public final class FormatConverter {
     private static final Logger LOG = LoggerFactory.getLogger(FormatConverter.class);
+    /** The first version whose "applied" and "machine" rows are the current ones. */
+    private static final int CURRENT_META = 5;
+
     private static final int APPLIED_BYTES = 6 * Long.BYTES;
 
     private FormatConverter() {}
@@ -45,7 +53,7 @@ public final class FormatConverter {
     }
 
     /**
-     * Converts a store if that is needed, in one write that is durable on return.
+     * Converts a store if that is needed. It is durable on return, and unusable after a failure.
      *
      * @param directory the directory of a store that {@link Seed} has made, and that is not open
      * @throws io.cairn.store.model.FaultException if its files are corrupt
@@ -58,6 +66,7 @@ public final class FormatConverter {
         Database database = Database.open(files, StoreOptions.DEFAULTS, false);
         try {
             rewrite(database.rocks(), database.handle(Family.META));
+            convertLogs(database);
             database.flush();
         } catch (RocksDBException e) {
             throw new IOException("cannot convert the store in " + files + ": " + e.getMessage(), e);
@@ -71,23 +80,37 @@ public final class FormatConverter {
         byte[] machine = rocks.get(meta, MetaRows.MACHINE);
         try (WriteBatch batch = new WriteBatch();
                 WriteOptions options = new WriteOptions().setDisableWAL(true)) {
-            if (applied != null) {
+            int format = MetaRows.format(rocks.get(meta, MetaRows.FORMAT_ROW));
+            if (format < CURRENT_META && applied != null) {
                 batch.put(meta, MetaRows.APPLIED, Arrays.copyOf(applied, APPLIED_BYTES));
             }
             batch.delete(meta, MetaRows.MEMBERSHIP);
             MetaRows.writeVersions(
                     batch,
                     meta,
-                    machine == null ? Versions.INITIAL : MetaRows.parse(machine, FormatConverter::readVersions));
+                    machine == null ? Versions.INITIAL : MetaRows.parse(machine, in -> readVersions(format, in)));
             rocks.write(options, batch);
         }
     }
 
-    /**
-     * Reads a "machine" row in the old format. The header of an old {@link UserDataExport} ends with the same encoding.
+    /** Converts the logs of a database whose other rows are in the current format. The caller flushes. */
+    static void convertLogs(Database database) {
+        try (Writer writer = new Writer();
+                ReadOptions lookups = new ReadOptions()) {
+            Rows rows = new Rows(database, lookups, null, 0, 0);
+            StoreMetadata metadata = MetaRows.read(rows);
+            for (OldLogs logs = new OldLogs(); !logs.isDone(); ) {
+                Overlay changes = new Overlay(rows);
+                logs.step(changes.userData());
+                writer.write(database, changes, metadata, metadata);
+            }
+        }
+    }
+
+    /** Reads a "machine" row in an old format. The header of an old {@link UserDataExport} ends with the same encoding.
      */
-    static Versions readVersions(ByteReader in) {
-        boolean keysWereShared = in.readByte() != 0;
+    static Versions readVersions(long format, ByteReader in) {
+        boolean keysWereShared = format < CURRENT_META && in.readByte() != 0;
         Versions.Machine machine = Versions.Machine.read(in);
         if (keysWereShared && machine != null) {
             LOG.warn(

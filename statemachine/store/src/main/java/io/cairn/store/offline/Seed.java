@@ -10,6 +10,8 @@ import io.cairn.store.engine.Overlay;
 import io.cairn.store.engine.Rows;
 import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.engine.Writer;
+import io.cairn.store.logs.Overdue;
+import io.cairn.store.logs.Sequences;
 import io.cairn.store.machine.MachineRows;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.BackupStatus;
@@ -76,7 +78,7 @@ public final class Seed {
     }
 
     /**
-     * Converts the store for a new cluster: keeps keys, leases and users, and resets members, invitations, alarms and
+     * Converts the store for a new cluster: keeps keys, leases, logs and users, skips sequence numbers, holds what is overdue, and resets members, invitations, alarms and
      * batch deduplication state. The index is kept and the term is reset to 1, so the new Raft log must start after
      * that index: a peer without this state cannot rebuild it from the Raft log and needs a snapshot.
      *
@@ -135,7 +137,11 @@ public final class Seed {
             MetaRows.checkFormat(rows, live.toString());
             StoreMetadata before = MetaRows.read(rows);
             StoreMetadata after = after(before, cluster);
-            writer.write(database, null, before, after);
+            Overlay changes = new Overlay(rows);
+            long nowMillis = cluster.restore().millis();
+            Sequences.restore(changes.userData(), nowMillis);
+            Overdue.hold(changes.userData(), Math.max(nowMillis, before.timeMillis()));
+            writer.write(database, changes, before, after);
             writer.writeMeta(database, LineageRow.KEY, LineageRow.encode(cluster.restore(), LineageRow.read(rows)));
             database.flush();
             return new StoredState(after.lastEntry(), after.revision(), after.compactedRevision());
@@ -145,8 +151,8 @@ public final class Seed {
     }
 
     private static StoreMetadata after(StoreMetadata before, NewCluster cluster) {
-        // Keep the backup status, so that missing backups of the new cluster get reported.
-        BackupStatus backups = before.clusterMetadata().backups();
+        // Keep the schedules, so that missing backups of the new cluster get reported.
+        List<BackupStatus> backups = before.clusterMetadata().backups();
         ClusterMetadata clusterMetadata = new ClusterMetadata(
                 cluster.configuration(), cluster.members(), List.of(), List.of(), backups, CheckStatus.NONE);
         long revision = cluster.restore().firstRevision();

@@ -26,6 +26,7 @@ import io.cairn.store.row.KeyValueRow;
 import io.cairn.store.row.RowKeys;
 import io.cairn.store.row.RowKeys.IndexValue;
 import io.cairn.store.row.TableOverlay;
+import io.cairn.store.row.UserDataRows;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -117,7 +118,11 @@ public final class StoreImport implements AutoCloseable {
     public void userData(byte[] item) throws IOException {
         ByteReader in = new ByteReader(item);
         if (hasApplicationHeader) {
-            put(Family.USER_DATA, in.readBytes().unsafeArray(), in.readBytes().unsafeArray());
+            Bytes key = in.readBytes();
+            if (key.isEmpty()) {
+                throw new IllegalArgumentException("a row without a key");
+            }
+            put(UserDataRows.family(key), key.unsafeArray(), in.readBytes().unsafeArray());
         } else {
             metadata = UserDataExport.readHeader(in);
             hasApplicationHeader = true;
@@ -173,6 +178,9 @@ public final class StoreImport implements AutoCloseable {
             MetaRows.writeFormat(batch, database.handle(Family.META));
             MetaRows.write(batch, database.handle(Family.META), StoreMetadata.EMPTY, all);
             write();
+            if (hasApplicationHeader) {
+                FormatConverter.convertLogs(database);
+            }
             database.flush();
             return files;
         } catch (RocksDBException e) {

@@ -1,6 +1,7 @@
 package io.cairn.store.offline;
 
 import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
 import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Rows;
@@ -12,6 +13,7 @@ import io.cairn.store.model.EntryId;
 import io.cairn.store.row.Family;
 import io.cairn.store.row.UserDataRows;
 import java.io.IOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,27 +27,53 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class UserDataExport implements AutoCloseable {
+    private static final byte[] FIRST_ROW = {};
+
     private final StoreMetadata metadata;
-    private final Scan scan;
-    private long items;
+    private final Scan userData;
+    private final Scan records;
+
+    /** Null before the first item. */
+    private @Nullable Scan current;
+
+    private boolean hasRow;
 
     public UserDataExport(Rows rows, StoreMetadata metadata) {
         this.metadata = metadata;
-        this.scan = rows.scan(Family.USER_DATA, null);
+        this.userData = rows.scan(Family.USER_DATA, null);
+        this.records = rows.scan(Family.RECORDS, null);
     }
 
     /** Returns the next item, or null at the end, after which this method must not be called again. */
     public byte @Nullable [] next() {
-        if (items++ == 0) {
-            return scan.seek(new byte[0]) || metadata.versions().machine() != null ? header() : null;
+        if (current == null) {
+            current = userData;
+            boolean hasData = hasData() || metadata.versions().machine() != null;
+            hasRow = userData.seek(FIRST_ROW);
+            return hasData ? header() : null;
         }
-        if (!(items == 2 ? scan.seek(new byte[0]) : scan.next())) {
+        if (!hasRow && !current.equals(records)) {
+            current = records;
+            hasRow = records.seek(FIRST_ROW);
+        }
+        if (!hasRow) {
             return null;
         }
-        return new ByteWriter()
-                .writeBytes(Bytes.unsafeWrap(scan.key()))
-                .writeBytes(Bytes.unsafeWrap(scan.value()))
+        byte[] item = new ByteWriter()
+                .writeBytes(Bytes.unsafeWrap(current.key()))
+                .writeBytes(Bytes.unsafeWrap(current.value()))
                 .toArray();
+        hasRow = current.next();
+        return item;
+    }
+
+    /** Every restore leaves sequence numbers, which mean nothing without logs. */
+    private boolean hasData() {
+        Bytes afterSequences = Objects.requireNonNull(
+                UserDataRows.LOG_SEQUENCE.range(KeyRange.all()).end());
+        return userData.seek(FIRST_ROW)
+                && (!UserDataRows.LOG_SEQUENCE.includes(Bytes.unsafeWrap(userData.key()))
+                        || userData.seek(afterSequences.unsafeArray()));
     }
 
     private byte[] header() {
@@ -64,13 +92,14 @@ public final class UserDataExport implements AutoCloseable {
         }
         long timeMillis = in.readVarint();
         Versions versions = cluster < ClusterVersion.OLDEST
-                ? FormatConverter.readVersions(in)
+                ? FormatConverter.readVersions(cluster, in)
                 : new Versions((int) cluster, Versions.Machine.read(in));
         return StoreMetadata.EMPTY.at(EntryId.START, timeMillis).with(versions);
     }
 
     @Override
     public void close() {
-        scan.close();
+        userData.close();
+        records.close();
     }
 }

@@ -19,7 +19,9 @@ public enum Family {
     /** The store's metadata, including users, roles and sessions; see {@link MetaRows}. */
     META("meta"),
     /** Leases and their attached keys; see {@link LeaseKeys}. */
-    LEASE("lease");
+    LEASE("lease"),
+    /** The records of the logs; see {@link UserDataRows#family}. */
+    RECORDS("records");
 
     private final String label;
 

@@ -10,18 +10,32 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The kinds of rows in the user data family, distinguished by the first byte of their keys. These rows have no history
- * and no revision, and etcd's API cannot reach them.
+ * The kinds of rows of logs and of the state machine, distinguished by the first byte of their keys. These rows have no
+ * history and no revision, and etcd's API cannot reach them. They form one table, whose {@link #family} depends on the kind.
  */
 public enum UserDataRows {
     /** A single row; see {@link UserDataUsage}. */
     USAGE('a'),
     /** The head row of each log, keyed by the log's name; see {@link LogHead}. */
-    LOG_HEAD('h'),
-    /** The records of the logs, keyed by log name and position; see {@code Chunk}. */
-    LOG_CHUNK('r'),
-    /** The timers that fire when the oldest record of a log reaches its maximum age; see {@link Timers}. */
+    LOG_HEAD('l'),
+    /** The records of the logs, keyed by log and position; see {@code Chunk}. */
+    LOG_CHUNK('d'),
+    /** The chunks of all logs in the order of their commits; see {@code ChunkIndex}. */
+    LOG_INDEX('s'),
+    /** The counters of the logs; see {@code Sequences} and {@code Removals}. */
+    LOG_SEQUENCE('q'),
+    /** The last trim of each log; see {@code Removals}. */
+    LOG_TRIM('g'),
+    /** The most recent deletions of logs; see {@code Removals}. */
+    LOG_DELETION('y'),
+    /** The named cursors; see {@code CursorRow}. */
+    LOG_CURSOR('u'),
+    /** The timers that fire when a log's retention is due to trim it; see {@link Timers}. */
     LOG_EXPIRY('e'),
+    /** The timers that delete the index rows of large trims; see {@link Timers}. */
+    LOG_SWEEP('w'),
+    /** A single row; see {@code Hold}. */
+    HOLD('z'),
     /** The state machine's own keys, with their plain values. */
     MACHINE_KEY('k'),
     /** The state machine's timers; see {@link Timers}. */
@@ -32,9 +46,9 @@ public enum UserDataRows {
     MACHINE_STATE('m'),
     /** What a peer notes about the state machine in its own words; see {@code MachineRows}. */
     MACHINE_NOTE('n'),
-    /** The idempotency keys of recent commands; see {@code IdempotencyKeys}. */
+    /** The idempotency keys of recent commands and appends; see {@code IdempotencyKeys}. */
     IDEMPOTENCY_KEY('i'),
-    /** The results of these commands. */
+    /** Their results. */
     IDEMPOTENT_RESULT('o'),
     /** The timers that remove idempotency keys; see {@link Timers}. */
     IDEMPOTENCY_EXPIRY('x');
@@ -60,6 +74,11 @@ public enum UserDataRows {
 
     public boolean includes(Bytes key) {
         return key.unsafeArray()[0] == prefix;
+    }
+
+    /** The family that stores this row. Records never change, so they are not compacted together with rows that do. */
+    public static Family family(Bytes key) {
+        return LOG_CHUNK.includes(key) ? Family.RECORDS : Family.USER_DATA;
     }
 
     /** Eight bytes that sort like the number, which must not be negative. */

@@ -6,11 +6,13 @@ import io.cairn.store.command.Outcome;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.MachineFailure;
 import io.cairn.store.model.Retention;
 import io.cairn.store.row.KeyValueRow;
 import java.util.List;
+import java.util.function.Function;
 
 /** Encodes the outcome cached in a session: a tag, the revision, then the other fields in order. */
 final class OutcomeCodec {
@@ -19,7 +21,7 @@ final class OutcomeCodec {
     private static final int RANGE = 3;
     private static final int TXN = 4;
     private static final int APPENDED = 5;
-    private static final int TRIMMED = 6;
+
     private static final int WRONG_POSITION = 7;
     private static final int RESULT = 8;
     private static final int REJECTED = 11;
@@ -27,8 +29,13 @@ final class OutcomeCodec {
     private static final int REFUSED = 13;
     private static final int SUBMITTED = 14;
     private static final int ALREADY_APPLIED = 15;
+    private static final int TRIMMED = 16;
+    private static final int CURSOR = 17;
+    private static final int FENCED = 18;
+    private static final int GAP = 19;
 
-    // Backups of unreleased builds have these two, which lack the text.
+    // Only the backups of unreleased builds have these.
+    private static final int OLD_TRIMMED = 6;
     private static final int OLD_REJECTED = 9;
     private static final int OLD_FAILED = 10;
 
@@ -63,7 +70,9 @@ final class OutcomeCodec {
         if (outcome instanceof Outcome.MachineResult applied) {
             return applied.result().length();
         }
-        boolean namesLog = outcome instanceof Outcome.Trimmed || outcome instanceof Outcome.WrongPosition;
+        boolean namesLog = outcome instanceof Outcome.Trimmed
+                || outcome instanceof Outcome.WrongPosition
+                || outcome instanceof Outcome.Gap;
         return namesLog ? OVERHEAD + LogInfo.NAME_BYTES_MAX : 0;
     }
 
@@ -99,6 +108,15 @@ final class OutcomeCodec {
         } else if (outcome instanceof Outcome.WrongPosition wrong) {
             out.writeByte(WRONG_POSITION).writeVarint(wrong.revision());
             out.writeText(wrong.log()).writeVarint(wrong.next());
+        } else if (outcome instanceof Outcome.Cursor cursor) {
+            out.writeByte(CURSOR)
+                    .writeVarint(cursor.revision())
+                    .writeVarint(cursor.epoch())
+                    .writeVarint(cursor.after());
+        } else if (outcome instanceof Outcome.Fenced fenced) {
+            out.writeByte(FENCED).writeVarint(fenced.revision());
+        } else if (outcome instanceof Outcome.Gap gap) {
+            gap.gap().write(out.writeByte(GAP).writeVarint(gap.revision()));
         } else if (outcome instanceof Outcome.MachineResult applied) {
             out.writeByte(RESULT).writeVarint(applied.revision()).writeBytes(applied.result());
         } else if (outcome instanceof Outcome.Failed failed) {
@@ -147,11 +165,11 @@ final class OutcomeCodec {
             case RANGE -> new Outcome.Range(revision, readKeys(in), in.readByte() != 0, in.readVarint());
             case TXN -> new Outcome.Txn(revision, in.readByte() != 0, in.readList(() -> read(in)));
             case APPENDED -> new Outcome.Appended(revision, in.readVarint());
-            case TRIMMED ->
-                new Outcome.Trimmed(
-                        revision,
-                        new LogInfo(
-                                in.readText(), in.readVarint(), in.readVarint(), in.readVarint(), Retention.read(in)));
+            case TRIMMED -> new Outcome.Trimmed(revision, readLog(in, Retention::read));
+            case OLD_TRIMMED -> new Outcome.Trimmed(revision, readLog(in, Retention::readBounds));
+            case CURSOR -> new Outcome.Cursor(revision, in.readVarint(), in.readVarint());
+            case FENCED -> new Outcome.Fenced(revision);
+            case GAP -> new Outcome.Gap(revision, LogGap.read(in));
             case WRONG_POSITION -> new Outcome.WrongPosition(revision, in.readText(), in.readVarint());
             case RESULT -> new Outcome.MachineResult(revision, in.readBytes());
             case REJECTED -> new Outcome.Failed(revision, new Rejection(in.readText()));
@@ -167,5 +185,9 @@ final class OutcomeCodec {
 
     private static List<KeyValue> readKeys(ByteReader in) {
         return in.readList(() -> KeyValueRow.decode(in.readBytes().unsafeArray()));
+    }
+
+    private static LogInfo readLog(ByteReader in, Function<ByteReader, Retention> retention) {
+        return new LogInfo(in.readText(), in.readVarint(), in.readVarint(), in.readVarint(), retention.apply(in));
     }
 }

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,11 +57,21 @@ public final class Timers {
         return first.isEmpty() ? NEVER : first.get(0).dueMillis();
     }
 
+    /** Visits the timers of a kind that are due, by time, until the visitor returns false. */
+    public static void visitDue(RowTable table, UserDataRows kind, long nowMillis, Predicate<Timer> visitor) {
+        Timers timers = new Timers(new TableOverlay(table), kind, bytes -> {});
+        table.scan(
+                new KeyRange(timers.queueKey(0, Bytes.EMPTY), timers.queueKey(nowMillis + 1, Bytes.EMPTY)),
+                (key, row) -> visitor.test(ofQueueKey(key)));
+    }
+
     /** Whether the entry may have changed when the next timer of any kind is due. */
     public static boolean isNextDueChangedBy(TableOverlay entry) {
         return entry.changes().keySet().stream()
                 .anyMatch(key -> UserDataRows.MACHINE_TIMER.includes(key)
                         || UserDataRows.LOG_EXPIRY.includes(key)
+                        || UserDataRows.LOG_SWEEP.includes(key)
+                        || UserDataRows.HOLD.includes(key)
                         || UserDataRows.IDEMPOTENCY_EXPIRY.includes(key));
     }
 
@@ -84,6 +95,11 @@ public final class Timers {
             budget.accept(2 * EntryBudget.changeOf(id));
             delete(new Timer(id, due));
         }
+    }
+
+    /** {@link #NEVER} if there is no such timer. */
+    public long dueMillis(Bytes id) {
+        return time(table.row(idKey(id)));
     }
 
     /** Whether a timer may be due at the given time. Costs one lookup. */
@@ -149,11 +165,15 @@ public final class Timers {
     private List<Timer> first(Bytes start, long beforeMillis, int limit) {
         KeyRange range = new KeyRange(start, queueKey(beforeMillis, Bytes.EMPTY));
         return table.first(range, limit).stream()
-                .map(row -> row.getKey().unsafeArray())
-                .map(key -> new Timer(
-                        Bytes.unsafeWrap(Arrays.copyOfRange(key, QUEUE_PREFIX_BYTES, key.length)),
-                        ByteBuffer.wrap(key).getLong(QUEUE_PREFIX_BYTES - Long.BYTES)))
+                .map(row -> ofQueueKey(row.getKey()))
                 .toList();
+    }
+
+    private static Timer ofQueueKey(Bytes queueKey) {
+        byte[] key = queueKey.unsafeArray();
+        return new Timer(
+                Bytes.unsafeWrap(Arrays.copyOfRange(key, QUEUE_PREFIX_BYTES, key.length)),
+                ByteBuffer.wrap(key).getLong(QUEUE_PREFIX_BYTES - Long.BYTES));
     }
 
     private void delete(Timer timer) {

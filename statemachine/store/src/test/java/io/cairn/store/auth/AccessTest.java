@@ -155,15 +155,20 @@ class AccessTest {
     }
 
     @Test
-    void shouldRequireWritePermissionOnTheNameOfALog() {
+    void shouldRequireWritePermissionOnTheNameOfALogAndReadPermissionToRemoveRecords() {
         fixture.apply(new GrantPermission("e", new Permission(Type.READ, F, Bytes.EMPTY)), ENABLE);
 
         for (Function<String, Operation.LogWrite> write : List.<Function<String, Operation.LogWrite>>of(
                 log -> Fixture.append(log, 0, "x"),
                 log -> new Operation.Trim(log, 1),
-                log -> new Operation.Retain(log, Retention.NONE))) {
+                log -> new Operation.Retain(log, Retention.NONE),
+                log -> new Operation.DeleteLog(log, true))) {
             assertNull(by(EVE, (Command) write.apply("events")));
-            assertNull(by(EVE, (Command) write.apply("w")));
+            if (write.apply("w") instanceof Operation.Append append) {
+                assertNull(by(EVE, append));
+            } else {
+                assertDeniedInEveryForm(write.apply("w"));
+            }
             assertDeniedInEveryForm(write.apply("f"));
         }
         assertEquals(1, fixture.log("f").next());

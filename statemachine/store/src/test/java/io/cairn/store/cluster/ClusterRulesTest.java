@@ -169,13 +169,27 @@ class ClusterRulesTest {
 
     private BackupStatus backups() {
         try (View view = fixture.store.view()) {
-            return view.backups();
+            return BackupStatus.mostUrgent(view.backups());
         }
     }
 
     @Test
+    void shouldNotLetOneScheduleHideAnotherThatIsOverdue() {
+        BackupStatus stopped = new BackupStatus(1, 1000, 60, true);
+        accept(new RecordBackup(stopped));
+        accept(new RecordBackup(new BackupStatus(2, 9000, 60, false)));
+        assertEquals(stopped, backups());
+
+        accept(new RecordBackup(new BackupStatus(1, 0, 0, false)));
+        assertEquals(new BackupStatus(2, 9000, 60, false), backups());
+
+        accept(new RecordBackup(BackupStatus.NONE));
+        assertEquals(new BackupStatus(BackupStatus.ALL, 9000, 0, false), backups());
+    }
+
+    @Test
     void shouldRecordContinuousBackups() {
-        BackupStatus status = new BackupStatus(2000, 60, true);
+        BackupStatus status = new BackupStatus(0, 2000, 60, true);
         ClusterMetadata clusterMetadata = ClusterMetadata.NONE.with(status);
         assertEquals(
                 clusterMetadata,
@@ -185,13 +199,16 @@ class ClusterRulesTest {
     @Test
     void shouldKeepTheBackupStatusAcrossARestart() throws IOException {
         assertEquals(BackupStatus.NONE, backups());
-        accept(new RecordBackup(new BackupStatus(2000, 60)));
+        accept(new RecordBackup(new BackupStatus(0, 2000, 60, false)));
         // After the clock is set back, the latest note still wins.
-        accept(new RecordBackup(new BackupStatus(1000, 60)));
-        accept(new RecordBackup(new BackupStatus(0, 90)));
+        accept(new RecordBackup(new BackupStatus(0, 1000, 60, false)));
+        accept(new RecordBackup(new BackupStatus(0, 0, 90, false)));
         accept(add(NEW, true, "http://b:2380"));
         fixture.close();
         fixture = new Fixture(directory);
-        assertEquals(new BackupStatus(1000, 90), backups(), "a new interval does not make the last backup forgotten");
+        assertEquals(
+                new BackupStatus(0, 1000, 90, false),
+                backups(),
+                "a new interval does not make the last backup forgotten");
     }
 }

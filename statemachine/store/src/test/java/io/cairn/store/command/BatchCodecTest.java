@@ -45,6 +45,8 @@ import io.cairn.store.command.Operation.Txn;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.CheckStatus;
+import io.cairn.store.model.CursorId;
+import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.PasswordHash;
 import io.cairn.store.model.Permission;
 import io.cairn.store.model.Principal;
@@ -53,6 +55,7 @@ import io.cairn.store.model.TokenKey;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -97,8 +100,8 @@ class BatchCodecTest {
                     new PublishEntryLimit(-1, 24 << 20),
                     new SetAlarm(new Alarm(-1, Alarm.Type.CORRUPT, true), false),
                     new SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, false), true),
-                    new RecordBackup(new BackupStatus(1_700_000_000_000L, 0)),
-                    new Command.Upgrade(5, new Versions.Machine("näme", Integer.MAX_VALUE)),
+                    new RecordBackup(new BackupStatus(0, 1_700_000_000_000L, 0, false)),
+                    new Command.Upgrade(6, new Versions.Machine("näme", Integer.MAX_VALUE)),
                     new Command.Tick(),
                     new Txn(
                             List.of(),
@@ -106,6 +109,14 @@ class BatchCodecTest {
                                     new Operation.Append("näme", Records.of(List.of(ZERO, A)), Long.MAX_VALUE),
                                     new Operation.Submit(ZERO)),
                             List.of(new Operation.Trim("a", 300), new Operation.Retain("a", Retention.NONE))),
+                    new Operation.Append("a", Records.of(List.of(A)), 0, 7, "key"),
+                    new Operation.Retain("a", new Retention(1, 2, 3, true)),
+                    new Operation.DeleteLog("a", true),
+                    new Operation.AcquireCursor(new CursorId(LogSelector.prefix(""), "c"), OptionalLong.empty()),
+                    new Operation.AcquireCursor(new CursorId(LogSelector.log("a"), "c"), OptionalLong.of(0)),
+                    new Operation.MoveCursor(new CursorId(LogSelector.prefix("a"), "c"), 3, Long.MAX_VALUE),
+                    new Operation.DeleteCursor(new CursorId(LogSelector.log("a"), "c")),
+                    new Command.ReleaseHold(),
                     new AddUser("näme", true, PasswordHash.NONE),
                     new AddUser("", false, new PasswordHash(ZERO)),
                     new DeleteUser("u"),
@@ -223,16 +234,16 @@ class BatchCodecTest {
     @Test
     void shouldKeepTheBytesOfUpgradesLogsAndSubmissions() throws Exception {
         String bytes = "01" + "0000000000000001" + "02" + "0000000000000003" + "04" + "07"
-                + "3c" + "05" + "00"
-                + "3c" + "05" + "03" + "0161"
+                + "3c" + "06" + "00"
+                + "3c" + "06" + "03" + "0161"
                 + "3d"
-                + "3e" + "0161" + "05" + "03" + "016100"
+                + "3e" + "0161" + "05" + "00" + "00" + "03" + "016100"
                 + "3f" + "0161" + "06"
-                + "40" + "0161" + "070809"
+                + "40" + "0161" + "07080900"
                 + "41" + "0161";
         List<Command> commands = List.of(
-                new Command.Upgrade(5, null),
-                new Command.Upgrade(5, new Versions.Machine("a", 3)),
+                new Command.Upgrade(6, null),
+                new Command.Upgrade(6, new Versions.Machine("a", 3)),
                 new Command.Tick(),
                 new Operation.Append("a", Records.of(List.of(A, Bytes.EMPTY)), 5),
                 new Operation.Trim("a", 6),
@@ -299,8 +310,8 @@ class BatchCodecTest {
                 + "20" + "000000000000000a"
                 + "21" + "000000000000000a" + "01" + "0162"
                 + "22" + "000000000000000c" + "00" + "03"
-                + "23" + "8001" + "05"
-                + "24" + "8001" + "05";
+                + "23" + "0000000000000000" + "8001" + "05" + "00"
+                + "23" + "0000000000000000" + "8001" + "05" + "01";
         Batch batch = new Batch(
                 1,
                 2,
@@ -312,8 +323,8 @@ class BatchCodecTest {
                         new RemoveMember(10),
                         new UpdateMember(10, List.of("b")),
                         new SetAlarm(new Alarm(12, Alarm.Type.NOSPACE, true), true),
-                        new RecordBackup(new BackupStatus(128, 5)),
-                        new RecordBackup(new BackupStatus(128, 5, true))));
+                        new RecordBackup(new BackupStatus(0, 128, 5, false)),
+                        new RecordBackup(new BackupStatus(0, 128, 5, true))));
         assertEquals(batch, BatchCodec.decode(HexFormat.of().parseHex(bytes)));
         assertEquals(bytes, HexFormat.of().formatHex(BatchCodec.encode(batch)));
     }

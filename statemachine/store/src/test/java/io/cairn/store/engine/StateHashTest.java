@@ -128,7 +128,7 @@ class StateHashTest {
     void shouldBeTheSameInEveryBuild() throws IOException {
         try (Fixture peer = new Fixture(directory)) {
             fill(peer);
-            assertEquals(-165925625, hash(peer));
+            assertEquals(-1922687682, hash(peer));
         }
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.store.Fixture;
+import io.cairn.store.UserDataUsage;
 import io.cairn.store.command.ClusterCommand.SetAlarm;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Command.OpenSession;
@@ -15,6 +16,7 @@ import io.cairn.store.command.Command.SessionWrite;
 import io.cairn.store.command.Command.Tick;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Operation.Append;
+import io.cairn.store.command.Operation.DeleteLog;
 import io.cairn.store.command.Operation.Retain;
 import io.cairn.store.command.Operation.Trim;
 import io.cairn.store.command.Operation.Txn;
@@ -26,6 +28,7 @@ import io.cairn.store.model.Alarm;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.Retention;
 import io.cairn.store.row.UserDataRows;
+import io.cairn.store.session.IdempotencyKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +37,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -118,6 +122,11 @@ class LogsTest {
 
         assertEquals(19_998, fixture.log("a").first());
         assertEquals(3, fixture.rows(UserDataRows.LOG_CHUNK));
+        fixture.timeMillis = 1000;
+        while (fixture.store.nextDueMillis() <= fixture.timeMillis) {
+            fixture.apply(new Tick());
+        }
+        assertEquals(3, fixture.rows(UserDataRows.LOG_INDEX));
     }
 
     @Test
@@ -131,6 +140,80 @@ class LogsTest {
 
             assertEquals(20_001, large.log("a").first());
         }
+    }
+
+    @Test
+    void shouldRejectARecordThatItsRetentionWouldRemoveAtOnce() {
+        fixture.apply(new Retain("a", new Retention(0, 4, 0)), Fixture.append("a", 0, "kept"));
+
+        assertEquals(
+                "a record is larger than the 4 bytes that the log a retains",
+                Fixture.rejection(fixture.applyOne(Fixture.append("a", 0, "x", "large"))));
+        assertEquals(new LogInfo("a", 1, 2, 4, new Retention(0, 4, 0)), fixture.log("a"));
+    }
+
+    @Test
+    void shouldKeepNoByteOfATrimmedRecordBesideItsNeighbors() {
+        fixture.apply(Fixture.append("a", 0, "secret", "kept"), new Trim("a", 2));
+
+        assertEquals(
+                List.of(List.of(Bytes.utf8("kept"))),
+                fixture.values(UserDataRows.LOG_CHUNK).stream()
+                        .map(row -> Chunk.decode(row).records())
+                        .toList());
+    }
+
+    @Test
+    void shouldGiveBackAllSpaceOfADeletedLog() {
+        fixture.timeMillis = 1000;
+        fixture.apply(new Retain("a", new Retention(0, 0, 5000)), Fixture.append("a", 0, "1", "2"), new Trim("a", 2));
+
+        fixture.apply(new Operation.DeleteLog("a", false));
+
+        assertEquals(UserDataUsage.NONE, fixture.store.usage());
+        Stream.of(UserDataRows.LOG_HEAD, UserDataRows.LOG_CHUNK, UserDataRows.LOG_INDEX, UserDataRows.LOG_TRIM)
+                .forEach(kind -> assertEquals(0, fixture.rows(kind), kind.name()));
+        assertEquals(new LogInfo("a", 1, 1, 0, Retention.NONE), fixture.log("a"));
+    }
+
+    @Test
+    void shouldNotLetAWriterMistakeANewLogForTheDeletedOne() {
+        fixture.apply(Fixture.append("a", 0, "old"));
+        Append stale = new Append(
+                "a",
+                Records.of(List.of(Bytes.EMPTY)),
+                0,
+                fixture.read("a", 1).get(0).sequence(),
+                "");
+        fixture.apply(new Operation.DeleteLog("a", false), Fixture.append("a", 1, "new"));
+
+        assertEquals(new Outcome.WrongPosition(1, "a", 2), fixture.applyOne(stale));
+        assertEquals(
+                new Outcome.Appended(1, 2),
+                fixture.applyOne(new Append(
+                        "a", stale.records(), 0, fixture.read("a", 1).get(0).sequence(), "")));
+    }
+
+    @Test
+    void shouldAppendOnceForEachKeyAndLogForADay() {
+        fixture.timeMillis = 1000;
+        assertEquals(new Outcome.Appended(1, 1), fixture.applyOne(keyed("a", "x")));
+        fixture.apply(Fixture.append("a", 0, "other"));
+
+        assertEquals(new Outcome.Appended(1, 1), fixture.applyOne(keyed("a", "x")));
+        assertEquals(
+                "the idempotency key was already used for other records",
+                Fixture.rejection(fixture.applyOne(keyed("a", "y"))));
+        assertEquals(new Outcome.Appended(1, 1), fixture.applyOne(keyed("b", "y")));
+        fixture.apply(new DeleteLog("b", false), keyed("b", "y"));
+        assertEquals(1, fixture.log("b").next(), "a retry does not bring a deleted log back");
+
+        fixture.timeMillis += IdempotencyKeys.RETENTION.plusMinutes(1).toMillis();
+        assertEquals(new Outcome.Appended(1, 3), fixture.applyOne(keyed("a", "y")));
+    }
+
+    private static Append keyed(String log, String record) {
+        return new Append(log, Records.of(List.of(Bytes.utf8(record))), 0, 0, "key");
     }
 
     @Test
@@ -176,7 +259,10 @@ class LogsTest {
                 assertTrue(
                         log.entries
                                 .subList(skipped, log.entries.size())
-                                .equals(fixture.read(log.name, log.info().first() + skipped)),
+                                .equals(fixture.read(log.name, log.info().first() + skipped).stream()
+                                        .map(record ->
+                                                new Stored(record.position(), record.timeMillis(), record.value()))
+                                        .toList()),
                         "seed " + seed);
             }
         }
@@ -190,9 +276,11 @@ class LogsTest {
         fixture.timeMillis = timeMillis;
     }
 
+    private record Stored(long position, long timeMillis, Bytes value) {}
+
     private static final class ListLog {
         final String name;
-        final List<LogView.LogRecord> entries = new ArrayList<>();
+        final List<Stored> entries = new ArrayList<>();
         long next = 1;
         Retention retention = Retention.NONE;
 
@@ -216,7 +304,7 @@ class LogsTest {
             if (kind == 1) {
                 retention = new Retention(
                         random.nextBoolean() ? 0 : random.nextInt(3000),
-                        random.nextBoolean() ? 0 : random.nextInt(300_000),
+                        random.nextBoolean() ? 0 : random.nextInt(40_000, 300_000),
                         random.nextBoolean() ? 0 : random.nextInt(30_000));
                 retain(now);
                 return new Retain(name, retention);
@@ -232,7 +320,7 @@ class LogsTest {
                 byte[] record = new byte[random.nextInt(count < 6 && random.nextBoolean() ? 40_000 : 9)];
                 Arrays.fill(record, (byte) next);
                 records.add(Bytes.unsafeWrap(record));
-                entries.add(new LogView.LogRecord(next++, now, records.get(i)));
+                entries.add(new Stored(next++, now, records.get(i)));
             }
             retain(now);
             return new Append(name, Records.of(records), expected);

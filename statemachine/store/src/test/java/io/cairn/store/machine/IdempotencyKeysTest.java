@@ -13,6 +13,7 @@ import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Versions;
 import io.cairn.store.model.Principal;
 import io.cairn.store.row.UserDataRows;
+import io.cairn.store.session.IdempotencyKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

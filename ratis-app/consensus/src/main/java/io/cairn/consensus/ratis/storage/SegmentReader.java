@@ -32,19 +32,19 @@ public final class SegmentReader implements AppliedRaftLog {
     private record Cursor(long segment, long index, long offset) {}
 
     private final Supplier<RaftLogFiles> files;
-    private final LongSupplier purged;
+
     private final LongSupplier applied;
 
     /** Where the last read ended, so that the next one need not skip through the segment. */
     private volatile Cursor last = new Cursor(0, 0, 0);
 
     /**
-     * @param purged the last index that a purge or an installed snapshot covers. A file may still have such entries.
-     * @param applied the last index that the log has delivered
+     * @param applied the last index that the log has delivered. The files hold no other history up to it, since an install
+     *     discards them first
      */
-    public SegmentReader(Supplier<RaftLogFiles> files, LongSupplier purged, LongSupplier applied) {
+    public SegmentReader(Supplier<RaftLogFiles> files, LongSupplier applied) {
         this.files = files;
-        this.purged = purged;
+
         this.applied = applied;
     }
 
@@ -52,9 +52,12 @@ public final class SegmentReader implements AppliedRaftLog {
     public Page read(long firstIndex, long lastIndex, int bytes) throws IOException {
         for (int attempt = 1; ; attempt++) {
             long to = Math.min(lastIndex, applied.getAsLong());
-            long from = Math.max(firstIndex, purged.getAsLong() + 1);
             try {
-                return new Page(from, from > to ? List.of() : read(segmentWith(from, to), from, to, bytes));
+                List<Segment> segments = files.get().segments(to);
+                long from = Math.max(
+                        firstIndex,
+                        segments.isEmpty() ? to + 1 : segments.get(0).extent().firstIndex());
+                return new Page(from, from > to ? List.of() : read(segmentWith(segments, from), from, to, bytes));
             } catch (NoSuchFileException moved) {
                 if (attempt == ATTEMPTS) {
                     throw moved;
@@ -63,8 +66,8 @@ public final class SegmentReader implements AppliedRaftLog {
         }
     }
 
-    private Segment segmentWith(long index, long lastIndex) throws IOException {
-        return files.get().segments(lastIndex).stream()
+    private static Segment segmentWith(List<Segment> segments, long index) throws IOException {
+        return segments.stream()
                 .filter(segment -> segment.extent().firstIndex() <= index
                         && index <= segment.extent().lastIndex())
                 .findFirst()

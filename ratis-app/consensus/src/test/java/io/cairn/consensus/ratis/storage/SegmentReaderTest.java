@@ -3,6 +3,7 @@ package io.cairn.consensus.ratis.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.consensus.AppliedRaftLog.Page;
 import io.cairn.consensus.AppliedRaftLog.StoredEntry;
@@ -25,7 +26,6 @@ class SegmentReaderTest {
     Path directory;
 
     private Path closed;
-    private long purged;
     private long applied = 8;
     private SegmentReader reader;
 
@@ -43,7 +43,7 @@ class SegmentReaderTest {
                 .put(8, 8, "h")
                 .put(9, 9, "uncommitted")
                 .open(1000);
-        reader = new SegmentReader(raftLog::files, () -> purged, () -> applied);
+        reader = new SegmentReader(raftLog::files, () -> applied);
     }
 
     private List<Long> terms(long first, long last, int bytes) throws IOException {
@@ -80,11 +80,12 @@ class SegmentReaderTest {
     }
 
     @Test
-    void shouldBeginAfterThePurgeEvenIfTheFileIsStillThere() throws IOException {
-        purged = 6;
+    void shouldBeginAtTheOldestFileThatIsLeft() throws IOException {
+        assertEquals(2, reader.read(2, 8, ALL).firstIndex());
+        Files.delete(closed);
         Page page = reader.read(2, 8, ALL);
-        assertEquals(7, page.firstIndex());
-        assertEquals(7, page.entries().get(0).term());
+        assertTrue(page.firstIndex() > 2);
+        assertEquals(8, page.firstIndex() + page.entries().size() - 1);
     }
 
     @Test

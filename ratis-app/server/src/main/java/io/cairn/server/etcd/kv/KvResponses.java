@@ -10,7 +10,7 @@ import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.ResponseOp;
 import io.cairn.api.etcd.TxnResponse;
-import io.cairn.server.logs.LogMessages;
+import io.cairn.server.logs.LogResponses;
 import io.cairn.server.machine.MachineService;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.store.command.Outcome;
@@ -91,9 +91,11 @@ public final class KvResponses {
             // In etcd, a nested transaction's header is present but all zero.
             response.setResponseTxn(txn(txn, ResponseHeader.getDefaultInstance()));
         } else if (outcome instanceof Outcome.Appended) {
-            response.setResponseAppend(LogMessages.appended(outcome));
+            response.setResponseAppend(LogResponses.appended(outcome));
         } else if (outcome instanceof Outcome.Trimmed) {
-            response.setResponseTrim(LogMessages.trimmed(outcome));
+            response.setResponseTrim(LogResponses.trimmed(outcome));
+        } else if (outcome instanceof Outcome.Cursor) {
+            response.setResponseMoveCursor(LogResponses.cursor(outcome));
         } else if (outcome instanceof Outcome.MachineResult) {
             response.setResponseSubmit(MachineService.response(outcome));
         } else {

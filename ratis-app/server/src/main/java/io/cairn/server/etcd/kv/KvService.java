@@ -13,6 +13,7 @@ import io.cairn.api.etcd.RangeStreamResponse;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.TxnResponse;
 import io.cairn.consensus.UnavailableException;
+import io.cairn.server.logs.LogAudit;
 import io.cairn.server.metrics.KvCounts;
 import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.EtcdError;
@@ -147,7 +148,7 @@ public final class KvService extends KVGrpc.KVImplBase {
                         counts.add(new RangeEncoder(view, attempt, context).txn(txn, out));
                     });
         } else {
-            write(txn, call, responses::txn);
+            replies.write(LogAudit.of(txn, Caller.ofCall().propose(context.proposals(), txn)), call, responses::txn);
         }
     }
 

@@ -3,7 +3,7 @@ package io.cairn.server.etcd.kv;
 import io.cairn.api.etcd.Compare;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
-import io.cairn.server.logs.LogMessages;
+import io.cairn.server.logs.LogRequests;
 import io.cairn.server.rpc.EtcdError;
 import io.cairn.store.command.BatchCodec;
 import java.util.List;
@@ -68,9 +68,11 @@ final class TxnValidation {
                 case REQUEST_PUT -> KvValidation.check(op.getRequestPut());
                 case REQUEST_DELETE_RANGE -> KvValidation.check(op.getRequestDeleteRange());
                 case REQUEST_TXN -> checkOps(op.getRequestTxn(), budgetBelow, depth + 1);
-                case REQUEST_APPEND -> LogMessages.check(op.getRequestAppend());
-                case REQUEST_TRIM -> LogMessages.check(op.getRequestTrim());
-                case REQUEST_RETAIN -> LogMessages.check(op.getRequestRetain());
+                case REQUEST_APPEND -> LogRequests.check(op.getRequestAppend());
+                case REQUEST_TRIM -> LogRequests.check(op.getRequestTrim());
+                case REQUEST_RETAIN -> LogRequests.check(op.getRequestRetain());
+                case REQUEST_DELETE_LOG -> LogRequests.check(op.getRequestDeleteLog());
+                case REQUEST_MOVE_CURSOR -> LogRequests.check(op.getRequestMoveCursor());
                 case REQUEST_SUBMIT ->
                     op.getRequestSubmit().getIdempotencyKey().isEmpty() ? null : EtcdError.IDEMPOTENCY_KEY;
                 case REQUEST_NOT_SET -> EtcdError.KEY_NOT_FOUND;

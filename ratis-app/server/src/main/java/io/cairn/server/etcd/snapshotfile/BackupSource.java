@@ -42,6 +42,9 @@ public interface BackupSource {
          */
         long timeMillis();
 
+        /** An upper bound on the sequence numbers of the records in the files. */
+        long sequence();
+
         /**
          * A part of a file.
          *

@@ -101,6 +101,11 @@ public final class SnapshotBackups implements BackupSource {
         }
 
         @Override
+        public long sequence() {
+            return view.logs().lastSequence();
+        }
+
+        @Override
         public int hash() {
             return ((HashResult.Hash) view.hash(state.revision())).hash();
         }

@@ -2,7 +2,7 @@ package io.cairn.server.etcd.watch;
 
 import io.cairn.common.Bytes;
 import io.cairn.consensus.MemoryPlan;
-import io.cairn.server.etcd.watch.Cursor.State;
+import io.cairn.server.etcd.watch.WatchCursor.State;
 import io.cairn.statemachine.KeyRange;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("NonAtomicVolatileUpdate") // Only the pump thread writes the counts.
 final class Cursors {
     private final CursorIndex index = new CursorIndex();
-    private final TreeSet<Cursor> unsynced = new TreeSet<>(Cursor.FURTHEST_BEHIND);
+    private final TreeSet<WatchCursor> unsynced = new TreeSet<>(WatchCursor.FURTHEST_BEHIND);
     private final Set<WatchStream> streams = new LinkedHashSet<>();
     private final MemoryPlan memory;
     private long cursorsCreated;
@@ -57,8 +57,8 @@ final class Cursors {
     }
 
     /** Adds a watch, which stays inactive until it is given a state. */
-    Cursor add(WatchStream stream, long id, WatchSpec spec, long next) {
-        Cursor cursor = new Cursor(stream, id, spec, cursorsCreated++, next);
+    WatchCursor add(WatchStream stream, long id, WatchSpec spec, long next) {
+        WatchCursor cursor = new WatchCursor(stream, id, spec, cursorsCreated++, next);
         stream.cursors().put(id, cursor);
         keyBytes += spec.keyBytes();
         ended++;
@@ -66,24 +66,24 @@ final class Cursors {
     }
 
     /** Marks the cursor as caught up with the broadcaster. */
-    void markSynced(Cursor cursor) {
+    void markSynced(WatchCursor cursor) {
         enter(cursor, State.SYNCED);
         synced++;
     }
 
-    /** Marks the cursor as missing events from {@link Cursor#next} on. */
-    void markUnsynced(Cursor cursor) {
+    /** Marks the cursor as missing events from {@link WatchCursor#next} on. */
+    void markUnsynced(WatchCursor cursor) {
         enter(cursor, State.UNSYNCED);
         unsynced.add(cursor);
     }
 
     /** Marks the cursor as behind and blocked on its stream. */
-    void stall(Cursor cursor) {
+    void stall(WatchCursor cursor) {
         enter(cursor, State.STALLED);
         cursor.stream().stall(cursor);
     }
 
-    private void enter(Cursor cursor, State state) {
+    private void enter(WatchCursor cursor, State state) {
         if (cursor.state() == State.ENDED) {
             index.add(cursor);
             active++;
@@ -93,7 +93,7 @@ final class Cursors {
         cursor.state(state);
     }
 
-    private void leave(Cursor cursor) {
+    private void leave(WatchCursor cursor) {
         if (cursor.state() == State.SYNCED) {
             synced--;
         } else if (cursor.state() == State.UNSYNCED) {
@@ -102,7 +102,7 @@ final class Cursors {
     }
 
     /** Ends the cursor, but keeps its id reserved. */
-    void end(Cursor cursor) {
+    void end(WatchCursor cursor) {
         if (cursor.state() != State.ENDED) {
             leave(cursor);
             cursor.state(State.ENDED);
@@ -113,7 +113,7 @@ final class Cursors {
         }
     }
 
-    void remove(Cursor cursor) {
+    void remove(WatchCursor cursor) {
         end(cursor);
         ended--;
         keyBytes -= cursor.spec().keyBytes();
@@ -128,7 +128,7 @@ final class Cursors {
 
     /** Resumes the stalled cursors of a stream that accepts events again. */
     void resume(WatchStream stream) {
-        for (Cursor cursor : stream.takeStalled()) {
+        for (WatchCursor cursor : stream.takeStalled()) {
             if (cursor.state() == State.STALLED) {
                 markUnsynced(cursor);
             }
@@ -136,25 +136,25 @@ final class Cursors {
     }
 
     @Nullable
-    Cursor furthestBehind() {
+    WatchCursor furthestBehind() {
         return unsynced.isEmpty() ? null : unsynced.first();
     }
 
     /** Removes a cursor from the catch-up queue until it is given a new state. */
-    void hold(Cursor cursor) {
+    void hold(WatchCursor cursor) {
         unsynced.remove(cursor);
     }
 
     /** Visits every cursor whose range contains the key; no cursor may change its state meanwhile. */
-    void forEachContaining(Bytes key, Consumer<Cursor> found) {
+    void forEachContaining(Bytes key, Consumer<WatchCursor> found) {
         index.forEachContaining(key, found);
     }
 
     /** Returns a copy, so that cursors may end during iteration. */
-    List<Cursor> synced() {
-        List<Cursor> all = new ArrayList<>(synced);
+    List<WatchCursor> synced() {
+        List<WatchCursor> all = new ArrayList<>(synced);
         for (WatchStream stream : streams) {
-            for (Cursor cursor : stream.cursors().values()) {
+            for (WatchCursor cursor : stream.cursors().values()) {
                 if (cursor.state() == State.SYNCED) {
                     all.add(cursor);
                 }
@@ -172,18 +172,18 @@ final class Cursors {
      * therefore costs a hash lookup and a tree descent plus its matches, however many cursors there are.
      */
     static final class CursorIndex {
-        private final Map<Bytes, Set<Cursor>> keys = new HashMap<>();
-        private final Map<KeyRange, Set<Cursor>> ranges = new HashMap<>();
-        private final IntervalTree<Set<Cursor>> tree = new IntervalTree<>();
+        private final Map<Bytes, Set<WatchCursor>> keys = new HashMap<>();
+        private final Map<KeyRange, Set<WatchCursor>> ranges = new HashMap<>();
+        private final IntervalTree<Set<WatchCursor>> tree = new IntervalTree<>();
 
-        void add(Cursor cursor) {
+        void add(WatchCursor cursor) {
             KeyRange range = cursor.spec().range();
             if (range.isSingle()) {
                 keys.computeIfAbsent(range.start(), first -> new LinkedHashSet<>())
                         .add(cursor);
                 return;
             }
-            Set<Cursor> same = ranges.get(range);
+            Set<WatchCursor> same = ranges.get(range);
             if (same == null) {
                 same = new LinkedHashSet<>();
                 ranges.put(range, same);
@@ -192,11 +192,11 @@ final class Cursors {
             same.add(cursor);
         }
 
-        void remove(Cursor cursor) {
+        void remove(WatchCursor cursor) {
             KeyRange range = cursor.spec().range();
-            Map<?, Set<Cursor>> where = range.isSingle() ? keys : ranges;
+            Map<?, Set<WatchCursor>> where = range.isSingle() ? keys : ranges;
             Object place = range.isSingle() ? range.start() : range;
-            Set<Cursor> same = where.get(place);
+            Set<WatchCursor> same = where.get(place);
             if (same == null || !same.remove(cursor) || !same.isEmpty()) {
                 return;
             }
@@ -207,8 +207,8 @@ final class Cursors {
         }
 
         /** Cursors must be neither added nor removed meanwhile. */
-        void forEachContaining(Bytes key, Consumer<Cursor> found) {
-            Set<Cursor> single = keys.get(key);
+        void forEachContaining(Bytes key, Consumer<WatchCursor> found) {
+            Set<WatchCursor> single = keys.get(key);
             if (single != null) {
                 single.forEach(found);
             }

@@ -1,6 +1,6 @@
 package io.cairn.server.etcd.watch;
 
-import io.cairn.server.etcd.watch.Cursor.State;
+import io.cairn.server.etcd.watch.WatchCursor.State;
 import io.cairn.store.View;
 import io.cairn.store.model.Event;
 import io.cairn.store.model.Events;
@@ -61,7 +61,7 @@ final class Delivery {
      * @param previousAfter the revision up to which events have no previous value
      * @return the first revision that was not delivered, if the delivery ended early
      */
-    OptionalLong batch(Cursor cursor, View view, long revision, long previousAfter) {
+    OptionalLong batch(WatchCursor cursor, View view, long revision, long previousAfter) {
         List<SharedEvent> batch = cursor.batch();
         int sent = 0;
         try (OpenResponse response = new OpenResponse(cursor, view, revision, previousAfter)) {
@@ -84,7 +84,7 @@ final class Delivery {
      *     change the cursor's state
      * @return the cursors that need the revision but were deferred to another pass for lack of memory
      */
-    Set<Cursor> large(View view, long large, long revision, long previousAfter, Predicate<Cursor> wants) {
+    Set<WatchCursor> large(View view, long large, long revision, long previousAfter, Predicate<WatchCursor> wants) {
         try (Pass pass = new Pass(cursor -> new OpenResponse(cursor, view, revision, previousAfter), wants)) {
             view.events(large, pass::add);
             pass.open.values().forEach(OpenResponse::send);
@@ -94,14 +94,14 @@ final class Delivery {
 
     /** The responses that one pass over a large revision has open. */
     private final class Pass implements AutoCloseable {
-        private final Function<Cursor, OpenResponse> begin;
-        private final Predicate<Cursor> wants;
-        private final Set<Cursor> visited = new HashSet<>();
-        private final Map<Cursor, OpenResponse> open = new LinkedHashMap<>();
-        private final Set<Cursor> deferred = new LinkedHashSet<>();
+        private final Function<WatchCursor, OpenResponse> begin;
+        private final Predicate<WatchCursor> wants;
+        private final Set<WatchCursor> visited = new HashSet<>();
+        private final Map<WatchCursor, OpenResponse> open = new LinkedHashMap<>();
+        private final Set<WatchCursor> deferred = new LinkedHashSet<>();
         private long heapBytes;
 
-        Pass(Function<Cursor, OpenResponse> begin, Predicate<Cursor> wants) {
+        Pass(Function<WatchCursor, OpenResponse> begin, Predicate<WatchCursor> wants) {
             this.begin = begin;
             this.wants = wants;
         }
@@ -115,7 +115,7 @@ final class Delivery {
             });
         }
 
-        private void add(Cursor cursor, SharedEvent event) {
+        private void add(WatchCursor cursor, SharedEvent event) {
             if (visited.add(cursor) && wants.test(cursor)) {
                 open.put(cursor, begin.apply(cursor));
             }
@@ -145,7 +145,7 @@ final class Delivery {
      * while they are iterated.
      */
     private final class OpenResponse implements AutoCloseable {
-        private final Cursor cursor;
+        private final WatchCursor cursor;
         private final View view;
         private final long previousAfter;
         private WatchListener.@Nullable Response response;
@@ -155,7 +155,7 @@ final class Delivery {
         private long previousBytes;
         private long lastRevision;
 
-        OpenResponse(Cursor cursor, View view, long revision, long previousAfter) {
+        OpenResponse(WatchCursor cursor, View view, long revision, long previousAfter) {
             this.cursor = cursor;
             this.view = view;
             this.previousAfter = previousAfter;
@@ -217,7 +217,7 @@ final class Delivery {
     }
 
     /** Ends a watch that has lost events. */
-    void compacted(Cursor cursor, long compactedRevision) {
+    void compacted(WatchCursor cursor, long compactedRevision) {
         if (cursor.state() != State.ENDED) {
             cursors.end(cursor);
             Delivery.this.send(cursor.stream(), to -> to.compacted(cursor.id(), compactedRevision));

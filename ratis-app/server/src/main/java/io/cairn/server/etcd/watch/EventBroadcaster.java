@@ -1,7 +1,7 @@
 package io.cairn.server.etcd.watch;
 
-import io.cairn.server.etcd.watch.Cursor.State;
 import io.cairn.server.etcd.watch.EventWindow.RevisionEvents;
+import io.cairn.server.etcd.watch.WatchCursor.State;
 import io.cairn.store.View;
 import io.cairn.store.model.Events;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ final class EventBroadcaster {
     private final Cursors cursors;
     private final Delivery delivery;
     private final EventWindow window;
-    private final List<Cursor> touched = new ArrayList<>();
+    private final List<WatchCursor> touched = new ArrayList<>();
     private long collectedBytes;
     private volatile long head;
 
@@ -73,8 +73,8 @@ final class EventBroadcaster {
 
     /** Delivers a large revision. The event window cannot hold the revision, so the window restarts after it. */
     private void deliverLarge(View view, long revision) {
-        List<Cursor> notReady = new ArrayList<>();
-        Set<Cursor> deferred = delivery.large(view, revision, revision, 0, cursor -> {
+        List<WatchCursor> notReady = new ArrayList<>();
+        Set<WatchCursor> deferred = delivery.large(view, revision, revision, 0, cursor -> {
             boolean wants = cursor.state() == State.SYNCED && cursor.next() <= revision;
             if (wants && !cursor.stream().listener().ready()) {
                 notReady.add(cursor);
@@ -82,13 +82,13 @@ final class EventBroadcaster {
             }
             return wants;
         });
-        for (Cursor cursor : notReady) {
+        for (WatchCursor cursor : notReady) {
             if (cursor.state() == State.SYNCED) {
                 cursor.next(revision);
                 cursors.stall(cursor);
             }
         }
-        for (Cursor cursor : deferred) {
+        for (WatchCursor cursor : deferred) {
             if (cursor.state() == State.SYNCED) {
                 cursor.next(revision);
                 cursors.markUnsynced(cursor);
@@ -99,7 +99,7 @@ final class EventBroadcaster {
 
     /** An installed snapshot starts past the broadcaster's head: watches that needed the gap are ended as compacted. */
     private void skipTo(long compacted) {
-        for (Cursor cursor : cursors.synced()) {
+        for (WatchCursor cursor : cursors.synced()) {
             if (cursor.next() < compacted) {
                 delivery.compacted(cursor, compacted);
             }
@@ -109,7 +109,7 @@ final class EventBroadcaster {
 
     /** Sends each watch one response, however many revisions it covers: the cost is per response, not per event. */
     private void flush(View view) {
-        for (Cursor cursor : touched) {
+        for (WatchCursor cursor : touched) {
             if (cursor.state() != State.SYNCED) {
                 continue;
             }
@@ -137,7 +137,7 @@ final class EventBroadcaster {
         }
     }
 
-    private void collect(Cursor cursor, long revision, SharedEvent event) {
+    private void collect(WatchCursor cursor, long revision, SharedEvent event) {
         boolean wants = cursor.state() == State.SYNCED
                 && cursor.next() <= revision
                 && cursor.spec().matches(event.event());

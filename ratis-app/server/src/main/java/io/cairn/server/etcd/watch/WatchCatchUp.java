@@ -1,8 +1,8 @@
 package io.cairn.server.etcd.watch;
 
-import io.cairn.server.etcd.watch.Cursor.State;
 import io.cairn.server.etcd.watch.EventWindow.EventPage;
 import io.cairn.server.etcd.watch.EventWindow.RevisionEvents;
+import io.cairn.server.etcd.watch.WatchCursor.State;
 import io.cairn.store.View;
 import io.cairn.store.model.Events;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ final class WatchCatchUp {
     private final Cursors cursors;
     private final Delivery delivery;
     private final EventBroadcaster broadcaster;
-    private final List<Cursor> turn = new ArrayList<>();
+    private final List<WatchCursor> turn = new ArrayList<>();
     /** The last page read: the next turn often needs it again. */
     private EventPage last = new EventPage(0, List.of(), 0);
 
@@ -31,7 +31,7 @@ final class WatchCatchUp {
 
     /** Runs one catch-up turn; returns whether another turn could make further progress. */
     boolean turn(View view) {
-        Cursor first = nextReady();
+        WatchCursor first = nextReady();
         if (first == null) {
             last = new EventPage(0, List.of(), 0);
             return false;
@@ -49,10 +49,10 @@ final class WatchCatchUp {
         }
         gather(page);
         page.revisions().forEach(this::fill);
-        Set<Cursor> deferred = events instanceof Events.Large large
-                ? delivery.large(view, large.revision(), view.revision(), view.compactedRevision(), Cursor::inTurn)
+        Set<WatchCursor> deferred = events instanceof Events.Large large
+                ? delivery.large(view, large.revision(), view.revision(), view.compactedRevision(), WatchCursor::inTurn)
                 : Set.of();
-        for (Cursor cursor : turn) {
+        for (WatchCursor cursor : turn) {
             cursor.inTurn(false);
             if (deferred.contains(cursor) && cursor.state() != State.ENDED) {
                 cursors.markUnsynced(cursor);
@@ -64,8 +64,8 @@ final class WatchCatchUp {
         return true;
     }
 
-    private @Nullable Cursor nextReady() {
-        for (Cursor first = cursors.furthestBehind(); first != null; first = cursors.furthestBehind()) {
+    private @Nullable WatchCursor nextReady() {
+        for (WatchCursor first = cursors.furthestBehind(); first != null; first = cursors.furthestBehind()) {
             if (first.stream().listener().ready()) {
                 return first;
             }
@@ -90,7 +90,7 @@ final class WatchCatchUp {
     /** Moves the furthest-behind cursors that the page covers from the catch-up queue into this turn. */
     private void gather(EventPage page) {
         while (turn.size() < WatchLimits.CURSORS_PER_TURN) {
-            Cursor cursor = nextReady();
+            WatchCursor cursor = nextReady();
             if (cursor == null || cursor.next() >= page.next()) {
                 return;
             }
@@ -113,7 +113,7 @@ final class WatchCatchUp {
         }
     }
 
-    private void finish(Cursor cursor, EventPage page, View view) {
+    private void finish(WatchCursor cursor, EventPage page, View view) {
         if (cursor.state() == State.ENDED) {
             return;
         }

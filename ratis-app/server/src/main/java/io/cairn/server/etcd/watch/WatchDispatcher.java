@@ -1,7 +1,7 @@
 package io.cairn.server.etcd.watch;
 
 import io.cairn.consensus.MemoryPlan;
-import io.cairn.server.etcd.watch.Cursor.State;
+import io.cairn.server.etcd.watch.WatchCursor.State;
 import io.cairn.server.etcd.watch.WatchListener.Rejection;
 import io.cairn.store.View;
 import io.cairn.store.command.Outcome;
@@ -78,7 +78,7 @@ final class WatchDispatcher {
         }
         usersAndRoles = view.usersAndRoles();
         for (WatchStream stream : cursors.allStreams()) {
-            for (Cursor cursor : List.copyOf(stream.cursors().values())) {
+            for (WatchCursor cursor : List.copyOf(stream.cursors().values())) {
                 Rejection rejection = cursor.state() == State.ENDED ? null : check(stream, cursor.spec(), view);
                 if (rejection != null) {
                     cursors.remove(cursor);
@@ -136,7 +136,7 @@ final class WatchDispatcher {
         if (cursors.active() == 0) {
             broadcaster.start(current);
         }
-        Cursor cursor = cursors.add(stream, id, spec, spec.start() == 0 ? current + 1 : spec.start());
+        WatchCursor cursor = cursors.add(stream, id, spec, spec.start() == 0 ? current + 1 : spec.start());
         delivery.send(stream, to -> to.created(id, current));
         if (stream.isClosed()) {
             return;
@@ -154,7 +154,7 @@ final class WatchDispatcher {
     }
 
     void cancel(WatchStream stream, long id) {
-        Cursor cursor = stream.cursors().get(id);
+        WatchCursor cursor = stream.cursors().get(id);
         if (cursor != null) {
             cursors.remove(cursor);
             try (View view = views.get()) {
@@ -188,7 +188,7 @@ final class WatchDispatcher {
     /** Whether the stream has watches and all of them are caught up. */
     private boolean isCurrent(WatchStream stream) {
         boolean any = false;
-        for (Cursor cursor : stream.cursors().values()) {
+        for (WatchCursor cursor : stream.cursors().values()) {
             if (cursor.state() != State.ENDED) {
                 any = true;
                 if (!isCurrent(cursor)) {
@@ -200,12 +200,12 @@ final class WatchDispatcher {
     }
 
     /** A watch on a future revision is not current: it has not started yet. */
-    private boolean isCurrent(Cursor cursor) {
+    private boolean isCurrent(WatchCursor cursor) {
         return cursor.state() == State.SYNCED && cursor.next() <= broadcaster.head() + 1;
     }
 
     private void sendProgress(WatchStream stream) {
-        for (Cursor cursor : List.copyOf(stream.cursors().values())) {
+        for (WatchCursor cursor : List.copyOf(stream.cursors().values())) {
             boolean quiet = cursor.spec().progress() && !cursor.pollNotified();
             if (quiet && isCurrent(cursor) && stream.listener().ready()) {
                 delivery.send(stream, to -> to.progress(cursor.id(), broadcaster.head()));

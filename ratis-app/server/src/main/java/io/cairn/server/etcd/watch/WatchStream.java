@@ -17,9 +17,9 @@ public final class WatchStream {
     private final long number;
     private final @Nullable Principal user;
     private final WatchListener listener;
-    private final Map<Long, Cursor> cursors = new HashMap<>();
+    private final Map<Long, WatchCursor> cursors = new HashMap<>();
     private final AtomicBoolean readySignalled = new AtomicBoolean();
-    private List<Cursor> stalled = new ArrayList<>();
+    private List<WatchCursor> stalled = new ArrayList<>();
     private long nextId;
     private long progressDue;
     private boolean closed;
@@ -86,7 +86,7 @@ public final class WatchStream {
         return listener;
     }
 
-    Map<Long, Cursor> cursors() {
+    Map<Long, WatchCursor> cursors() {
         return cursors;
     }
 
@@ -102,12 +102,12 @@ public final class WatchStream {
         return nextId++;
     }
 
-    void stall(Cursor cursor) {
+    void stall(WatchCursor cursor) {
         stalled.add(cursor);
     }
 
-    List<Cursor> takeStalled() {
-        List<Cursor> taken = stalled;
+    List<WatchCursor> takeStalled() {
+        List<WatchCursor> taken = stalled;
         stalled = new ArrayList<>();
         return taken;
     }

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Serves POST on etcd's paths below /v3/ and, for old clients, /v3beta/. Thread-safe. */
+/** Serves etcd's and Cairn's paths below /v3/ and, for old clients, /v3beta/. Thread-safe. */
 public final class Gateway implements HttpHandler, AutoCloseable {
     /** These threads only convert between JSON and messages, and never block. */
     private static final int THREADS = 4;
@@ -64,7 +64,7 @@ public final class Gateway implements HttpHandler, AutoCloseable {
             reject(exchange, 404, Status.NOT_FOUND.withDescription("Not Found"));
             return;
         }
-        if (!exchange.request().method().equals("POST")) {
+        if (!exchange.request().method().equals(route.httpMethod())) {
             reject(exchange, 501, Status.UNIMPLEMENTED.withDescription("Method Not Allowed"));
             return;
         }

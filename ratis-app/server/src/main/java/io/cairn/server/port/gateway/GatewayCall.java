@@ -87,9 +87,11 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     void start(Channel channel) {
         List<Message> requests;
         try {
-            requests = route.verbatim()
-                    ? List.of(MachineBodies.request(route, body()))
-                    : ProtoJson.requests(route, body());
+            requests = switch (route.format()) {
+                case MESSAGES -> ProtoJson.requests(route, body());
+                case VERBATIM -> List.of(MachineBodies.request(route, body()));
+                case EVENTS -> List.of(RecordEvents.request(exchange.request()));
+            };
         } catch (StatusRuntimeException rejected) {
             end(rejected.getStatus());
             return;
@@ -161,11 +163,7 @@ final class GatewayCall extends ClientCall.Listener<Response> {
 
     private void writeLine(Response message) {
         try (message) {
-            write(Status.OK, out -> {
-                out.append("{\"result\":");
-                message.print(out);
-                out.append("}\n");
-            });
+            write(Status.OK, out -> printLine(message, out));
         } catch (IOException | RuntimeException e) {
             context.cancel(failure(e).asRuntimeException());
             return;
@@ -174,6 +172,23 @@ final class GatewayCall extends ClientCall.Listener<Response> {
         if (running != null) {
             exchange.whenConsumed(() -> running.request(1));
         }
+    }
+
+    private void printLine(Response message, Appendable out) throws IOException {
+        if (route.format() == Route.Format.EVENTS) {
+            RecordEvents.print(message, out);
+        } else {
+            out.append("{\"result\":");
+            message.print(out);
+            out.append("}\n");
+        }
+    }
+
+    private String errorText(String error) {
+        if (route.format() == Route.Format.EVENTS) {
+            return begun ? RecordEvents.error(error) : error;
+        }
+        return route.streamsResponses() ? "{\"error\":" + error + "}\n" : error;
     }
 
     private void end(Status status) {
@@ -201,13 +216,13 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     }
 
     private Printer printer(Response response) {
-        return route.verbatim() ? out -> MachineBodies.print(response, out) : response::print;
+        return route.format() == Route.Format.VERBATIM ? out -> MachineBodies.print(response, out) : response::print;
     }
 
     private void writeError(Status status) {
         String error = ProtoJson.error(status);
         try {
-            write(status, out -> out.append(route.streamsResponses() ? "{\"error\":" + error + "}\n" : error));
+            write(status, out -> out.append(errorText(error)));
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -230,7 +245,8 @@ final class GatewayCall extends ClientCall.Listener<Response> {
             Spool.Reader text = spool.open();
             if (!begun) {
                 begun = true;
-                exchange.stream(ProtoJson.httpStatus(status.getCode()), JSON);
+                boolean events = status.isOk() && route.format() == Route.Format.EVENTS;
+                exchange.stream(ProtoJson.httpStatus(status.getCode()), events ? RecordEvents.CONTENT_TYPE : JSON);
             }
             exchange.write(text);
         }

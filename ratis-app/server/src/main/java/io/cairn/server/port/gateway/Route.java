@@ -10,9 +10,17 @@ import io.grpc.MethodDescriptor.PrototypeMarshaller;
  * @param endsWithBody whether the call is half-closed after the body. A watch is not: its client sends one body, and
  *     then only listens
  * @param waits whether the call may wait indefinitely for a response
- * @param verbatim whether the body is the state machine's command or query itself, and the response its result
  */
-record Route(MethodDescriptor<Message, Message> method, boolean endsWithBody, boolean waits, boolean verbatim) {
+record Route(MethodDescriptor<Message, Message> method, boolean endsWithBody, boolean waits, Format format) {
+    enum Format {
+        /** A POST of messages as JSON, and the same in response. */
+        MESSAGES,
+        /** A POST of the state machine's command or query itself, and its result in response. */
+        VERBATIM,
+        /** A GET, and {@link RecordEvents} in response. */
+        EVENTS
+    }
+
     /** Every method of a service has protobuf messages on both sides, which its descriptor does not show. */
     @SuppressWarnings("unchecked")
     static Route to(MethodDescriptor<?, ?> method) {
@@ -20,19 +28,23 @@ record Route(MethodDescriptor<Message, Message> method, boolean endsWithBody, bo
                 (MethodDescriptor<Message, Message>) method,
                 true,
                 !method.getType().serverSendsOneMessage(),
-                false);
+                Format.MESSAGES);
     }
 
     Route keptOpen() {
-        return new Route(method, false, waits, verbatim);
+        return new Route(method, false, waits, format);
     }
 
     Route waiting() {
-        return new Route(method, endsWithBody, true, verbatim);
+        return new Route(method, endsWithBody, true, format);
     }
 
-    Route asVerbatim() {
-        return new Route(method, endsWithBody, waits, true);
+    Route as(Format other) {
+        return new Route(method, endsWithBody, waits, other);
+    }
+
+    String httpMethod() {
+        return format == Format.EVENTS ? "GET" : "POST";
     }
 
     /** Whether the client may send many messages. */

@@ -58,11 +58,17 @@ final class Routes {
 
     private void logs() {
         add("log/append", LogGrpc.getAppendMethod());
-        routes.put(PREFIX + "log/read", Route.to(LogGrpc.getReadMethod()).waiting());
+        add("log/read", LogGrpc.getReadMethod());
+        routes.put(PREFIX + "log/follow", Route.to(LogGrpc.getFollowMethod()).as(Route.Format.EVENTS));
         add("log/trim", LogGrpc.getTrimMethod());
         add("log/retain", LogGrpc.getRetainMethod());
+        add("log/delete", LogGrpc.getDeleteMethod());
         add("log/info", LogGrpc.getInfoMethod());
         add("log/list", LogGrpc.getListMethod());
+        add("log/cursor/acquire", LogGrpc.getAcquireCursorMethod());
+        add("log/cursor/move", LogGrpc.getMoveCursorMethod());
+        add("log/cursor/delete", LogGrpc.getDeleteCursorMethod());
+        add("log/cursor/list", LogGrpc.getListCursorsMethod());
     }
 
     private void machine() {
@@ -70,10 +76,10 @@ final class Routes {
         add("machine/query", MachineGrpc.getQueryMethod());
         routes.put(
                 PREFIX + "machine/submit/json",
-                Route.to(MachineGrpc.getSubmitMethod()).asVerbatim());
+                Route.to(MachineGrpc.getSubmitMethod()).as(Route.Format.VERBATIM));
         routes.put(
                 PREFIX + "machine/query/json",
-                Route.to(MachineGrpc.getQueryMethod()).asVerbatim());
+                Route.to(MachineGrpc.getQueryMethod()).as(Route.Format.VERBATIM));
     }
 
     private void lease() {

@@ -18,16 +18,16 @@ class CursorIndexTest {
     private final CursorIndex index = new CursorIndex();
     private long number;
 
-    private Cursor cursor(KeyRange range) {
+    private WatchCursor cursor(KeyRange range) {
         WatchSpec spec = new WatchSpec(0, range, 0, true, true, false, false, false);
         WatchStream stream = new WatchStream(WatchDispatcherTest.NO_PUMP, 1, null, new RecordingWatchListener());
-        return new Cursor(stream, number, spec, number++, 1);
+        return new WatchCursor(stream, number, spec, number++, 1);
     }
 
-    private Set<Cursor> forEachContaining(Bytes key) {
-        List<Cursor> found = new ArrayList<>();
+    private Set<WatchCursor> forEachContaining(Bytes key) {
+        List<WatchCursor> found = new ArrayList<>();
         index.forEachContaining(key, found::add);
-        Set<Cursor> once = new HashSet<>(found);
+        Set<WatchCursor> once = new HashSet<>(found);
         assertEquals(once.size(), found.size(), "each once");
         return once;
     }
@@ -37,7 +37,7 @@ class CursorIndexTest {
         long seed = Long.getLong("cairn.seed", System.nanoTime());
         System.out.println("CursorIndexTest: -Dcairn.seed=" + seed);
         Random random = new Random(seed);
-        List<Cursor> all = new ArrayList<>();
+        List<WatchCursor> all = new ArrayList<>();
         for (int step = 0; step < 3000; step++) {
             if (all.isEmpty() || random.nextInt(5) < 3) {
                 all.add(cursor(range(random)));
@@ -46,7 +46,7 @@ class CursorIndexTest {
                 index.remove(all.remove(random.nextInt(all.size())));
             }
             Bytes key = key(random);
-            Set<Cursor> expected = new HashSet<>(all);
+            Set<WatchCursor> expected = new HashSet<>(all);
             expected.removeIf(c -> !c.spec().range().contains(key));
             assertEquals(expected, forEachContaining(key), "seed " + seed + ", step " + step);
         }
@@ -73,7 +73,7 @@ class CursorIndexTest {
     @Test
     void shouldStayQuickWithManyNestedRanges() {
         int count = 20_000;
-        List<Cursor> cursors = new ArrayList<>();
+        List<WatchCursor> cursors = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             Bytes start = Bytes.utf8(String.format("a%06d", i));
             Bytes end = Bytes.utf8(String.format("b%06d", 2 * count - i));

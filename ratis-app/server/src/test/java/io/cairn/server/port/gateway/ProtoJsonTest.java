@@ -109,7 +109,7 @@ class ProtoJsonTest {
 
     @Test
     void shouldKnowAllPaths() {
-        assertEquals(61, routes.all().size());
+        assertEquals(67, routes.all().size());
         routes.all().forEach((path, route) -> assertNotNull(route.request(), path));
     }
 

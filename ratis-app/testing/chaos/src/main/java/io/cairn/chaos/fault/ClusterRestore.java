@@ -11,6 +11,7 @@ import io.cairn.chaos.fault.RestoreSources.Copy;
 import io.cairn.chaos.history.HistoryEntry.FirstState;
 import io.cairn.chaos.history.HistoryEntry.Restored;
 import io.cairn.chaos.load.Workload;
+import io.cairn.client.CairnClient;
 import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,6 +67,7 @@ final class ClusterRestore {
         if (first <= seen) {
             violations.add("revisions: the restored cluster began at " + first + ", but clients had seen " + seen);
         }
+        releaseOverdue();
         clients.allowCompaction(true);
         violations.forEach(context.violations());
         clients.awaitWritesAfter(first);
@@ -99,6 +101,12 @@ final class ClusterRestore {
                 .record(new Restored(source, copy.taken(), copy.revisionMin(), copy.revisionMax(), System.nanoTime()));
         cluster.peers().forEach(PeerUnderTest::start);
         context.log("started");
+    }
+
+    private void releaseOverdue() {
+        try (CairnClient client = cluster.connect(cluster.peers(), TIMEOUT)) {
+            client.backups().releaseOverdue();
+        }
     }
 
     /** The member with other data must stop by itself. Started empty, it joins the others. */

@@ -16,6 +16,7 @@ import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Log;
 import io.cairn.client.LogRecord;
+import io.cairn.client.Start;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,7 +156,7 @@ final class LogCaller implements AutoCloseable {
                 reader,
                 from,
                 System.nanoTime(),
-                into -> client().log(log).read(from).forEach(into));
+                into -> client().log(log).read(Start.position(from)).forEach(into));
     }
 
     /** Records what the source delivers, and how it ends. */

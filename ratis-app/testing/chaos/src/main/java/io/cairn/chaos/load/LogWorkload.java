@@ -3,18 +3,24 @@ package io.cairn.chaos.load;
 import io.cairn.chaos.check.LogProgress;
 import io.cairn.chaos.cluster.ClusterUnderTest;
 import io.cairn.chaos.cluster.JournalMachine;
+import io.cairn.chaos.history.LogCall;
 import io.cairn.chaos.history.LogCall.Read;
 import io.cairn.chaos.history.LogCall.Read.Reader;
 import io.cairn.chaos.load.Workload.Actor;
+import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
+import io.cairn.client.LogRecord;
+import io.cairn.client.Start;
 import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The clients of three logs: one that is kept, one that is trimmed, and the journal of the state machine. */
+/** The clients of three logs: one that is kept, one that is trimmed, and the journal of the state machine. The first and the last share a prefix, which two consumers copy through one cursor. */
 public final class LogWorkload {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
@@ -27,9 +33,12 @@ public final class LogWorkload {
     private final ClusterUnderTest cluster;
     private final Recorder recorder;
     private final Random random;
+    private final String prefix;
+    private final String copies;
     private final String kept;
     private final String trimmed;
     private final String journal;
+    private final SequenceLedger ledger = new SequenceLedger();
     private final List<RecordedFollower> followers = new ArrayList<>();
 
     /**
@@ -40,9 +49,11 @@ public final class LogWorkload {
         this.cluster = cluster;
         this.recorder = recorder;
         this.random = new Random(seed);
-        this.kept = "kept-" + seed;
+        this.prefix = "run-" + seed + "/";
+        this.copies = "copies-" + seed;
+        this.kept = prefix + "kept";
         this.trimmed = "trimmed-" + seed;
-        this.journal = "journal-" + seed;
+        this.journal = prefix + "journal";
     }
 
     /** Call once, before the workload starts. */
@@ -60,7 +71,10 @@ public final class LogWorkload {
         }
         followers.add(new RecordedFollower(anywhere(), trimmed, recorder));
         followers.add(new RecordedFollower(anywhere(), journal, recorder));
-        workload.add(actors, followers);
+        List<Actor> readers = new ArrayList<>(followers);
+        readers.add(new PrefixConsumer(anywhere(), prefix, copies, ledger, numbers()));
+        readers.add(new PrefixConsumer(anywhere(), prefix, copies, ledger, numbers()));
+        workload.add(actors, readers);
     }
 
     private LogCaller anywhere() {
@@ -87,8 +101,11 @@ public final class LogWorkload {
                 () -> LogProgress.missing(recorder.history(), since).isEmpty());
     }
 
-    /** Lets the last timers fire, and reads everything from every peer. Call when nothing else is written any more. */
-    public void finish() {
+    /** Lets the last timers fire, and reads everything from every peer. Call when nothing else is written any more.
+     *
+     * @return what is wrong with the prefix and its cursor, a line each
+     */
+    public List<String> finish() {
         awaitTimers();
         for (int peer = 0; peer < cluster.peers().size(); peer++) {
             try (LogCaller caller = at(peer)) {
@@ -98,6 +115,32 @@ public final class LogWorkload {
                         () -> caller.query(journal).isPresent());
                 List.of(kept, trimmed, journal).forEach(log -> awaitFollowers(log, readAll(caller, log)));
             }
+        }
+        try (LogCaller caller = anywhere()) {
+            return Await.value(
+                            "the prefix and its copies are read",
+                            () -> checkPrefix(caller.client()),
+                            Optional::isPresent)
+                    .orElseThrow();
+        }
+    }
+
+    /** Empty while the cursor is behind, or if a call fails. */
+    private Optional<List<String>> checkPrefix(CairnClient client) {
+        try {
+            List<LogRecord> all = client.logs(prefix).read(Start.OLDEST).toList();
+            if (client.logs(prefix).cursors().stream()
+                    .noneMatch(
+                            cursor -> cursor.after() == all.get(all.size() - 1).sequence())) {
+                return Optional.empty();
+            }
+            List<String> copied = client.log(copies)
+                    .read(Start.OLDEST)
+                    .map(record -> record.value().text())
+                    .toList();
+            return Optional.of(ledger.check(all, copied, recorder.history().all(LogCall.Append.class)));
+        } catch (CairnException e) {
+            return Optional.empty();
         }
     }
 

@@ -4,8 +4,10 @@ import io.cairn.chaos.history.LogCall.Read;
 import io.cairn.chaos.history.LogCall.Read.Reader;
 import io.cairn.chaos.load.Workload.Actor;
 import io.cairn.client.CairnClient;
-import io.cairn.client.Log;
+import io.cairn.client.CairnException;
+import io.cairn.client.Follower;
 import io.cairn.client.LogRecord;
+import io.cairn.client.Start;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -23,9 +25,10 @@ final class RecordedFollower implements Actor {
     private final Recorder recorder;
     private volatile long next = 1;
     private int restores;
+    private boolean accepted;
     private @Nullable Opened opened;
 
-    private record Opened(CairnClient client, Log.Follower follower, long at) {}
+    private record Opened(CairnClient client, Follower follower, long at) {}
 
     RecordedFollower(LogCaller caller, String log, Recorder recorder) {
         this.caller = caller;
@@ -63,20 +66,29 @@ final class RecordedFollower implements Actor {
         if (opened == null || !opened.client().equals(client)) {
             leave();
             long at = System.nanoTime();
-            opened = new Opened(client, client.log(log).follow(next), at);
+            accepted = false;
+            opened = new Opened(client, client.log(log).follow(Start.position(next)), at);
         }
         return opened;
     }
 
-    private static void drain(Log.Follower follower, Consumer<LogRecord> into) {
+    private void drain(Follower follower, Consumer<LogRecord> into) {
         try {
             for (Optional<LogRecord> entry = follower.poll(PACE);
                     entry.isPresent();
                     entry = follower.poll(Duration.ZERO)) {
                 into.accept(entry.get());
+                accepted = true;
             }
+            accepted |= follower.isConnected();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } catch (CairnException e) {
+            // Only a follower that no peer has accepted yet may give up during an outage.
+            if (accepted || !e.isTransient()) {
+                throw e;
+            }
+            leave();
         }
     }
 

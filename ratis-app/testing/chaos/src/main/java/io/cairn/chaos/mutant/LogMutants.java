@@ -60,7 +60,7 @@ final class LogMutants {
                 "chunk-lost",
                 "one entry in 32 acknowledges its appends without storing them",
                 true,
-                List.of(MethodChange.around(STORE + "logs.Logs", "put", ChunkLost.class)));
+                List.of(MethodChange.around(STORE + "logs.LogRules", "save", ChunkLost.class)));
 
         private ChunkLost() {}
 
@@ -68,6 +68,20 @@ final class LogMutants {
         static boolean enter(@Advice.FieldValue("nowMillis") long nowMillis) {
             return nowMillis % 32 == 0;
         }
+    }
+
+    /** A consumer whose cursor another has taken can still commit. */
+    static final class CursorNotFenced {
+        static final Mutant MUTANT = new Mutant(
+                "cursor-not-fenced",
+                "a cursor takes the moves of any consumer that has ever acquired it",
+                true,
+                List.of(
+                        MethodChange.instead(
+                                STORE + "command.Operation$MoveCursor", "epoch", types -> FixedValue.value(0L)),
+                        MethodChange.instead(STORE + "logs.CursorRow", "epoch", types -> FixedValue.value(0L))));
+
+        private CursorNotFenced() {}
     }
 
     /** Every query counts as serializable. */

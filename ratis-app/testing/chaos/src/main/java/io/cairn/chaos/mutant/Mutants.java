@@ -29,6 +29,7 @@ public final class Mutants {
             LogMutants.AppendOutsideSession.MUTANT,
             LogMutants.GuardIgnored.MUTANT,
             LogMutants.ChunkLost.MUTANT,
+            LogMutants.CursorNotFenced.MUTANT,
             LogMutants.QueryServedLocally.MUTANT,
             LogMutants.LeadersOwnClock.MUTANT,
             LogMutants.TimerNotRemoved.MUTANT,

@@ -29,6 +29,7 @@ record MutantScenario(Mutant mutant, List<Mutant> stressors, List<String> faults
             scenario("append-outside-session", "slow-fsync", "pause-follower"),
             scenario("guard-ignored", "transfer"),
             scenario("chunk-lost", "transfer"),
+            scenario("cursor-not-fenced", "transfer"),
             scenario("query-served-locally", "isolate-leader", "isolate-follower"),
             scenario("leaders-own-clock", "clock"),
             scenario("timer-not-removed", "transfer"),

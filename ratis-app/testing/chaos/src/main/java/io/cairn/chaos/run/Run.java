@@ -146,7 +146,7 @@ final class Run {
             }
             FinalPhase finish = new FinalPhase(cluster, workload, recorder);
             finish.run();
-            logs.ifPresent(LogWorkload::finish);
+            logs.ifPresent(all -> violations.addAll(all.finish()));
             finished = true;
             finish.late().forEach(what -> violations.add(Verdict.LATE + what));
             if (checked) {

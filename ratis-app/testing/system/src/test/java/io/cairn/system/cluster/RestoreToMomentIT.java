@@ -1,6 +1,7 @@
 package io.cairn.system.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
@@ -10,6 +11,7 @@ import io.cairn.api.etcd.HashRequest;
 import io.cairn.cli.Cairn;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Log;
+import io.cairn.client.Start;
 import io.cairn.common.DurableFiles;
 import io.cairn.store.Store;
 import io.cairn.store.View;
@@ -21,6 +23,7 @@ import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
 import io.cairn.testkit.PeerJvm;
 import io.cairn.testkit.PeerProcess;
+import io.cairn.testkit.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +37,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -121,8 +125,10 @@ class RestoreToMomentIT {
         long revision = client.kv().put("first", "").header().revision();
         String atRevision = stateHash();
         Log log = client.log("log");
-        Instant time =
-                log.read(log.append("no revision")).findFirst().orElseThrow().time();
+        Instant time = log.read(Start.position(log.append("no revision")))
+                .findFirst()
+                .orElseThrow()
+                .time();
         String atTime = stateHash();
         awaitArchived(client.kv().put("second", "").header().revision());
         awaitArchived(client.kv().put("last", "").header().revision());
@@ -132,6 +138,20 @@ class RestoreToMomentIT {
         assertEquals(atRevision, restoredHash("--at=" + revision));
         assertEquals(atTime, restoredHash("--at=" + time));
         assertEquals(latest, restoredHash());
+        assertEquals(atTime, restoredHash("--at=log@" + (log.info().next() - 1)));
+        assertTrue(refusal(machine, "--at=log@1000000").contains("has the append of that record"));
+        assertTrue(cairn(0, "backup", "verify", backups.toString()).contains("were not replayed"));
+        assertFalse(cairn(0, "backup", "verify", backups.toString(), machine).contains("were not replayed"));
+        String revert = cairn(
+                0,
+                "revert",
+                "--plan",
+                "--prefix=last",
+                "--to=" + revision,
+                "--from=" + backups,
+                machine,
+                "--endpoints=" + endpoint());
+        assertTrue(revert.contains("the old state is revision " + revision), revert);
 
         assertTrue(refusal().contains("give that file with --state-machine=FILE, or add --run-code"));
 
@@ -143,6 +163,44 @@ class RestoreToMomentIT {
         assertEquals(revision + 1, Long.parseLong(advice.group(2)));
         assertEquals(
                 revision + 1, restore(advice.group(1)).get("source_revision").getAsLong());
+    }
+
+    @Test
+    @Tag("slow") // On each push: SegmentReaderTest, ArchiverTest
+    void shouldArchiveWhatWasWrittenBeforeRestartsButNothingOfAPeerThatWasSetBack() throws Exception {
+        start(1);
+        PeerProcess peer = cluster.peer(1);
+        schedule.kill();
+        long unshipped = client.kv().put("unshipped", "").header().revision();
+        Path copy = folder.resolve("disk-snapshot");
+        for (int restart = 0; restart < 3; restart++) {
+            peer.terminate();
+            peer.exitCode(Await.LONG);
+            if (restart == 2) {
+                Shell.run("cp -a %s %s".formatted(peer.data(), copy));
+            }
+            cluster.start();
+        }
+        startArchiving();
+        awaitArchived(put("first history"));
+        assertEquals(
+                unshipped, restore("--at=" + unshipped).get("source_revision").getAsLong());
+
+        schedule.kill();
+        peer.kill();
+        peer.wipe();
+        Files.move(copy, peer.data());
+        cluster.start();
+        IntStream.range(0, 20).forEach(i -> put("second history"));
+        startArchiving();
+
+        Await.until(
+                "the schedule refuses",
+                () -> Files.readString(folder.resolve("schedule.out")).contains("or from an older copy of it"));
+    }
+
+    private long put(String key) {
+        return cluster.peer(1).client().put(key, "").getHeader().getRevision();
     }
 
     @Test

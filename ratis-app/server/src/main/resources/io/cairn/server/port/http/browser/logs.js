@@ -10,11 +10,23 @@ const SHOWN_BYTES = 1024;
 /** `tried` runs an action, and tells why it failed. */
 export async function showLogs(tried) {
   byId("log-list").replaceChildren();
+  byId("cursors-part").hidden = true;
   say(byId("logs-found"), "");
   const prefix = byId("log-search").elements.start.value;
-  const { logs = [] } = await call("log/list", { prefix, limit: SHOWN_LOGS + 1 });
-  say(byId("logs-found"), logs.length > SHOWN_LOGS ? `The first ${SHOWN_LOGS} logs. Name a prefix to see others.` : plural(logs.length, "log"));
-  byId("log-list").replaceChildren(...logs.slice(0, SHOWN_LOGS).map((log) => entry(log, tried)));
+  const [{ logs = [], more }, { cursors = [] }] = await Promise.all([call("log/list", { prefix, limit: SHOWN_LOGS }), call("log/cursor/list", { prefix })]);
+  say(byId("logs-found"), more ? `The first ${SHOWN_LOGS} logs. Name a prefix to see others.` : plural(logs.length, "log"));
+  byId("log-list").replaceChildren(...logs.map((log) => entry(log, tried)));
+  byId("cursors").replaceChildren(...cursors.map((cursor) => element("li", { textContent: progress(cursor) })));
+  byId("cursors-part").hidden = cursors.length === 0;
+}
+
+function progress({ cursor, lag = 0, lag_incomplete: incomplete, oldest_time_ms: oldest, error }) {
+  const name = `${cursor.name} on ${cursor.log ?? `${cursor.prefix ?? ""}*`}`;
+  if (error) {
+    return `${name} needs a reset: ${error.slice(error.indexOf("; ") + 2)}`;
+  }
+  const behind = `${incomplete ? "at least " : ""}${plural(lag, "record")} behind`;
+  return `${name}: ${oldest ? `${behind}, for ${span(Date.now() - oldest)}` : incomplete ? behind : "caught up"}`;
 }
 
 function entry(log, tried) {
@@ -26,19 +38,16 @@ function entry(log, tried) {
 }
 
 async function showRecords(name, place) {
-  const log = await call("log/info", { log: name });
-  // 0 is the oldest record, whatever has been trimmed meanwhile.
-  const from = log.next - log.first > SHOWN_RECORDS ? log.next - SHOWN_RECORDS : 0;
-  const { records = [] } = await call("log/read", { log: name, from, limit: SHOWN_RECORDS });
+  const { log, records = [] } = await call("log/read", { log: name, last: SHOWN_RECORDS });
   place.replaceChildren(
     element("small", { textContent: `first position ${number(log.first)}, next ${number(log.next)}; keeps ${kept(log.retention ?? {})}` }),
     element("pre", { tabIndex: 0, textContent: records.map(line).join("\n") || "No records." }),
   );
 }
 
-function kept({ records, bytes: size, age_ms: age }) {
+function kept({ records, bytes: size, age_ms: age, waits_for_cursors: waits }) {
   const bounds = [records && plural(records, "record"), size && bytes(size), age && span(age)].filter(Boolean);
-  return bounds.length === 0 ? "everything" : `at most ${bounds.join(", ")}`;
+  return bounds.length === 0 ? "everything" : `at most ${bounds.join(", ")}${waits ? ", and what cursors have not passed" : ""}`;
 }
 
 function line(record) {

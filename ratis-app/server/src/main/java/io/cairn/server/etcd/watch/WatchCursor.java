@@ -5,10 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /** The position and state of one watch. Pump thread only. */
-final class Cursor {
+final class WatchCursor {
     /** Orders the cursor that is furthest behind first, so that no cursor starves; ties go to the oldest cursor. */
-    static final Comparator<Cursor> FURTHEST_BEHIND =
-            Comparator.<Cursor>comparingLong(Cursor::next).thenComparingLong(cursor -> cursor.number);
+    static final Comparator<WatchCursor> FURTHEST_BEHIND =
+            Comparator.<WatchCursor>comparingLong(WatchCursor::next).thenComparingLong(cursor -> cursor.number);
 
     private static final int SMALL_BATCH = 8;
 
@@ -37,7 +37,7 @@ final class Cursor {
     private boolean notified;
 
     /** @param number creation sequence number among all cursors */
-    Cursor(WatchStream stream, long id, WatchSpec spec, long number, long next) {
+    WatchCursor(WatchStream stream, long id, WatchSpec spec, long number, long next) {
         this.stream = stream;
         this.id = id;
         this.spec = spec;

@@ -1,0 +1,25 @@
+package io.cairn.cli.command;
+
+import io.cairn.tools.restore.ReplayMachine;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that allow a replay of the archive to run the state machine. */
+public final class ReplayOptions {
+    @Option(
+            names = "--run-code",
+            description = "run the state machine whose code is in the backup: in the replay, and after a restore")
+    private boolean runsCode;
+
+    @Option(
+            names = "--state-machine",
+            paramLabel = "FILE",
+            description = "your own copy of the state machine, to replay the Raft log with")
+    private @Nullable Path stateMachine;
+
+    public ReplayMachine value() {
+        return new ReplayMachine(Optional.ofNullable(stateMachine), runsCode);
+    }
+}

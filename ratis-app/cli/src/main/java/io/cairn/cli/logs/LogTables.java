@@ -1,0 +1,92 @@
+package io.cairn.cli.logs;
+
+import io.cairn.cli.text.Json;
+import io.cairn.cli.text.Table;
+import io.cairn.client.Cursor;
+import io.cairn.client.Log;
+import io.cairn.common.ByteSize;
+import io.cairn.common.GoDuration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.StringJoiner;
+
+/** Describes logs and cursors, as tables and as JSON. */
+final class LogTables {
+    private LogTables() {}
+
+    static Table logs(List<Log.Info> logs) {
+        Table table = new Table("name", "first", "next", "size", "retention");
+        for (Log.Info log : logs) {
+            table.row(
+                    log.name(),
+                    Long.toString(log.first()),
+                    Long.toString(log.next()),
+                    ByteSize.format(log.bytes()),
+                    text(log.retention()));
+        }
+        return table;
+    }
+
+    private static String text(Log.Retention retention) {
+        StringJoiner bounds = new StringJoiner(", ", "", retention.waitsForCursors() ? ", waits for cursors" : "")
+                .setEmptyValue("everything");
+        if (retention.records() > 0) {
+            bounds.add(retention.records() + " records");
+        }
+        if (retention.bytes() > 0) {
+            bounds.add(ByteSize.format(retention.bytes()));
+        }
+        if (!retention.age().isZero()) {
+            bounds.add(GoDuration.format(retention.age()));
+        }
+        return bounds.toString();
+    }
+
+    static Json json(Log.Info log) {
+        Log.Retention bounds = log.retention();
+        return new Json()
+                .put("name", log.name())
+                .put("first", log.first())
+                .put("next", log.next())
+                .put("bytes", log.bytes())
+                .put(
+                        "retention",
+                        new Json()
+                                .put("records", bounds.records())
+                                .put("bytes", bounds.bytes())
+                                .put("age_ms", bounds.age().toMillis())
+                                .put("waits_for_cursors", bounds.waitsForCursors()));
+    }
+
+    static Table cursors(List<Cursor.Info> cursors) {
+        Table table = new Table("cursor", "logs", "after", "lag", "state");
+        for (Cursor.Info cursor : cursors) {
+            table.row(
+                    cursor.name(),
+                    cursor.logs() + (cursor.isPrefix() ? "*" : ""),
+                    Long.toString(cursor.after()),
+                    cursor.lag() + (cursor.lagIncomplete() ? "+" : ""),
+                    state(cursor));
+        }
+        return table;
+    }
+
+    private static String state(Cursor.Info cursor) {
+        return cursor.error()
+                .map(error -> "needs a reset: " + error.substring(error.indexOf("; ") + 2))
+                .or(() -> cursor.oldest().map(time -> "behind since " + time.truncatedTo(ChronoUnit.SECONDS)))
+                .orElse(cursor.lagIncomplete() ? "unknown" : "caught up");
+    }
+
+    static Json json(Cursor.Info cursor) {
+        Json json = new Json()
+                .put("name", cursor.name())
+                .put(cursor.isPrefix() ? "prefix" : "log", cursor.logs())
+                .put("after", cursor.after())
+                .put("lag", cursor.lag())
+                .put("lag_incomplete", cursor.lagIncomplete());
+        cursor.oldest().ifPresent(time -> json.put("oldest", time));
+        cursor.error().ifPresent(error -> json.put("error", error));
+        return json;
+    }
+}

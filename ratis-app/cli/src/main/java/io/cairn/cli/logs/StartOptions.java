@@ -1,0 +1,65 @@
+package io.cairn.cli.logs;
+
+import io.cairn.cli.text.CliException;
+import io.cairn.client.Start;
+import io.cairn.tools.Moment;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Selects where to begin. */
+final class StartOptions {
+    @Option(names = "--from", paramLabel = "POSITION", description = "begin at this position; 0 is the oldest record")
+    private @Nullable Long from;
+
+    @Option(
+            names = "--after",
+            paramLabel = "SEQUENCE",
+            description = "resume after the record with this sequence number; fails if later ones were removed or lost")
+    private @Nullable Long after;
+
+    @Option(names = "--skip-removed", description = "with --after: pass over records that were trimmed or deleted")
+    private boolean skipsRemoved;
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "begin at this time, such as 14:05, 2026-12-24T14:05Z or -10m")
+    private @Nullable Moment since;
+
+    @Option(names = "--last", paramLabel = "COUNT", description = "begin this many records before the end")
+    private @Nullable Long last;
+
+    boolean isGiven() {
+        return count() > 0 || skipsRemoved;
+    }
+
+    private long count() {
+        return Stream.of(from, after, since, last).filter(Objects::nonNull).count();
+    }
+
+    /** @throws CliException if the options do not name one start */
+    Start value() {
+        if (count() > 1 || skipsRemoved && after == null) {
+            throw CliException.badArguments(
+                    "give one of --from, --after, --since and --last; --skip-removed needs --after");
+        }
+        if (Stream.of(from, after, last).anyMatch(number -> number != null && number < 0)) {
+            throw CliException.badArguments("--from, --after and --last must not be negative");
+        }
+        if (since != null) {
+            if (since instanceof Moment.Time time) {
+                return Start.time(time.instant());
+            }
+            throw CliException.badArguments("--since needs a time");
+        }
+        if (after != null) {
+            return skipsRemoved ? Start.skippingRemovedAfter(after) : Start.after(after);
+        }
+        if (last != null) {
+            return Start.last(last);
+        }
+        return from == null || from == 0 ? Start.OLDEST : Start.position(from);
+    }
+}

@@ -1,0 +1,370 @@
+package io.cairn.client.internal;
+
+import io.cairn.api.log.FollowRequest;
+import io.cairn.api.log.FollowResponse;
+import io.cairn.api.log.LogGrpc;
+import io.cairn.api.log.ReadRequest;
+import io.cairn.api.log.StoredRecord;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
+import io.cairn.client.CairnException.Kind;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one call that carries all followers of a client, so that any number of them leave its other calls alone. It is open
+ * while there are followers, and moves to another endpoint when it breaks or falls silent. Thread-safe.
+ */
+public final class FollowStream implements AutoCloseable {
+    /** Peers send a heartbeat this often. */
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
+
+    /** How late a heartbeat may be at most, since a hung peer delays records by this long. Longer than an election. */
+    private static final Duration GRACE_MAX = Duration.ofSeconds(5);
+
+    /** The pause before the next endpoint: short compared with an election, long compared with connecting. */
+    private static final Executor AFTER_PAUSE =
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
+
+    private static final Executor AFTER_SECOND = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
+
+    private final Connections connections;
+    private final Duration requestTimeout;
+    private final Lock lock = new ReentrantLock();
+    private final Map<Long, Subscription> subscriptions = new LinkedHashMap<>();
+    private long lastId;
+
+    /** Null while there are no followers, and between two endpoints. */
+    private @Nullable Call call;
+
+    private boolean reopening;
+
+    /** Whether a new login was tried since a follower was last accepted. Prevents an endless login loop. */
+    private boolean reauthenticated;
+
+    public FollowStream(Connections connections, Duration requestTimeout) {
+        this.connections = connections;
+        this.requestTimeout = requestTimeout;
+    }
+
+    /** Does not block. */
+    public Subscription subscribe(ReadRequest request) {
+        lock.lock();
+        try {
+            Subscription subscription = new Subscription(++lastId, request);
+            subscriptions.put(subscription.id, subscription);
+            if (call != null) {
+                subscription.create(call);
+            } else if (!reopening) {
+                open();
+            }
+            return subscription;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void open() {
+        reopening = false;
+        if (subscriptions.isEmpty()) {
+            return;
+        }
+        // The call must not inherit the gRPC deadline or cancellation of whichever caller opens it.
+        Context previous = Context.ROOT.attach();
+        try {
+            new Call(connections.current()).start();
+        } catch (IllegalStateException clientClosed) {
+            endAll(Errors.closed(clientClosed));
+        } finally {
+            Context.ROOT.detach(previous);
+        }
+    }
+
+    private void reopen() {
+        reopening = true;
+        AFTER_PAUSE.execute(() -> locked(this::open));
+    }
+
+    private void endAll(CairnException why) {
+        List.copyOf(subscriptions.values()).forEach(subscription -> subscription.end(why));
+    }
+
+    private void locked(Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void close() {
+        locked(() -> endAll(Errors.closed(null)));
+    }
+
+    /** The records of one follower, a page at a time. */
+    public final class Subscription {
+        private final long id;
+        private final Condition changed = lock.newCondition();
+        private final Deadline acceptedBy = Deadline.after(requestTimeout);
+
+        /** Asks for what comes after the records that were received. */
+        private ReadRequest request;
+
+        private List<StoredRecord> page = List.of();
+
+        /** The cluster that has accepted this follower; 0 until one has. */
+        private long clusterId;
+
+        private int failedCalls;
+
+        /** The call on which it was last created; null if that has refused it. */
+        private @Nullable Call created;
+
+        private @Nullable CairnException failure;
+
+        private Subscription(long id, ReadRequest request) {
+            this.id = id;
+            this.request = request;
+        }
+
+        /**
+         * Waits for the next page, and asks for the one after it. Returns no records if none arrive in time.
+         *
+         * @throws CairnException once the follower has failed and its records are taken
+         */
+        public List<StoredRecord> take(Duration timeout) throws InterruptedException {
+            lock.lock();
+            try {
+                long left = TimeUnit.NANOSECONDS.convert(timeout);
+                while (page.isEmpty() && failure == null && left > 0) {
+                    left = changed.awaitNanos(left);
+                }
+                if (page.isEmpty() && failure != null) {
+                    throw Errors.rethrown(failure);
+                }
+                List<StoredRecord> taken = page;
+                page = List.of();
+                if (!taken.isEmpty() && failure == null && call != null) {
+                    askForMore(call);
+                }
+                return taken;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        private void askForMore(Call current) {
+            if (current.equals(created)) {
+                current.send(FollowRequest.newBuilder().setId(id).setAcknowledge(true));
+            } else {
+                create(current);
+            }
+        }
+
+        /** A follower that still has a page is created when that is taken, so that it never holds more. */
+        private void create(Call current) {
+            if (page.isEmpty()) {
+                created = current;
+                current.send(FollowRequest.newBuilder().setId(id).setCreate(request));
+            }
+        }
+
+        private void receive(FollowResponse response) {
+            if (clusterId != 0 && clusterId != response.getClusterId()) {
+                end(Errors.otherCluster());
+                return;
+            }
+            clusterId = response.getClusterId();
+            advance(response.getAfter(), response.getChecked());
+            page = response.getRecordsList();
+            changed.signalAll();
+        }
+
+        private void advance(long after, long checked) {
+            request = request.toBuilder().setAfter(after).setChecked(checked).build();
+        }
+
+        private void skipTo(long sequence) {
+            advance(Math.max(request.getAfter(), sequence), Math.max(request.getChecked(), sequence));
+        }
+
+        /** A follower that has come from another peer waits until this one has room for it. */
+        private void refused(CairnException why) {
+            if (clusterId != 0 && why.isTransient()) {
+                created = null;
+            } else {
+                end(why);
+            }
+        }
+
+        /** Without this, a wrong endpoint would look like a log to which nobody appends. */
+        private void endUnlessAccepted(CairnException why) {
+            if (clusterId == 0
+                    && ++failedCalls >= connections.endpoints().size()
+                    && acceptedBy.left().isZero()) {
+                end(why);
+            }
+        }
+
+        private void end(CairnException why) {
+            failure = failure == null ? why : failure;
+            changed.signalAll();
+            if (subscriptions.remove(id) == null || call == null) {
+                return;
+            }
+            if (subscriptions.isEmpty()) {
+                call.cancel();
+            } else if (call.equals(created)) {
+                call.send(FollowRequest.newBuilder().setId(id).setCancel(true));
+            }
+        }
+
+        public boolean isConnected() {
+            lock.lock();
+            try {
+                return failure == null && clusterId != 0 && created != null && call != null && call.responded;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        public void close() {
+            locked(() -> {
+                page = List.of();
+                failure = null;
+                end(new CairnException(Kind.CANCELLED, Applied.NO, "the follower is closed", null));
+            });
+        }
+    }
+
+    /** One attempt at one endpoint. It ignores everything once it is no longer the current call. */
+    private final class Call extends ClientCall.Listener<FollowResponse> {
+        private final int position;
+        private final ClientCall<FollowRequest, FollowResponse> stream;
+        private Deadline silentAt = nextSilence();
+        private boolean responded;
+
+        Call(int position) {
+            this.position = position;
+            this.stream = connections
+                    .to(connections.endpoints().get(position))
+                    .newCall(LogGrpc.getFollowMethod(), CallOptions.DEFAULT);
+        }
+
+        void start() {
+            call = this;
+            stream.start(this, new Metadata());
+            // Each follower gets one page at a time, so the client always reads.
+            stream.request(Integer.MAX_VALUE);
+            List.copyOf(subscriptions.values()).forEach(subscription -> subscription.create(this));
+            watch();
+        }
+
+        void send(FollowRequest.Builder request) {
+            if (equals(call)) {
+                stream.sendMessage(request.build());
+            }
+        }
+
+        void cancel() {
+            call = null;
+            stream.cancel("the client has stopped following here", null);
+        }
+
+        private Deadline nextSilence() {
+            return Deadline.after(
+                    HEARTBEAT_INTERVAL.plus(requestTimeout.compareTo(GRACE_MAX) < 0 ? requestTimeout : GRACE_MAX));
+        }
+
+        private void watch() {
+            AFTER_SECOND.execute(() -> ifCurrent(() -> {
+                if (silentAt.left().isZero()) {
+                    failed(Status.DEADLINE_EXCEEDED);
+                } else {
+                    watch();
+                }
+            }));
+        }
+
+        private void ifCurrent(Runnable action) {
+            locked(() -> {
+                if (equals(call)) {
+                    action.run();
+                }
+            });
+        }
+
+        @Override
+        public void onMessage(FollowResponse response) {
+            ifCurrent(() -> receive(response));
+        }
+
+        private void receive(FollowResponse response) {
+            silentAt = nextSilence();
+            responded = true;
+            for (long id : response.getHeartbeat().getIdsList()) {
+                Optional.ofNullable(subscriptions.get(id))
+                        .ifPresent(idle -> idle.skipTo(response.getHeartbeat().getSequence()));
+            }
+            if (response.hasHeartbeat()) {
+                List.copyOf(subscriptions.values()).stream()
+                        .filter(waiting -> waiting.created == null)
+                        .forEach(waiting -> waiting.create(this));
+            }
+            Subscription subscription = subscriptions.get(response.getId());
+            if (subscription == null) {
+                return;
+            }
+            if (!response.hasError()) {
+                reauthenticated = false;
+                subscription.receive(response);
+                return;
+            }
+            Status status = Status.fromCodeValue(response.getError().getCode())
+                    .withDescription(response.getError().getMessage());
+            if (!reauthenticated
+                    && connections.mayReauthenticate(response.getError().getMessage())) {
+                failed(status);
+            } else {
+                subscription.refused(connections.failureAt(position, status, true, false));
+            }
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            ifCurrent(() -> failed(status));
+        }
+
+        private void failed(Status status) {
+            cancel();
+            CairnException why = connections.failureAt(position, status, responded, false);
+            if (!reauthenticated && connections.mayReauthenticate(status)) {
+                reauthenticated = true;
+                reopen();
+            } else if (why.isTransient() || why.kind() == Kind.INTERNAL) {
+                List.copyOf(subscriptions.values()).forEach(subscription -> subscription.endUnlessAccepted(why));
+                connections.failOver(position);
+                reopen();
+            } else {
+                endAll(why);
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.cairn.server.logs;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.metrics.MetricName;
+import io.cairn.server.rpc.Reads;
+import io.cairn.store.View;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps a set of gauges for each cursor name. Metrics need no login, so they do not name logs, and cursors with the same
+ * name show their highest value.
+ */
+public final class CursorGauges implements AutoCloseable {
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    private final MetricRegistry registry;
+    private final Reads reads;
+    private final CursorLags lags;
+    private final Scheduler scheduler = new ThreadScheduler("cursor-gauges");
+    private volatile Map<String, Long> values = Map.of();
+
+    public CursorGauges(MetricRegistry registry, Reads reads, CursorLags lags) {
+        this.registry = registry;
+        this.reads = reads;
+        this.lags = lags;
+    }
+
+    public void start() {
+        scheduler.every(INTERVAL, this::refresh);
+    }
+
+    private void refresh() {
+        Map<String, Long> before = values;
+        try (View view = reads.local()) {
+            values = measure(view);
+        } catch (UnavailableException noState) {
+            return;
+        }
+        before.keySet().stream().filter(name -> !values.containsKey(name)).forEach(registry::remove);
+        values.keySet().stream()
+                .filter(name -> !before.containsKey(name))
+                .forEach(name -> registry.<Gauge<Long>>register(name, () -> values.getOrDefault(name, 0L)));
+    }
+
+    private Map<String, Long> measure(View view) {
+        Map<String, Long> measured = new HashMap<>();
+        for (CursorLags.Lag lag : lags.of(view.logs(), cursor -> true)) {
+            long ageMillis = lag.backlog().records() == 0
+                    ? 0
+                    : System.currentTimeMillis() - lag.backlog().oldestMillis();
+            Map.of(
+                            "cairn_cursor_lag_records", lag.backlog().records(),
+                            "cairn_cursor_lag_seconds", TimeUnit.MILLISECONDS.toSeconds(Math.max(0, ageMillis)),
+                            "cairn_cursor_needs_reset", lag.cursor().gap() == null ? 0L : 1L)
+                    .forEach((metric, value) -> measured.merge(
+                            MetricName.of(metric, "cursor", lag.cursor().id().name()), value, Math::max));
+        }
+        return measured;
+    }
+
+    @Override
+    public void close() {
+        scheduler.close();
+    }
+}

@@ -1,0 +1,306 @@
+package io.cairn.server.logs;
+
+import io.cairn.api.log.FollowError;
+import io.cairn.api.log.FollowRequest;
+import io.cairn.api.log.FollowResponse;
+import io.cairn.api.log.Heartbeat;
+import io.cairn.api.log.ReadRequest;
+import io.cairn.server.budget.Spool;
+import io.cairn.server.rpc.Caller;
+import io.cairn.server.rpc.EtcdError;
+import io.cairn.server.rpc.Failures;
+import io.cairn.server.rpc.ResponseWriter;
+import io.cairn.server.rpc.ServiceContext;
+import io.cairn.server.rpc.SpooledStream;
+import io.cairn.server.rpc.Workers.Lane;
+import io.cairn.store.View;
+import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.logs.GapException;
+import io.cairn.store.logs.ReadStart;
+import io.cairn.store.model.Bookmark;
+import io.cairn.store.model.LogSelector;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client's Follow call. Its work runs in short turns on the read threads, one turn at a time, and nothing is read or
+ * sent unless the client has consumed what came before. So a client that never reads costs one page.
+ */
+final class FollowCall implements StreamObserver<FollowRequest> {
+    /** Also the time after which a peer that is cut off begins to find out. */
+    static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
+
+    private static final Executor AFTER_INTERVAL =
+            CompletableFuture.delayedExecutor(HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
+
+    /** A turn handles this many requests and other events. */
+    private static final int STEPS_PER_TURN = 64;
+
+    /** Then it serves followers for this long, or until it has sent a page's worth of bytes. */
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private final ServiceContext context;
+    private final Subscriptions subscriptions;
+    private final ServerCallStreamObserver<FollowResponse> call;
+    private final Caller caller = Caller.ofCall();
+
+    /** Holds at most {@link #STEPS_PER_TURN} requests, and two events for each follower. */
+    private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
+
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final Map<Long, FollowerState> followers = new HashMap<>();
+    private final Set<FollowerState> due = new LinkedHashSet<>();
+
+    /** The requests that were handled, and in whose place no others were asked for yet. */
+    private int handled = STEPS_PER_TURN;
+
+    private long announcedSequence;
+    private boolean ended;
+
+    FollowCall(ServiceContext context, Subscriptions subscriptions, StreamObserver<FollowResponse> call) {
+        this.context = context;
+        this.subscriptions = subscriptions;
+        this.call = (ServerCallStreamObserver<FollowResponse>) call;
+    }
+
+    FollowCall start() {
+        call.disableAutoRequest();
+        call.setOnReadyHandler(() -> submit(() -> {}));
+        call.setOnCancelHandler(() -> submit(this::end));
+        call.setOnCloseHandler(() -> submit(this::end));
+        submit(this::scheduleHeartbeat);
+        return this;
+    }
+
+    @Override
+    public void onNext(FollowRequest request) {
+        submit(() -> handle(request));
+    }
+
+    /** The client has disconnected; the cancel handler cleans up. */
+    @Override
+    public void onError(Throwable cancelled) {}
+
+    /** The client has half-closed, but keeps receiving until it cancels the call. */
+    @Override
+    public void onCompleted() {}
+
+    private void submit(Runnable event) {
+        events.add(event);
+        if (scheduled.compareAndSet(false, true)) {
+            scheduleTurn();
+        }
+    }
+
+    private void scheduleTurn() {
+        try {
+            context.replies().lane(Lane.SMALL, caller.client()).execute(this::turn);
+        } catch (RejectedExecutionException overloaded) {
+            // This may be the apply thread, in the middle of waking subscriptions.
+            AFTER_INTERVAL.execute(() -> fail(overloaded));
+        }
+    }
+
+    private void turn() {
+        boolean more = false;
+        try {
+            more = work();
+        } catch (RuntimeException | Error e) {
+            fail(e);
+        }
+        if (ended) {
+            events.clear();
+        }
+        scheduled.set(false);
+        if ((more || !events.isEmpty()) && scheduled.compareAndSet(false, true)) {
+            scheduleTurn();
+        }
+    }
+
+    /** Returns whether followers could be served at once. */
+    private boolean work() {
+        for (int left = STEPS_PER_TURN; left > 0 && !ended && !events.isEmpty(); left--) {
+            events.remove().run();
+        }
+        long bytes = 0;
+        long began = System.nanoTime();
+        while (bytes < RecordPage.BYTES_MAX && System.nanoTime() - began < TURN_NANOS && canServe()) {
+            bytes += serve(due.iterator().next());
+        }
+        if (!ended && handled > 0 && call.isReady()) {
+            call.request(handled);
+            handled = 0;
+        }
+        return canServe();
+    }
+
+    private boolean canServe() {
+        return !ended && !due.isEmpty() && call.isReady();
+    }
+
+    private void handle(FollowRequest request) {
+        FollowerState follower = followers.get(request.getId());
+        if (request.hasCreate()) {
+            if (follower != null) {
+                throw EtcdError.DUPLICATE_FOLLOWER.exception();
+            }
+            create(request.getId(), request.getCreate());
+            return;
+        }
+        handled++;
+        if (follower != null && request.getCancel()) {
+            remove(follower);
+        } else if (follower != null && request.getAcknowledge()) {
+            follower.acknowledge();
+            wake(follower);
+        }
+    }
+
+    /** The request counts as handled once the follower has begun, which bounds the reads that a client has waiting. */
+    private void create(long id, ReadRequest request) {
+        EtcdError invalid = LogRequests.check(request);
+        LogSelector logs = invalid == null ? LogRequests.selector(request) : null;
+        Subscriptions.Subscription subscription =
+                logs == null ? null : subscriptions.add(logs, () -> submit(() -> wake(followers.get(id))));
+        if (logs == null || subscription == null) {
+            handled++;
+            reject(id, (invalid != null ? invalid : EtcdError.TOO_MANY_FOLLOWERS).exception());
+            return;
+        }
+        FollowerState follower = new FollowerState(id, logs, subscription);
+        followers.put(id, follower);
+        ReadStart start = LogRequests.start(request);
+        Lane lane = logs.isPrefix() && start instanceof ReadStart.Last ? Lane.SCAN : Lane.SMALL;
+        context.replies()
+                .query(
+                        context.reads().linearizable(),
+                        context.replies().lane(lane, caller.client()),
+                        view -> seek(view, logs, start))
+                .whenComplete((bookmark, failure) -> submit(() -> begin(follower, bookmark, failure)));
+    }
+
+    private Bookmark seek(View view, LogSelector logs, ReadStart start) {
+        caller.check(view, LogRequests.toRead(logs));
+        return view.logs().reader(logs).seek(start, () -> {
+            if (call.isCancelled()) {
+                throw Status.CANCELLED.asRuntimeException();
+            }
+        });
+    }
+
+    private void begin(FollowerState follower, Bookmark start, @Nullable Throwable failure) {
+        handled++;
+        if (failure == null) {
+            follower.begin(start);
+            wake(follower);
+        } else if (remove(follower)) {
+            reject(follower.id(), failure);
+        }
+    }
+
+    private void wake(@Nullable FollowerState follower) {
+        if (follower != null && follower.equals(followers.get(follower.id())) && follower.isDue()) {
+            due.add(follower);
+        }
+    }
+
+    /** Returns the bytes that were sent. */
+    private long serve(FollowerState follower) {
+        due.remove(follower);
+        try (ResponseWriter out = new ResponseWriter(context.replies().spools().create())) {
+            boolean isNews = follower.next(context, caller, out);
+            Spool response = out.finish();
+            long bytes = response.size();
+            if (isNews) {
+                SpooledStream.send(response, call);
+            }
+            wake(follower);
+            return bytes;
+        } catch (RuntimeException e) {
+            remove(follower);
+            reject(follower.id(), e);
+            return 0;
+        }
+    }
+
+    /** Ends one follower if the failure is its own. A failure of this peer ends the call, so that the client moves on. */
+    private void reject(long id, Throwable failure) {
+        Throwable cause = Failures.unwrapped(failure);
+        boolean isOwn = cause instanceof GapException
+                || cause instanceof StatusRuntimeException known
+                        && known.getStatus().getCode() != Status.Code.UNAUTHENTICATED;
+        if (id == FollowerState.SOLE || !isOwn) {
+            fail(cause);
+            return;
+        }
+        Status status = context.replies().failures().toStatus(cause).getStatus();
+        FollowError.Builder error = FollowError.newBuilder()
+                .setCode(status.getCode().value())
+                .setMessage(String.valueOf(status.getDescription()));
+        call.onNext(FollowResponse.newBuilder().setId(id).setError(error).build());
+    }
+
+    private boolean remove(FollowerState follower) {
+        follower.close();
+        due.remove(follower);
+        return followers.remove(follower.id(), follower);
+    }
+
+    /** Only a linearizable read tells a quiet log from a peer that is cut off. */
+    private void scheduleHeartbeat() {
+        AFTER_INTERVAL.execute(() -> submit(() -> context.reads()
+                .linearizable()
+                .thenAccept(this::requireUser)
+                .whenComplete((done, failure) -> {
+                    submit(failure == null ? this::sendHeartbeat : () -> fail(failure));
+                })));
+    }
+
+    private void requireUser(View view) {
+        try (view) {
+            caller.check(view, RequiredPermission.USER);
+        }
+    }
+
+    private void sendHeartbeat() {
+        if (call.isReady()) {
+            long sequence = subscriptions.sequence();
+            Heartbeat.Builder heartbeat = Heartbeat.newBuilder().setSequence(sequence);
+            if (sequence > announcedSequence) {
+                followers.values().stream().filter(FollowerState::isIdle).forEach(idle -> heartbeat.addIds(idle.id()));
+                announcedSequence = sequence;
+            }
+            call.onNext(FollowResponse.newBuilder().setHeartbeat(heartbeat).build());
+        }
+        scheduleHeartbeat();
+    }
+
+    private void fail(Throwable failure) {
+        if (!ended) {
+            end();
+            context.replies().fail(call, failure);
+        }
+    }
+
+    private void end() {
+        ended = true;
+        followers.values().forEach(FollowerState::close);
+        followers.clear();
+        due.clear();
+    }
+}

@@ -1,0 +1,161 @@
+package io.cairn.server.logs;
+
+import io.cairn.api.log.AcquireCursorRequest;
+import io.cairn.api.log.AppendRequest;
+import io.cairn.api.log.CursorName;
+import io.cairn.api.log.DeleteLogRequest;
+import io.cairn.api.log.ListCursorsRequest;
+import io.cairn.api.log.LogRetention;
+import io.cairn.api.log.MoveCursorRequest;
+import io.cairn.api.log.ReadRequest;
+import io.cairn.api.log.RetainRequest;
+import io.cairn.api.log.TrimRequest;
+import io.cairn.common.Bytes;
+import io.cairn.server.rpc.EtcdError;
+import io.cairn.server.rpc.WireBytes;
+import io.cairn.store.command.Operation;
+import io.cairn.store.command.Records;
+import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.logs.ReadStart;
+import io.cairn.store.model.Bookmark;
+import io.cairn.store.model.CursorId;
+import io.cairn.store.model.LogInfo;
+import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.Retention;
+import io.cairn.store.session.IdempotencyKeys;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates the requests of {@code log.proto}, and converts valid ones for the store. The checks return null for a valid
+ * request.
+ */
+public final class LogRequests {
+    private LogRequests() {}
+
+    public static @Nullable EtcdError check(AppendRequest request) {
+        if (request.getIdempotencyKeyBytes().size() > IdempotencyKeys.KEY_BYTES_MAX) {
+            return EtcdError.IDEMPOTENCY_KEY;
+        }
+        EtcdError error = check(request.getLog(), request.getExpected(), request.getExpectedSequence());
+        return error == null && request.getRecordsCount() == 0 ? EtcdError.NO_RECORDS : error;
+    }
+
+    public static @Nullable EtcdError check(TrimRequest request) {
+        return check(request.getLog(), request.getBefore());
+    }
+
+    public static @Nullable EtcdError check(RetainRequest request) {
+        LogRetention bounds = request.getRetention();
+        return check(request.getLog(), bounds.getRecords(), bounds.getBytes(), bounds.getAgeMs());
+    }
+
+    public static @Nullable EtcdError check(DeleteLogRequest request) {
+        return check(request.getLog());
+    }
+
+    public static @Nullable EtcdError check(MoveCursorRequest request) {
+        return check(request.getCursor(), request.getEpoch(), request.getAfter());
+    }
+
+    static @Nullable EtcdError check(ReadRequest request) {
+        if (request.hasPrefix() && request.getFrom() != 0) {
+            return EtcdError.PREFIX_POSITION;
+        }
+        return LogSelector.isValid(request.hasPrefix() ? request.getPrefix() : request.getLog(), request.hasPrefix())
+                ? nonNegative(
+                        request.getFrom(),
+                        request.getAfter(),
+                        request.getSinceMs(),
+                        request.getLast(),
+                        request.getChecked(),
+                        request.getLimit())
+                : EtcdError.LOG_NAME;
+    }
+
+    static @Nullable EtcdError check(CursorName cursor, long... numbers) {
+        return LogSelector.isValid(cursor.hasPrefix() ? cursor.getPrefix() : cursor.getLog(), cursor.hasPrefix())
+                ? check(cursor.getName(), numbers)
+                : EtcdError.LOG_NAME;
+    }
+
+    static @Nullable EtcdError check(ListCursorsRequest request) {
+        return LogSelector.isValid(request.hasLog() ? request.getLog() : request.getPrefix(), !request.hasLog())
+                ? null
+                : EtcdError.LOG_NAME;
+    }
+
+    static @Nullable EtcdError check(String name, long... numbers) {
+        return LogInfo.isName(name) ? nonNegative(numbers) : EtcdError.LOG_NAME;
+    }
+
+    private static @Nullable EtcdError nonNegative(long... numbers) {
+        return LongStream.of(numbers).anyMatch(number -> number < 0) ? EtcdError.NEGATIVE : null;
+    }
+
+    public static Operation.Append operation(AppendRequest request) {
+        List<Bytes> records =
+                request.getRecordsList().stream().map(WireBytes::fromWire).toList();
+        return new Operation.Append(
+                request.getLog(),
+                Records.of(records),
+                request.getExpected(),
+                request.getExpectedSequence(),
+                request.getIdempotencyKey());
+    }
+
+    public static Operation.Trim operation(TrimRequest request) {
+        return new Operation.Trim(request.getLog(), request.getBefore());
+    }
+
+    public static Operation.Retain operation(RetainRequest request) {
+        LogRetention bounds = request.getRetention();
+        return new Operation.Retain(
+                request.getLog(),
+                new Retention(bounds.getRecords(), bounds.getBytes(), bounds.getAgeMs(), bounds.getWaitsForCursors()));
+    }
+
+    public static Operation.DeleteLog operation(DeleteLogRequest request) {
+        return new Operation.DeleteLog(request.getLog(), request.getForce());
+    }
+
+    public static Operation.MoveCursor operation(MoveCursorRequest request) {
+        return new Operation.MoveCursor(cursor(request.getCursor()), request.getEpoch(), request.getAfter());
+    }
+
+    static Operation.AcquireCursor operation(AcquireCursorRequest request) {
+        return new Operation.AcquireCursor(
+                cursor(request.getCursor()),
+                request.hasResetAfter() ? OptionalLong.of(request.getResetAfter()) : OptionalLong.empty());
+    }
+
+    static CursorId cursor(CursorName cursor) {
+        return new CursorId(
+                cursor.hasPrefix() ? LogSelector.prefix(cursor.getPrefix()) : LogSelector.log(cursor.getLog()),
+                cursor.getName());
+    }
+
+    static LogSelector selector(ReadRequest request) {
+        return request.hasPrefix() ? LogSelector.prefix(request.getPrefix()) : LogSelector.log(request.getLog());
+    }
+
+    static LogSelector selector(ListCursorsRequest request) {
+        return request.hasLog() ? LogSelector.log(request.getLog()) : LogSelector.prefix(request.getPrefix());
+    }
+
+    static ReadStart start(ReadRequest request) {
+        return switch (request.getStartCase()) {
+            case FROM -> request.getFrom() == 0 ? ReadStart.OLDEST : new ReadStart.Position(request.getFrom());
+            case AFTER -> new ReadStart.Resume(new Bookmark(request.getAfter(), request.getChecked()));
+            case SINCE_MS -> new ReadStart.Time(request.getSinceMs());
+            case LAST -> new ReadStart.Last(request.getLast());
+            case START_NOT_SET -> ReadStart.OLDEST;
+        };
+    }
+
+    static RequiredPermission toRead(LogSelector logs) {
+        return RequiredPermission.read(logs.range());
+    }
+}

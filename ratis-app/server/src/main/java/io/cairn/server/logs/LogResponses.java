@@ -1,0 +1,73 @@
+package io.cairn.server.logs;
+
+import io.cairn.api.log.AppendResponse;
+import io.cairn.api.log.CursorName;
+import io.cairn.api.log.CursorResponse;
+import io.cairn.api.log.CursorSummary;
+import io.cairn.api.log.LogRetention;
+import io.cairn.api.log.LogSummary;
+import io.cairn.server.rpc.LogErrors;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.logs.LogView;
+import io.cairn.store.model.LogInfo;
+import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.Retention;
+
+/** Converts the store's results to the responses of {@code log.proto}. */
+public final class LogResponses {
+    private LogResponses() {}
+
+    /** @param outcome the outcome of an append */
+    public static AppendResponse appended(Outcome outcome) {
+        return AppendResponse.newBuilder()
+                .setPosition(((Outcome.Appended) outcome).first())
+                .build();
+    }
+
+    /** @param outcome the outcome of a trim, a change of retention or a deletion */
+    public static LogSummary trimmed(Outcome outcome) {
+        return summary(((Outcome.Trimmed) outcome).log());
+    }
+
+    /** @param outcome the outcome of a write to a cursor */
+    public static CursorResponse cursor(Outcome outcome) {
+        Outcome.Cursor cursor = (Outcome.Cursor) outcome;
+        return CursorResponse.newBuilder()
+                .setEpoch(cursor.epoch())
+                .setAfter(cursor.after())
+                .build();
+    }
+
+    static LogSummary summary(LogInfo log) {
+        Retention bounds = log.retention();
+        return LogSummary.newBuilder()
+                .setName(log.name())
+                .setFirst(log.first())
+                .setNext(log.next())
+                .setBytes(log.bytes())
+                .setRetention(LogRetention.newBuilder()
+                        .setRecords(bounds.records())
+                        .setBytes(bounds.bytes())
+                        .setAgeMs(bounds.ageMillis())
+                        .setWaitsForCursors(bounds.waitsForCursors()))
+                .build();
+    }
+
+    static CursorSummary summary(CursorLags.Lag lag) {
+        LogView.Cursor cursor = lag.cursor();
+        LogSelector logs = cursor.id().logs();
+        CursorName.Builder name = CursorName.newBuilder().setName(cursor.id().name());
+        return CursorSummary.newBuilder()
+                .setCursor(logs.isPrefix() ? name.setPrefix(logs.text()) : name.setLog(logs.text()))
+                .setAfter(cursor.after())
+                .setLag(lag.backlog().records())
+                .setLagIncomplete(!lag.isComplete())
+                .setOldestTimeMs(lag.backlog().oldestMillis())
+                .setError(
+                        cursor.gap() == null
+                                ? ""
+                                : String.valueOf(
+                                        LogErrors.of(cursor.gap()).getStatus().getDescription()))
+                .build();
+    }
+}

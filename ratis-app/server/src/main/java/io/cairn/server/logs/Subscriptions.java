@@ -1,0 +1,142 @@
+package io.cairn.server.logs;
+
+import io.cairn.store.logs.LogListener;
+import io.cairn.store.model.LogSelector;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Tells followers when their logs have changed. A waiting follower holds neither a thread nor a view. Thread-safe. */
+public final class Subscriptions implements LogListener {
+    /** Each follower takes less than a kilobyte, so all of them fit the smallest heap. */
+    static final int COUNT_MAX = 16_384;
+
+    private final Map<LogSelector, Set<Subscription>> subscribed = new HashMap<>();
+
+    /** How many subscriptions have a prefix of each length, so that a name is looked up once for each length. */
+    private final NavigableMap<Integer, Integer> prefixLengths = new TreeMap<>();
+
+    private int count;
+
+    /** The sequence number up to which all subscriptions were told of their changes. */
+    private long sequence;
+
+    /** One follower's interest in its logs. It begins as changed. */
+    public final class Subscription implements AutoCloseable {
+        private final LogSelector logs;
+        private final Runnable wake;
+        private boolean changed = true;
+
+        /** While changed, the sequence number before the first change. */
+        private long quietThrough;
+
+        private Subscription(LogSelector logs, Runnable wake) {
+            this.logs = logs;
+            this.wake = wake;
+        }
+
+        /**
+         * Asks to be woken by the next change. Call it before opening the view to read from.
+         *
+         * @return a sequence number up to which the logs have not changed since the last call
+         */
+        long rearm() {
+            synchronized (Subscriptions.this) {
+                long quiet = changed ? quietThrough : sequence;
+                changed = false;
+                return quiet;
+            }
+        }
+
+        /** Whether the logs have not changed since {@link #rearm}. */
+        boolean isQuiet() {
+            synchronized (Subscriptions.this) {
+                return !changed;
+            }
+        }
+
+        private void change() {
+            if (!changed) {
+                changed = true;
+                quietThrough = sequence;
+                wake.run();
+            }
+        }
+
+        @Override
+        public void close() {
+            remove(this);
+        }
+    }
+
+    /**
+     * Returns null if this peer has as many followers as it can hold.
+     *
+     * @param wake runs on the apply thread, and must not block
+     */
+    public synchronized @Nullable Subscription add(LogSelector logs, Runnable wake) {
+        if (count == COUNT_MAX) {
+            return null;
+        }
+        Subscription subscription = new Subscription(logs, wake);
+        subscribed.computeIfAbsent(logs, absent -> new HashSet<>()).add(subscription);
+        count(logs, 1);
+        return subscription;
+    }
+
+    private synchronized void remove(Subscription subscription) {
+        Set<Subscription> same = subscribed.get(subscription.logs);
+        if (same != null && same.remove(subscription)) {
+            subscribed.remove(subscription.logs, Set.of());
+            count(subscription.logs, -1);
+        }
+    }
+
+    private void count(LogSelector logs, int more) {
+        count += more;
+        if (logs.isPrefix()) {
+            prefixLengths.merge(logs.text().length(), more, (old, added) -> old + added == 0 ? null : old + added);
+        }
+    }
+
+    /** The number of followers. */
+    public synchronized long count() {
+        return count;
+    }
+
+    /** Every subscription that is quiet after this call has seen no change up to the returned sequence number. */
+    synchronized long sequence() {
+        return sequence;
+    }
+
+    @Override
+    public synchronized void changed(Set<String> logs, long lastSequence) {
+        if (count > 0) {
+            logs.forEach(this::changed);
+        }
+        sequence = lastSequence;
+    }
+
+    private void changed(String log) {
+        changed(LogSelector.log(log));
+        for (int length : prefixLengths.headMap(log.length(), true).keySet()) {
+            String prefix = log.substring(0, length);
+            if (LogSelector.isValid(prefix, true)) {
+                changed(LogSelector.prefix(prefix));
+            }
+        }
+    }
+
+    private void changed(LogSelector logs) {
+        subscribed.getOrDefault(logs, Set.of()).forEach(Subscription::change);
+    }
+
+    @Override
+    public synchronized void changedAll() {
+        subscribed.keySet().forEach(this::changed);
+    }
+}

@@ -1,0 +1,90 @@
+package io.cairn.server.port.gateway;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.cairn.api.log.FollowRequest;
+import io.cairn.api.log.FollowResponse;
+import io.cairn.api.log.Heartbeat;
+import io.cairn.api.log.ReadRequest;
+import io.cairn.api.log.StoredRecord;
+import io.cairn.server.port.http.Exchange;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Follows logs with server-sent events, as in section 9.2 of the HTML standard. The query has the fields of a
+ * {@link ReadRequest}. Each record is an event whose ID is its sequence number, a dash, and {@code checked}.
+ */
+final class RecordEvents {
+    static final String CONTENT_TYPE = "text/event-stream";
+
+    private static final Pattern EVENT_ID = Pattern.compile("(\\d{1,18})(?:-(\\d{1,18}))?");
+
+    private RecordEvents() {}
+
+    /** A client that reconnects sends the same query, so the ID of its last event replaces the start. */
+    static FollowRequest request(Exchange.Request http) {
+        ReadRequest.Builder read = ReadRequest.newBuilder();
+        http.parameters().forEach((name, values) -> values.forEach(value -> set(read, name, value)));
+        String lastEvent = http.headers().get("Last-Event-ID");
+        if (lastEvent != null) {
+            Matcher id = EVENT_ID.matcher(lastEvent);
+            if (!id.matches()) {
+                throw invalid("Last-Event-ID is not the ID of an event");
+            }
+            read.setAfter(Long.parseLong(id.group(1)))
+                    .setChecked(id.group(2) == null ? 0 : Long.parseLong(id.group(2)));
+        }
+        return FollowRequest.newBuilder().setCreate(read).build();
+    }
+
+    private static void set(ReadRequest.Builder read, String name, String value) {
+        FieldDescriptor field = ReadRequest.getDescriptor().findFieldByName(name);
+        if (field == null || field.getNumber() == ReadRequest.LIMIT_FIELD_NUMBER) {
+            throw invalid("the parameters are log or prefix, and from, after, since_ms or last");
+        }
+        if (field.getContainingOneof() != null && read.hasOneof(field.getContainingOneof())) {
+            throw invalid(name + " conflicts with "
+                    + read.getOneofFieldDescriptor(field.getContainingOneof()).getName());
+        }
+        try {
+            read.setField(
+                    field, field.getJavaType() == FieldDescriptor.JavaType.LONG ? (Object) Long.valueOf(value) : value);
+        } catch (NumberFormatException e) {
+            throw invalid(name + " must be a number");
+        }
+    }
+
+    private static RuntimeException invalid(String reason) {
+        return Status.INVALID_ARGUMENT.withDescription("cairn: " + reason).asRuntimeException();
+    }
+
+    /** An ID without data dispatches no event, but moves the place at which the client resumes. */
+    static void print(Response response, Appendable out) throws IOException {
+        FollowResponse page = response instanceof Response.Spooled spooled
+                ? FollowResponse.parseFrom(spooled.encoded())
+                : (FollowResponse) ((Response.Parsed) response).message();
+        for (StoredRecord record : page.getRecordsList()) {
+            out.append(id(record.getSequence(), page.getChecked())).append("data: ");
+            ProtoJson.print(record, out);
+            out.append("\n\n");
+        }
+        Heartbeat heartbeat = page.getHeartbeat();
+        if (page.hasHeartbeat()) {
+            out.append(heartbeat.getIdsCount() > 0 ? id(heartbeat.getSequence(), heartbeat.getSequence()) : ":\n")
+                    .append('\n');
+        } else if (page.getRecordsCount() == 0) {
+            out.append(id(page.getAfter(), page.getChecked())).append('\n');
+        }
+    }
+
+    private static String id(long after, long checked) {
+        return "id: " + after + "-" + checked + "\n";
+    }
+
+    /** @param json the error in one line */
+    static String error(String json) {
+        return "event: error\ndata: " + json + "\n\n";
+    }
+}

@@ -1,0 +1,73 @@
+package io.cairn.tools.restore;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.server.machine.MachineFile;
+import io.cairn.store.Milestone;
+import io.cairn.tools.Moment;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.ToolListener;
+import io.cairn.tools.storage.BackupAddress;
+import io.cairn.tools.storage.BackupStore;
+import io.cairn.tools.storage.RestoreSource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Builds the state of a moment from a backup and the archive after it. Thread-safe. */
+record Replayer(
+        BackupStore store, BackupAddress address, Staging staging, RestoreOptions options, ToolListener listener) {
+    /** Uses a replayed state, which is deleted afterwards. */
+    interface Use<T> {
+        T apply(RestoreSource backup, ReplayedState state) throws IOException;
+    }
+
+    /**
+     * Replays the first of the plans that passes through the moment.
+     *
+     * @param plans one, unless the moment is a position: backups do not tell where their logs end until they are opened
+     * @param scratch a working directory that does not exist yet
+     */
+    <T> T replay(List<RestorePlan> plans, Path scratch, Use<T> use) throws IOException {
+        for (RestorePlan plan : plans) {
+            try {
+                return replay(plan, scratch, use);
+            } catch (ArchiveReplay.MissedException missed) {
+                listener.info(plan.backup().name() + " " + missed.getMessage());
+            } finally {
+                DurableFiles.delete(scratch);
+            }
+        }
+        throw new ToolException(options.at().orElseThrow() + " cannot be restored: no archive in " + address.location()
+                + " has the append of that record");
+    }
+
+    private <T> T replay(RestorePlan plan, Path scratch, Use<T> use) throws IOException {
+        MachineFile machine = options.machine().load();
+        return staging.local(address.of(plan.backup()), found -> {
+            listener.info("reading " + found.path().getFileName() + " and the archive after it");
+            try (ArchiveReader files = new ArchiveReader(store.archive(plan.clusterId()), plan);
+                    SavedBackup saved = SavedBackup.of(found.path())) {
+                ArchiveReplay archive =
+                        new ArchiveReplay(files, plan.files().size(), milestone(), lastMillis(), options.checkHash());
+                return use.apply(
+                        found,
+                        ReplayedState.of(
+                                saved, archive, machine, options.machine().runsKeptCode(), scratch, listener));
+            }
+        });
+    }
+
+    private Milestone milestone() {
+        Moment moment = options.at().orElse(null);
+        if (moment instanceof Moment.Position record) {
+            return new Milestone.Position(record.log(), record.position());
+        }
+        return moment instanceof Moment.Revision last ? new Milestone.Revision(last.revision()) : Milestone.NONE;
+    }
+
+    private long lastMillis() {
+        return options.at().orElse(null) instanceof Moment.Time last
+                ? last.instant().toEpochMilli()
+                : ArchiveReplay.NO_LIMIT;
+    }
+}

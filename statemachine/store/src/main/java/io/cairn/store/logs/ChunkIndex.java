@@ -1,0 +1,85 @@
+package io.cairn.store.logs;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.engine.MetaRows;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.row.RowTable;
+import io.cairn.store.row.UserDataRows;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The place of a {@link Chunk} in the order of all commits. Scanning these small rows finds the records of many logs
+ * without reading those of others. After a large trim, rows may outlive their chunks for a moment.
+ *
+ * <pre>
+ * key = 's' lastSequence:fixed64
+ * row = name log:varint lastPosition:varint count:varint previous:varint timeMillis:varint
+ * </pre>
+ *
+ * @param log the {@link LogHead#id}
+ * @param previous the key of the log's previous row, so that a log's rows can be deleted without reading its chunks
+ */
+record ChunkIndex(
+        long lastSequence, String name, long log, long lastPosition, long count, long previous, long timeMillis) {
+    static ChunkIndex of(LogHead log, Chunk chunk) {
+        return new ChunkIndex(
+                chunk.lastSequence(),
+                log.name(),
+                log.id(),
+                chunk.next() - 1,
+                chunk.records().size(),
+                chunk.previous(),
+                chunk.timeMillis());
+    }
+
+    static Bytes key(long lastSequence) {
+        return UserDataRows.LOG_INDEX.key(UserDataRows.sortable(lastSequence));
+    }
+
+    static @Nullable ChunkIndex load(RowTable table, long lastSequence) {
+        byte[] row = table.row(key(lastSequence));
+        return row == null ? null : decode(lastSequence, row);
+    }
+
+    /** Visits the rows that have a record after the sequence number, in order, until the visitor returns false. */
+    static void scan(RowTable table, long after, Predicate<ChunkIndex> visitor) {
+        table.scan(
+                LogRows.after(UserDataRows.LOG_INDEX, after),
+                (key, row) -> visitor.test(decode(LogRows.suffix(key), row)));
+    }
+
+    /** The first row that has a record after the sequence number. */
+    static Optional<ChunkIndex> first(RowTable table, long after) {
+        return table.first(LogRows.after(UserDataRows.LOG_INDEX, after), 1).stream()
+                .map(row -> decode(LogRows.suffix(row.getKey()), row.getValue()))
+                .findFirst();
+    }
+
+    private static ChunkIndex decode(long lastSequence, byte[] row) {
+        return MetaRows.parse(
+                row,
+                in -> new ChunkIndex(
+                        lastSequence,
+                        in.readText(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint()));
+    }
+
+    byte[] encode() {
+        ByteWriter out = new ByteWriter().writeText(name).writeVarint(log).writeVarint(lastPosition);
+        return out.writeVarint(count)
+                .writeVarint(previous)
+                .writeVarint(timeMillis)
+                .toArray();
+    }
+
+    /** How many of the chunk's records come after a sequence number that is below {@link #lastSequence}. */
+    long countAfter(long sequence) {
+        return Math.min(count, lastSequence - sequence);
+    }
+}

@@ -1,0 +1,146 @@
+package io.cairn.store.logs;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.command.Records;
+import io.cairn.store.row.TableOverlay;
+import io.cairn.store.row.UserDataRows;
+import io.cairn.store.timer.Timers;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Adds and removes the chunks of logs, together with their {@link ChunkIndex} rows. */
+final class Chunks {
+    /**
+     * A trim of at least this size writes one range tombstone. Smaller trims delete their rows individually, which is
+     * cheap, because many range tombstones would slow down reads.
+     */
+    private static final long DISCARD_BYTES_MIN = 1 << 20;
+
+    /**
+     * The bytes that a record counts towards {@link #DISCARD_BYTES_MIN} in addition to its length, since each record
+     * may be in a separate row.
+     */
+    private static final long RECORD_OVERHEAD = 1024;
+
+    /** The index rows that one step deletes, so that a trim of any size fits the smallest entry budget. */
+    private static final int SWEEP_ROWS_MAX = 512;
+
+    private final LogRows rows;
+    private final TableOverlay table;
+    private final Timers sweeps;
+
+    Chunks(LogRows rows) {
+        this.rows = rows;
+        this.table = rows.table();
+        this.sweeps = new Timers(table, UserDataRows.LOG_SWEEP, rows.budget());
+    }
+
+    /** Returns the log with the records. The caller saves its head. */
+    LogHead append(LogHead before, Records records, long timeMillis) {
+        long sequence = Sequences.take(table, records.count());
+        LogHead log = before.createdAt(sequence);
+        for (List<Bytes> part : split(records)) {
+            Chunk chunk = new Chunk(log.next(), sequence, log.lastSequence(), log.nextOffset(), timeMillis, part);
+            put(log, chunk);
+            log = log.after(chunk);
+            sequence += part.size();
+        }
+        return log;
+    }
+
+    private static Iterable<List<Bytes>> split(Records records) {
+        Iterator<Bytes> rest = records.iterator();
+        return () -> new Iterator<>() {
+            private @Nullable Bytes pending = rest.hasNext() ? rest.next() : null;
+
+            @Override
+            public boolean hasNext() {
+                return pending != null;
+            }
+
+            @Override
+            public List<Bytes> next() {
+                List<Bytes> part = new ArrayList<>();
+                long bytes = 0;
+                while (pending != null
+                        && (part.isEmpty()
+                                || part.size() < Chunk.RECORDS_MAX && bytes + pending.length() <= Chunk.BYTES_MAX)) {
+                    part.add(pending);
+                    bytes += pending.length();
+                    pending = rest.hasNext() ? rest.next() : null;
+                }
+                return part;
+            }
+        };
+    }
+
+    private void put(LogHead log, Chunk chunk) {
+        rows.put(Chunk.key(log.id(), chunk.next() - 1), chunk.encode());
+        rows.put(ChunkIndex.key(chunk.lastSequence()), ChunkIndex.of(log, chunk).encode());
+    }
+
+    /**
+     * What is left of a log after a removal.
+     *
+     * @param offset the offset of the first record that is kept
+     * @param through the sequence number of the last record that is gone
+     */
+    record Cut(long offset, long through) {}
+
+    /** @param before a position after the log's first, and at most its next */
+    Cut remove(LogHead log, long before) {
+        if (before == log.next()) {
+            drop(log, before, log.nextOffset(), log.lastSequence());
+            return new Cut(log.nextOffset(), log.lastSequence());
+        }
+        Chunk chunk = Chunk.at(table, log, before);
+        if (chunk.first() > log.first()) {
+            drop(log, chunk.first(), chunk.offset(), chunk.previous());
+        }
+        Chunk kept = chunk.from(before);
+        if (before > chunk.first()) {
+            // Otherwise a trimmed record would stay in the tables, and in backups, as long as its neighbors.
+            put(log, kept);
+        }
+        return new Cut(kept.offset(), kept.previous());
+    }
+
+    /** Deletes the whole chunks before a position. */
+    private void drop(LogHead log, long before, long offset, long lastSequence) {
+        KeyRange chunks = Chunk.range(log.id(), log.first(), before);
+        if (offset - log.firstOffset() + RECORD_OVERHEAD * (before - log.first()) >= DISCARD_BYTES_MIN) {
+            table.discard(chunks);
+        } else {
+            table.scan(chunks, (key, row) -> {
+                rows.delete(key);
+                return true;
+            });
+        }
+        sweep(lastSequence);
+    }
+
+    /** The timers that continue the deletion of index rows. */
+    Timers sweeps() {
+        return sweeps;
+    }
+
+    /** Runs a timer of {@link #sweeps}. */
+    void sweep(Bytes timer) {
+        sweep(LogRows.suffix(timer));
+    }
+
+    /** Deletes an index row and those of the same log before it. */
+    private void sweep(long lastSequence) {
+        ChunkIndex row = ChunkIndex.load(table, lastSequence);
+        for (int left = SWEEP_ROWS_MAX; row != null && left > 0; left--) {
+            rows.delete(ChunkIndex.key(row.lastSequence()));
+            row = ChunkIndex.load(table, row.previous());
+        }
+        if (row != null) {
+            sweeps.schedule(UserDataRows.sortable(row.lastSequence()), 0);
+        }
+    }
+}

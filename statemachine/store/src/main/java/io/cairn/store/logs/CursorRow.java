@@ -1,0 +1,121 @@
+package io.cairn.store.logs;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.engine.MetaRows;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.CursorId;
+import io.cairn.store.model.LogGap;
+import io.cairn.store.row.RowTable;
+import io.cairn.store.row.UserDataRows;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A named cursor.
+ *
+ * <pre>
+ * key = 'u' ('l' | 'p') logs 0 name          'p' for a prefix
+ * row = id epoch:varint after:varint removal?
+ * </pre>
+ *
+ * @param epoch the sequence number at which its consumer acquired it
+ * @param after the sequence number of the last record that was consumed
+ * @param missed the last removal of records that the cursor has not passed; null if there is none
+ */
+record CursorRow(
+        CursorId id, long epoch, long after, @Nullable LogRemoval missed) {
+    private static final Bytes OF_LOG = Bytes.utf8("l");
+    private static final Bytes OF_PREFIX = Bytes.utf8("p");
+
+    static Bytes key(CursorId id) {
+        return UserDataRows.LOG_CURSOR.key(
+                id.logs().isPrefix() ? OF_PREFIX : OF_LOG,
+                Bytes.utf8(id.logs().text()).next(),
+                Bytes.utf8(id.name()));
+    }
+
+    static @Nullable CursorRow load(RowTable table, CursorId id) {
+        byte[] row = table.row(key(id));
+        return row == null ? null : decode(row);
+    }
+
+    static List<CursorRow> all(RowTable table) {
+        return withKeyPrefix(table, UserDataRows.LOG_CURSOR.key());
+    }
+
+    /** The cursors that the records of this log are for. The cost hardly depends on the number of other cursors. */
+    static List<CursorRow> on(RowTable table, String log) {
+        byte[] name = Bytes.utf8(log).unsafeArray();
+        List<CursorRow> cursors = new ArrayList<>(withKeyPrefix(table, keyPrefix(OF_LOG, name)));
+        Bytes end = Objects.requireNonNull(
+                KeyRange.prefix(keyPrefix(OF_PREFIX, name)).end());
+        for (int length = 0; length <= name.length; ) {
+            List<Map.Entry<Bytes, byte[]>> next =
+                    table.first(new KeyRange(keyPrefix(OF_PREFIX, Arrays.copyOf(name, length)), end), 1);
+            if (next.isEmpty()) {
+                break;
+            }
+            // No prefix of the name that is shorter than what it shares with the next row has a cursor.
+            byte[] prefix =
+                    Bytes.utf8(decode(next.get(0).getValue()).id.logs().text()).unsafeArray();
+            int shared = Arrays.equals(prefix, name) ? name.length : Arrays.mismatch(prefix, name);
+            if (shared == prefix.length) {
+                cursors.addAll(withKeyPrefix(table, keyPrefix(OF_PREFIX, prefix)));
+            }
+            length = shared + 1;
+        }
+        return cursors;
+    }
+
+    private static Bytes keyPrefix(Bytes kind, byte[] logs) {
+        return UserDataRows.LOG_CURSOR.key(kind, Bytes.unsafeWrap(logs).next());
+    }
+
+    private static List<CursorRow> withKeyPrefix(RowTable table, Bytes prefix) {
+        return table.first(KeyRange.prefix(prefix), CursorRules.COUNT_MAX).stream()
+                .map(row -> decode(row.getValue()))
+                .toList();
+    }
+
+    private static CursorRow decode(byte[] row) {
+        return MetaRows.parse(
+                row,
+                in -> new CursorRow(
+                        CursorId.read(in),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.remaining() > 0 ? LogRemoval.read(in) : null));
+    }
+
+    byte[] encode() {
+        ByteWriter out = id.write(new ByteWriter()).writeVarint(epoch).writeVarint(after);
+        return (missed == null ? out : missed.write(out)).toArray();
+    }
+
+    /** What keeps the cursor from going on; null if nothing does. */
+    @Nullable
+    LogGap gap() {
+        return missed == null ? null : missed.gap();
+    }
+
+    /** Whether this is the cursor of a single log that was deleted. */
+    boolean isOrphan() {
+        return missed != null && missed.stops(id.logs(), Long.MAX_VALUE);
+    }
+
+    /** Its consumer may have received records before they were removed, so moving past them makes up for a removal. */
+    CursorRow movedTo(long sequence) {
+        return new CursorRow(id, epoch, sequence, missed != null && missed.stops(id.logs(), sequence) ? missed : null);
+    }
+
+    CursorRow missing(LogRemoval removal) {
+        boolean counts = removal.stops(id.logs(), after)
+                && (missed == null || !isOrphan() && (!id.logs().isPrefix() || removal.through() > missed.through()));
+        return counts ? new CursorRow(id, epoch, after, removal) : this;
+    }
+}

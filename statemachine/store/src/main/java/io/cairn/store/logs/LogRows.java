@@ -1,0 +1,32 @@
+package io.cairn.store.logs;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.entry.EntryBudget;
+import io.cairn.store.row.TableOverlay;
+import io.cairn.store.row.UserDataRows;
+import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
+
+/** Writes the rows of logs within an entry's memory budget. */
+record LogRows(TableOverlay table, LongConsumer budget) {
+    void put(Bytes key, byte[] row) {
+        budget.accept(EntryBudget.changeOf(key) + row.length);
+        table.put(key, row);
+    }
+
+    void delete(Bytes key) {
+        budget.accept(EntryBudget.changeOf(key));
+        table.delete(key);
+    }
+
+    /** The number at the end of a row's key. */
+    static long suffix(Bytes key) {
+        return ByteBuffer.wrap(key.unsafeArray()).getLong(key.length() - Long.BYTES);
+    }
+
+    /** The rows of a kind that are keyed by a number, for the numbers above the given one. */
+    static KeyRange after(UserDataRows kind, long number) {
+        return kind.range(new KeyRange(UserDataRows.sortable(number + 1), null));
+    }
+}

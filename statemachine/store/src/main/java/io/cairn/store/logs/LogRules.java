@@ -1,0 +1,252 @@
+package io.cairn.store.logs;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.Rejection;
+import io.cairn.store.command.Operation.Append;
+import io.cairn.store.command.Operation.CursorWrite;
+import io.cairn.store.command.Operation.DeleteLog;
+import io.cairn.store.command.Operation.LogWrite;
+import io.cairn.store.command.Operation.Retain;
+import io.cairn.store.command.Operation.Trim;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Records;
+import io.cairn.store.engine.Overlay;
+import io.cairn.store.entry.AbortException;
+import io.cairn.store.model.LogGap;
+import io.cairn.store.model.LogSelector;
+import io.cairn.store.row.TableOverlay;
+import io.cairn.store.row.UserDataRows;
+import io.cairn.store.session.IdempotencyKeys;
+import io.cairn.store.timer.Hold;
+import io.cairn.store.timer.Timers;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongConsumer;
+
+/** Applies one entry's writes to logs and cursors, and enforces the logs' retention. */
+public final class LogRules {
+    /** Expired records are trimmed at most this often, so that a busy log does not need a Raft log entry per record. */
+    private static final long EXPIRY_INTERVAL_MILLIS = 1000;
+
+    /** How often a log that waits for a cursor is looked at again. One cursor may hold back a million logs. */
+    static final long WAIT_INTERVAL_MILLIS = 60_000;
+
+    private final Overlay state;
+    private final TableOverlay table;
+    private final LogRows rows;
+    private final Chunks chunks;
+    private final CursorRules cursors;
+    private final IdempotencyKeys keys;
+    private final Timers expiries;
+    private final long nowMillis;
+    private final Set<String> changed = new HashSet<>();
+
+    /** @param budget a callback that is charged with the heap bytes that a row is about to use; may throw */
+    public LogRules(Overlay state, long nowMillis, LongConsumer budget) {
+        this.state = state;
+        this.table = state.userData();
+        this.rows = new LogRows(table, budget);
+        this.chunks = new Chunks(rows);
+        this.cursors = new CursorRules(state, rows);
+        this.keys = new IdempotencyKeys(table, budget);
+        this.expiries = new Timers(table, UserDataRows.LOG_EXPIRY, budget);
+        this.nowMillis = nowMillis;
+    }
+
+    /** The logs that the entry may have appended to or deleted. */
+    public Set<String> changed() {
+        return changed;
+    }
+
+    /** The timers that enforce retention; see {@link #expire}. */
+    public Timers expiries() {
+        return expiries;
+    }
+
+    /** The timers that finish large trims; see {@link #sweep}. */
+    public Timers sweeps() {
+        return chunks.sweeps();
+    }
+
+    public void expire(Bytes timer) {
+        retain(LogHead.load(table, timer.text()));
+    }
+
+    public void sweep(Bytes timer) {
+        chunks.sweep(timer);
+    }
+
+    public boolean exists(String name) {
+        return table.row(LogHead.key(name)) != null;
+    }
+
+    /**
+     * @param user the owner of the write's idempotency key
+     * @throws AbortException if the write does not fit the log
+     */
+    public Outcome write(LogWrite write, String user) {
+        LogHead log = LogHead.load(table, write.log());
+        if (write instanceof Append append) {
+            return new Outcome.Appended(
+                    state.revision(), append.key().isEmpty() ? append(log, append) : appendOnce(log, append, user));
+        }
+        if (write instanceof Trim trim) {
+            require(trim.before() <= log.next(), log);
+            log = trim.before() > log.first() ? save(trim(log, trim.before())) : log;
+        } else if (write instanceof Retain retain) {
+            log = retain((log.exists() ? log : log.createdAt(Sequences.take(table, 1))).with(retain.retention()));
+        } else if (log.exists()) {
+            delete(log, ((DeleteLog) write).forced());
+        }
+        return new Outcome.Trimmed(state.revision(), log.info());
+    }
+
+    /** @throws AbortException if the write does not fit the cursor */
+    public Outcome write(CursorWrite write) {
+        Outcome outcome = cursors.write(write);
+        LogSelector logs = write.cursor().logs();
+        LogHead log = logs.isPrefix() ? null : LogHead.load(table, logs.text());
+        if (log != null && log.retention().waitsForCursors()) {
+            retain(log);
+        }
+        return outcome;
+    }
+
+    private static void require(boolean matches, LogHead log) {
+        if (!matches) {
+            throw new AbortException(revision -> new Outcome.WrongPosition(revision, log.name(), log.next()));
+        }
+    }
+
+    /**
+     * Appends for the state machine, and returns the record's position.
+     *
+     * @throws Rejection if the record is larger than the log's retention
+     */
+    public long append(String name, Bytes record) {
+        LogHead log = LogHead.load(table, name);
+        if (!fits(record, log)) {
+            throw new Rejection(tooLarge(log));
+        }
+        return append(log, Records.of(List.of(record)));
+    }
+
+    /** A repeated append gets its first position even if it would now fail, so the key is looked at first. */
+    private long appendOnce(LogHead log, Append append, String user) {
+        IdempotencyKeys.Use use = IdempotencyKeys.Use.of(user, append);
+        Bytes first = keys.result(use);
+        if (first != null) {
+            return LogRows.suffix(first);
+        }
+        long position = append(log, append);
+        keys.remember(use, UserDataRows.sortable(position), nowMillis);
+        return position;
+    }
+
+    private long append(LogHead log, Append append) {
+        require(append.expected() == 0 || append.expected() == log.next(), log);
+        require(append.expectedSequence() == 0 || append.expectedSequence() == log.lastSequence(), log);
+        if (log.retention().bytes() > 0
+                && append.records().size() > log.retention().bytes()) {
+            for (Bytes record : append.records()) {
+                if (!fits(record, log)) {
+                    throw AbortException.rejecting(tooLarge(log));
+                }
+            }
+        }
+        return append(log, append.records());
+    }
+
+    private static boolean fits(Bytes record, LogHead log) {
+        return log.retention().bytes() == 0
+                || record.length() <= log.retention().bytes();
+    }
+
+    private static String tooLarge(LogHead log) {
+        return "a record is larger than the " + log.retention().bytes() + " bytes that the log " + log.name()
+                + " retains";
+    }
+
+    private long append(LogHead before, Records records) {
+        LogHead log = chunks.append(before, records, nowMillis);
+        if (before.isEmpty()) {
+            scheduleExpiry(log);
+        }
+        save(RetentionCheck.of(log, nowMillis, false).exceedsSize() ? trimToRetention(log) : log);
+        changed.add(log.name());
+        return before.next();
+    }
+
+    private LogHead retain(LogHead before) {
+        expiries.cancel(Bytes.utf8(before.name()));
+        LogHead log = trimToRetention(before);
+        if (expiries.dueMillis(Bytes.utf8(log.name())) == Timers.NEVER) {
+            scheduleExpiry(log);
+        }
+        return save(log);
+    }
+
+    private LogHead trimToRetention(LogHead log) {
+        boolean byAge = log.retention().ageMillis() > 0 && !Hold.of(table).expiry();
+        long due = RetentionCheck.of(log, nowMillis, byAge).firstRetained(table);
+        long before = due > log.first() && log.retention().waitsForCursors() ? Math.min(due, firstUnread(log)) : due;
+        if (before < due && expiries.dueMillis(Bytes.utf8(log.name())) > nowMillis + WAIT_INTERVAL_MILLIS) {
+            expiries.schedule(Bytes.utf8(log.name()), nowMillis + WAIT_INTERVAL_MILLIS);
+        }
+        return before > log.first() ? trim(log, before) : log;
+    }
+
+    private long firstUnread(LogHead log) {
+        return cursors.slowest(log.name())
+                .map(cursor -> ChunkSearch.FROM_OLDEST.find(table, log, chunk -> chunk.positionAfter(cursor.after())))
+                .orElse(log.next());
+    }
+
+    private void scheduleExpiry(LogHead log) {
+        long age = log.retention().ageMillis();
+        if (age > 0 && !log.isEmpty()) {
+            long oldest = Chunk.at(table, log, log.first()).timeMillis();
+            long due = oldest + Math.min(age, Long.MAX_VALUE - oldest);
+            expiries.schedule(Bytes.utf8(log.name()), Math.max(due, nowMillis + EXPIRY_INTERVAL_MILLIS));
+        }
+    }
+
+    /** @param before the new first position: after the log's first, and at most its next */
+    private LogHead trim(LogHead log, long before) {
+        Chunks.Cut cut = chunks.remove(log, before);
+        LogRemoval trim = new LogRemoval(cut.through(), new LogGap(LogGap.Kind.TRIMMED, log.name(), before));
+        cursors.removed(trim);
+        return log.from(before, cut.offset(), Removals.trimmed(rows, log, trim));
+    }
+
+    private void delete(LogHead log, boolean forced) {
+        LogGap gap = new LogGap(LogGap.Kind.DELETED, log.name(), 0);
+        if (!log.isEmpty()) {
+            if (!forced) {
+                requireConsumed(log);
+            }
+            chunks.remove(log, log.next());
+        }
+        // The cursors already know of the records that were trimmed.
+        cursors.removed(new LogRemoval(log.isEmpty() ? 0 : log.lastSequence(), gap));
+        Removals.deleted(rows, log, new LogRemoval(log.lastSequence(), gap));
+        expiries.cancel(Bytes.utf8(log.name()));
+        rows.delete(LogHead.key(log.name()));
+        changed.add(log.name());
+    }
+
+    private void requireConsumed(LogHead log) {
+        Optional<CursorRow> behind = cursors.slowest(log.name()).filter(cursor -> cursor.after() < log.lastSequence());
+        if (behind.isPresent()) {
+            throw AbortException.rejecting("the cursor " + behind.get().id().name() + " has not consumed the log "
+                    + log.name() + "; wait for it, or force the deletion");
+        }
+    }
+
+    private LogHead save(LogHead log) {
+        rows.put(LogHead.key(log.name()), log.encode());
+        return log;
+    }
+}

@@ -1,0 +1,119 @@
+package io.cairn.store.logs;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.engine.MetaRows;
+import io.cairn.store.model.Bookmark;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.LogGap;
+import io.cairn.store.model.LogSelector;
+import io.cairn.store.row.RowTable;
+import io.cairn.store.row.UserDataRows;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Remembers the last trim of each log and the most recent deletions, so that no reader passes over removed records
+ * without noticing. Each is keyed by the sequence number at which it happened, so a reader checks it only once.
+ */
+final class Removals {
+    /** The deletions that are remembered, in about 3 MB. Named cursors do not depend on them. */
+    static final int DELETIONS_MAX = 65_536;
+
+    private static final Bytes DELETIONS = UserDataRows.LOG_SEQUENCE.key(Bytes.utf8("d"));
+
+    /** @param forgotten the sequence number of the last deletion that is no longer remembered; 0 if there is none */
+    private record Deletions(long count, long forgotten) {
+        static Deletions load(RowTable table) {
+            byte[] row = table.row(DELETIONS);
+            return row == null
+                    ? new Deletions(0, 0)
+                    : MetaRows.parse(row, in -> new Deletions(in.readVarint(), in.readVarint()));
+        }
+
+        byte[] encode() {
+            return new ByteWriter().writeVarint(count).writeVarint(forgotten).toArray();
+        }
+    }
+
+    private Removals() {}
+
+    /** Replaces the log's last trim, and returns the sequence number of the new one. */
+    static long trimmed(LogRows rows, LogHead log, LogRemoval trim) {
+        return add(rows, UserDataRows.LOG_TRIM, log, trim);
+    }
+
+    static void deleted(LogRows rows, LogHead log, LogRemoval deletion) {
+        add(rows, UserDataRows.LOG_DELETION, log, deletion);
+        Deletions before = Deletions.load(rows.table());
+        if (before.count < DELETIONS_MAX) {
+            rows.put(DELETIONS, new Deletions(before.count + 1, before.forgotten).encode());
+        } else {
+            Bytes oldest = rows.table()
+                    .first(LogRows.after(UserDataRows.LOG_DELETION, before.forgotten), 1)
+                    .get(0)
+                    .getKey();
+            rows.delete(oldest);
+            rows.put(DELETIONS, new Deletions(before.count, LogRows.suffix(oldest)).encode());
+        }
+    }
+
+    private static long add(LogRows rows, UserDataRows kind, LogHead log, LogRemoval removal) {
+        if (log.lastTrim() != 0) {
+            rows.delete(key(UserDataRows.LOG_TRIM, log.lastTrim()));
+        }
+        long sequence = Sequences.take(rows.table(), 1);
+        rows.put(key(kind, sequence), removal.write(new ByteWriter()).toArray());
+        return sequence;
+    }
+
+    private static Bytes key(UserDataRows kind, long sequence) {
+        return kind.key(UserDataRows.sortable(sequence));
+    }
+
+    /** @throws GapException if the reader of this log cannot go on */
+    static void check(RowTable table, LogHead log, Bookmark reader) {
+        LogSelector logs = LogSelector.log(log.name());
+        if (!log.exists() || log.id() > reader.checked()) {
+            checkDeletions(table, logs, reader);
+        }
+        byte[] row = log.lastTrim() > reader.checked() ? table.row(key(UserDataRows.LOG_TRIM, log.lastTrim())) : null;
+        if (row != null) {
+            check(row, logs, reader);
+        }
+    }
+
+    /**
+     * Checks the removals for the reader of a prefix, as far as {@link #DELETIONS_MAX} rows of each kind reach.
+     *
+     * @return the sequence number up to which they are checked; {@link Long#MAX_VALUE} if all are
+     * @throws GapException if the reader cannot go on
+     */
+    static long check(RowTable table, LogSelector prefix, Bookmark reader) {
+        checkDeletions(table, prefix, reader);
+        return scan(table, UserDataRows.LOG_TRIM, prefix, reader);
+    }
+
+    private static void checkDeletions(RowTable table, LogSelector logs, Bookmark reader) {
+        if (reader.checked() < Deletions.load(table).forgotten) {
+            throw new GapException(new LogGap(LogGap.Kind.FORGOTTEN, "", 0));
+        }
+        scan(table, UserDataRows.LOG_DELETION, logs, reader);
+    }
+
+    private static long scan(RowTable table, UserDataRows kind, LogSelector logs, Bookmark reader) {
+        AtomicLong rows = new AtomicLong();
+        AtomicLong reached = new AtomicLong();
+        table.scan(LogRows.after(kind, reader.checked()), (key, row) -> {
+            check(row, logs, reader);
+            reached.set(LogRows.suffix(key));
+            return rows.incrementAndGet() < DELETIONS_MAX;
+        });
+        return rows.get() < DELETIONS_MAX ? Long.MAX_VALUE : reached.get();
+    }
+
+    private static void check(byte[] row, LogSelector logs, Bookmark reader) {
+        LogRemoval removal = MetaRows.parse(row, LogRemoval::read);
+        if (removal.stops(logs, reader.after())) {
+            throw new GapException(removal.gap());
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.cairn.store.logs;
+
+import io.cairn.store.logs.LogReader.Backlog;
+import io.cairn.store.logs.LogView.LogRecord;
+import io.cairn.store.model.Bookmark;
+import io.cairn.store.model.LogGap;
+import io.cairn.store.row.RowTable;
+import java.util.function.Predicate;
+
+/** Reads one log. The cost does not depend on other logs. */
+final class SingleLogReader extends LogReader {
+    private final LogHead log;
+
+    /** The state of one {@link #visit}. */
+    private long position;
+
+    private long stoppedAfter;
+
+    SingleLogReader(RowTable table, LogHead log) {
+        super(table);
+        this.log = log;
+    }
+
+    @Override
+    long beforePosition(long wanted) {
+        if (wanted < log.first()) {
+            throw new GapException(new LogGap(LogGap.Kind.TRIMMED, log.name(), log.first()));
+        }
+        if (wanted > log.next()) {
+            throw new GapException(new LogGap(LogGap.Kind.WRONG_POSITION, log.name(), log.next()));
+        }
+        return wanted == log.next() ? end() : Chunk.at(table, log, wanted).sequenceOf(wanted) - 1;
+    }
+
+    @Override
+    long beforeLast(long records, Runnable examined) {
+        return beforePosition(Math.max(log.first(), log.next() - records));
+    }
+
+    @Override
+    long checkRemovals(Bookmark reader) {
+        Removals.check(table, log, reader);
+        return end();
+    }
+
+    @Override
+    public Backlog backlog(long after, int rowsMax) {
+        long first = positionAfter(after);
+        return new Backlog(
+                log.next() - first,
+                first == log.next() ? 0 : Chunk.at(table, log, first).timeMillis(),
+                end());
+    }
+
+    /** Returns the sequence number before the log's first record after the given one; the end if there is none. */
+    long beforeNext(long after) {
+        return beforePosition(positionAfter(after));
+    }
+
+    /** The index has the answer whenever the next record of all logs belongs to this one, as it does between pages. */
+    private long positionAfter(long sequence) {
+        if (sequence >= log.lastSequence()) {
+            return log.next();
+        }
+        return ChunkIndex.first(table, sequence)
+                .filter(row -> row.log() == log.id())
+                .map(row -> Math.max(log.first(), row.lastPosition() + 1 - row.countAfter(sequence)))
+                .orElseGet(() -> (sequence < log.id() ? ChunkSearch.FROM_OLDEST : ChunkSearch.FROM_NEWEST)
+                        .find(table, log, chunk -> chunk.positionAfter(sequence)));
+    }
+
+    @Override
+    long visit(long after, Predicate<LogRecord> visitor) {
+        position = positionAfter(after);
+        stoppedAfter = end();
+        table.scan(Chunk.range(log.id(), position, log.next()), (key, row) -> visit(Chunk.decode(row), visitor));
+        if (stoppedAfter == end() && position < log.next()) {
+            throw Chunk.missing(log.name(), position);
+        }
+        return stoppedAfter;
+    }
+
+    private boolean visit(Chunk chunk, Predicate<LogRecord> visitor) {
+        if (chunk.first() > position) {
+            throw Chunk.missing(log.name(), position);
+        }
+        position = offer(log.name(), chunk, position, visitor);
+        if (position < chunk.next()) {
+            stoppedAfter = chunk.sequenceOf(position) - 1;
+        }
+        return position == chunk.next();
+    }
+}
