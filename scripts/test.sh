@@ -115,7 +115,7 @@ part_scripts() {
 }
 
 part_recovery() {
-  start_beside script_tests outage undo
+  start_beside script_tests outage undo orders
   script_tests backup continuous-backup memory
   await_beside
 }
