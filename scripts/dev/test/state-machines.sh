@@ -125,6 +125,7 @@ timers() {
   expect_failure "doctor" 'has not run since the cluster was restored' cairn doctor
   stop-cluster.sh >/dev/null
   start jobs
+  expect "the timer waits" '^released: .*timers that are due: 1$' cairn backup overdue --release
   eventually is_next late
   expect "the log" '^finished$' cairn log read finished
 }

@@ -19,7 +19,7 @@ public final class LogErrors {
                 error(
                         Status.OUT_OF_RANGE,
                         "trimmed; the first position of the log " + gap.log() + " is " + gap.number());
-            case DELETED -> error(Status.OUT_OF_RANGE, "deleted; the log " + gap.log() + "  was deleted");
+            case DELETED -> error(Status.OUT_OF_RANGE, "deleted; the log " + gap.log() + " was deleted");
             case FORGOTTEN ->
                 error(
                         Status.OUT_OF_RANGE,

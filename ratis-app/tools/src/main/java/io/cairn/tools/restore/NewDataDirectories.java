@@ -108,16 +108,19 @@ final class NewDataDirectories implements AutoCloseable {
         listener.progress("hashing the data", 0, 1);
         try (Store store = Store.open(workspace(), StoreOptions.DEFAULTS);
                 View view = store.view()) {
-            warnOfLogs(view);
+            warnOfUserData(view);
             warnOfIdleMachine(view.machineState());
             return new Contents(source.clusterId(), view.lastEntry().index(), view.revision(), view.stateHash());
         }
     }
 
-    private void warnOfLogs(View view) {
+    private void warnOfUserData(View view) {
         if (view.usage().logs() > 0) {
             listener.warn(
                     "logs go on from the restored state: later positions are given out again, but no sequence number is. Followers fail, and consumers must acquire their cursors again");
+        }
+        if (view.usage().timers() > 0) {
+            listener.warn("timers go on from the restored state: timers that fired later fire again");
         }
         Overdue overdue = view.logs().overdue(Math.max(view.timeMillis(), System.currentTimeMillis()));
         if (overdue.records() > 0 || overdue.timers() > 0) {
