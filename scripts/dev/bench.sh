@@ -1,17 +1,21 @@
 #!/usr/bin/env bash
-# Measures speed beside etcd and SOFAJRaft: bench.sh [--short] [GROUP...]
+# Measures speed beside other systems: bench.sh [--short] [--with=COMMIT | --only=COMMIT] [GROUP...]
 # Prints the tables of docs/benchmarks.md on standard output, and every turn on standard error. Each group starts its own clusters.
+#   logs       appends, and the time until a follower has a record, beside Kafka and NATS JetStream
+#   bytes      what a peer writes for each byte in the fifth GiB of 16 logs, and reading a long log
+#   embedded   commands of an embedded cluster, beside SOFAJRaft
+# Beside etcd:
 #   distance   puts and a follower's catch-up, with a round trip of 50 ms between peers
-#   size       large values, and appends to a log
-#   million    a million keys: bytes on disk, and the first key with the count
+#   size       large values
+#   million    a million keys: bytes on disk, the first key with the count, and a list that exceeds the caches
 #   age        ranges and lists of overwritten keys, and the first key after many were deleted
 #   small      puts, transactions and gets of 1 to 1,000 clients
 #   start      the first 25,000 puts after a start
-#   embedded   commands of an embedded cluster, beside SOFAJRaft
 #   api        watches, leases and other calls; runs only if it is named
-# Without a GROUP it takes about 17 minutes. --short only shows that everything runs. Exits with 1 if a turn or a group failed.
-# Needs curl, Maven and Go, which builds etcd, its load generator and Toxiproxy. Stop your local cluster first: the peers use its ports.
-# Other benchmarks, each with its own --help: bench.sh logs | quiet | recovery | secure | archiving | zookeeper
+# --with adds a build of another commit to the systems that take turns, and --only compares with nothing else.
+# Without a GROUP it takes about half an hour. --short only shows that everything runs. Exits with 1 if a turn or a group failed.
+# Needs curl, Maven and Go, which builds etcd, its load generator, Toxiproxy and NATS. Stop your local cluster first: the peers use its ports.
+# Other benchmarks, each with its own --help: bench.sh quiet | recovery | secure | archiving | zookeeper
 set -euo pipefail
 export LC_ALL=C
 # shellcheck source=../lib/common.sh
@@ -19,7 +23,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
 readonly BENCH=$CAIRN_HOME/scripts/dev/bench
 case ${1:-} in
-  logs | quiet | recovery | secure | archiving | zookeeper) exec "$BENCH/$1.sh" "${@:2}" ;;
+  quiet | recovery | secure | archiving | zookeeper) exec "$BENCH/$1.sh" "${@:2}" ;;
 esac
 
 # shellcheck source=bench/clusters.sh
@@ -30,15 +34,39 @@ source "$BENCH/figures.sh"
 source "$BENCH/turns.sh"
 # shellcheck source=bench/loads.sh
 source "$BENCH/loads.sh"
-# shellcheck source=bench/embedded.sh
-source "$BENCH/embedded.sh"
+# shellcheck source=bench/drivers.sh
+source "$BENCH/drivers.sh"
 
 # A * marks the rows of etcd's own load generator. The number after `generate` is the least number of requests in a turn.
+
+group_logs() {
+  each start_log_server
+  each append 256 4096 "$warm_seconds"
+  each append 256 64 "$warm_seconds"
+  # Code that runs once for each entry of the Raft log hardly warms while entries hold many records.
+  each follow $((warm_seconds * 3))
+  row "append of 256 B, one at a time" rate append 256 1
+  row "the same, until a follower has it" rate follow
+  row "append of 256 B, 64 in flight" rate append 256 64
+  row "append of 256 B, 4,096 in flight" rate append 256 4096
+  row "append of 16 KiB, 256 in flight" rate append 16384 256
+  take_turns
+}
+
+group_bytes() {
+  local settle_seconds=60 written="written for each byte appended"
+  each start_log_server
+  each spread $((4096 / shrink))
+  once "$written" written amplification $((1024 / shrink))
+  show "$written" copied "new files for each byte appended"
+  once "records read a second, of a log of 10,000" rate read_cost 10000
+  once "the same, of a log of 10 million" rate read_cost $((10000000 / shrink))
+}
 
 group_distance() {
   require_toxiproxy
   delay_peers 50
-  both start_cluster
+  each start_cluster
   # A distance lets fewer entries through, so the code for them warms more slowly.
   warm_seconds=$((warm_seconds * 2)) warm put --clients=256
   row "put, 64 clients*" rate generate 2000 put --clients=64
@@ -52,11 +80,8 @@ group_distance() {
 }
 
 group_size() {
-  compile_log_load
-  both start_cluster
+  each start_cluster
   warm put --clients=64
-  row "append, 4,096 in flight; etcd: put, 64 clients" rate append_or_put
-  take_turns
   row "put of 8 KiB, 64 clients*" rate generate 5000 put --clients=64 --val-size=8192
   row "put of 128 KiB, 16 clients*" rate generate 500 put --clients=16 --val-size=131072
   take_turns
@@ -65,11 +90,12 @@ group_size() {
 
 group_million() {
   local seconds=1 settle_seconds=20
-  both start_cluster
+  each start_cluster
   once "writing a million keys" ms fill keys/ $((1000000 / shrink))
   once "on disk: a snapshot; etcd: its database" mb store_size
   once "on disk: the whole data directory" mb directory_size
   row "first key of the million, with the count*" p50 generate 10 range keys/ --prefix --limit=1
+  row "list of 100,000 of them*" p50 generate 10 range keys/000 --prefix --clients=1 --conns=1
   take_turns
   once "memory of one server with a million keys" mb memory
 }
@@ -78,19 +104,19 @@ group_age() {
   # A list takes long.
   local seconds=3
   local fresh="first key of a new prefix*" deleted="first key after 100,000 were deleted*" compacted="the same after a compaction*"
-  both start_cluster
+  each start_cluster
   warm put --clients=64
   row "range of 1,000 overwritten keys, 16 clients" rate cairn_bench range --clients=16
   row "put, then list of 10,000 keys in pages of 500, 4 clients" rate cairn_bench list --clients=4
   take_turns
 
   seconds=1
-  both drain new/ 0
-  both drain old/ $((100000 / shrink))
+  each drain new/ 0
+  each drain old/ $((100000 / shrink))
   row "$fresh" p50 generate 30 range new/ --prefix --limit=1
   row "$deleted" p50 generate 30 range old/ --prefix --limit=1
   take_turns
-  both compact
+  each compact
   row "$compacted" p50 generate 30 range old/ --prefix --limit=1
   take_turns
   show_growth "after the deletes, to a new prefix" "$deleted" "$fresh"
@@ -98,11 +124,11 @@ group_age() {
 }
 
 group_small() {
-  both start_cluster
+  each start_cluster
   warm put --clients=64
   # Code that runs once for each log entry hardly warms while entries hold many puts.
   warm put --clients=1 --conns=3
-  both control put key "$(printf '%256s' '')"
+  each control put key "$(printf '%256s' '')"
   row "put, 1 client*" rate generate 1000 put --clients=1 --conns=1
   row "put, 8 clients*" rate generate 3000 put --clients=8
   row "put, 64 clients*" rate generate 8000 put --clients=64
@@ -128,16 +154,16 @@ group_start() {
 }
 
 group_embedded() {
-  start_embedded
-  both submit 64 "$warm_seconds"
-  both submit 1 "$warm_seconds"
+  each start_embedded
+  each submit 64 "$warm_seconds"
+  each submit 1 "$warm_seconds"
   row "command, 1 caller" rate submit 1 "$seconds"
   row "command, 64 callers" rate submit 64 "$seconds"
   take_turns
 }
 
 group_api() {
-  both start_cluster
+  each start_cluster
   once "memory of one server after its start" mb memory
   warm put --clients=64
   row "serializable get, 64 clients" rate cairn_bench get --clients=64 --consistency=s
@@ -152,17 +178,20 @@ group_api() {
 # run_group NAME: in a subshell, so that a failure ends only this group.
 run_group() (
   set -e
-  trap 'stop_embedded; drop_clusters' EXIT
+  trap drop_clusters EXIT
   trap 'exit 130' INT TERM
-  if [[ $1 == embedded ]]; then other=SOFAJRaft; fi
+  local -A others=([logs]="kafka nats" [bytes]=" " [embedded]=SOFAJRaft)
+  read -r -a systems <<<"cairn ${base:+base} $([[ -n $only ]] || say "${others[$1]:-etcd}")"
   begin_table "$1"
   "group_$1"
 )
 
-groups=()
+groups=() base='' only=''
 for argument; do
   case $argument in
     --short) rounds=1 seconds=1 warm_seconds=3 shrink=20 ;;
+    --with=*) base=${argument#*=} ;;
+    --only=*) base=${argument#*=} only=yes ;;
     -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
     *)
       declare -F "group_$argument" >/dev/null || die "unknown argument $argument; see bench.sh --help" 2
@@ -170,10 +199,11 @@ for argument; do
       ;;
   esac
 done
-((${#groups[@]} > 0)) || groups=(distance size million age small start embedded)
+((${#groups[@]} > 0)) || groups=(logs bytes embedded distance size million age small start)
 
 require_clusters
 require_generator
+[[ -z $base ]] || require_base "$base"
 mkdir -p "$DIR"
 trap 'rm -rf "$DIR"' EXIT
 trap 'exit 130' INT TERM

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Three peers and three etcd members, handled alike. SYSTEM is cairn or etcd, and SERVER is 0, 1 or 2. Sourced after common.sh.
+# Three servers of each system, handled alike. SYSTEM is cairn, base, etcd, kafka or nats, and SERVER is 0, 1 or 2. Sourced after common.sh.
 
 # On the disk of the checkout, not in /tmp, which may be memory, where an fsync costs nothing.
 readonly DIR=$CAIRN_HOME/data/bench
@@ -13,12 +13,22 @@ source "$CAIRN_HOME/scripts/lib/peers.sh"
 source "$CAIRN_HOME/scripts/dev/bench/etcd.sh"
 # shellcheck source=delay.sh
 source "$CAIRN_HOME/scripts/dev/bench/delay.sh"
+# shellcheck source=base.sh
+source "$CAIRN_HOME/scripts/dev/bench/base.sh"
+# shellcheck source=kafka.sh
+source "$CAIRN_HOME/scripts/dev/bench/kafka.sh"
+# shellcheck source=nats.sh
+source "$CAIRN_HOME/scripts/dev/bench/nats.sh"
 
-declare -Ar ENDPOINTS=([cairn]="127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379" [etcd]="$ETCD_ENDPOINTS")
+declare -Ar ENDPOINTS=([cairn]="127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379" [base]="$BASE_ENDPOINTS" [etcd]="$ETCD_ENDPOINTS"
+  [kafka]="$KAFKA_ENDPOINTS" [nats]="$NATS_ENDPOINTS")
+readonly LOG_LIBRARIES=$DIR/log-lib
 # Three servers that need less than this share of a core have finished their compactions and compilations.
 readonly IDLE_PERCENT=20
 # The longest wait for that.
 settle_seconds=5
+# The pids of what start_process has started.
+processes=()
 
 # require_clusters: builds what is missing, so that no start has to.
 require_clusters() {
@@ -39,8 +49,16 @@ peer_ports() { tr , '\n' <<<"${ENDPOINTS[$1]}" | awk -F: '{ print $2 + 1 }'; }
 # delay_peers ROUND_TRIP_MS: for the clusters that start from now on. Clients are not delayed.
 delay_peers() {
   local ports
-  mapfile -t ports < <(peer_ports cairn && peer_ports etcd)
+  mapfile -t ports < <(peer_ports cairn && peer_ports base && peer_ports etcd)
   start_delay "$1" "${ports[@]}"
+}
+
+# start_process PATH COMMAND...: keeps its output in PATH.out and its pid in PATH.pid.
+start_process() {
+  mkdir -p "${1%/*}"
+  "${@:2}" >"$1.out" 2>&1 </dev/null &
+  processes+=($!)
+  say "$!" >"$1.pid"
 }
 
 # start_cluster SYSTEM
@@ -82,8 +100,13 @@ drop_clusters() {
   for name in "${!etcd_pids[@]}"; do
     kill_member "$name"
   done
+  for pid in "${processes[@]}"; do
+    kill -KILL "$pid" 2>/dev/null || true
+    wait "$pid" 2>/dev/null || true
+  done
+  processes=()
   stop_delay
-  rm -rf "$DIR/cairn" "$DIR/etcd"
+  rm -rf "${DIR:?}"/{cairn,base,etcd,kafka,nats,SOFAJRaft,Aeron}{,-client}
 }
 
 # cpu_ms SYSTEM: CPU time of its servers so far.

@@ -50,7 +50,7 @@ generate_exactly() {
 
 cairn() { timeout --foreground "$TURN_SECONDS_MAX" "$CAIRN_HOME/scripts/cairn" "$@"; }
 
-# from_json: turns a report of `cairn bench` or LogLoad into figures. The servers' CPU time includes the client's warm-up.
+# from_json: turns a report of `cairn bench` into figures. The servers' CPU time includes the client's warm-up.
 from_json() {
   tr ',{}' '\n' | awk -F: -v seconds="$seconds" -v warmup="$CLIENT_WARMUP_SECONDS" '
     /"requests"/ { print "rate", rate = $2 / seconds; print "requests", rate * (seconds + warmup) }
@@ -65,27 +65,10 @@ cairn_bench() {
   cairn --endpoints="${ENDPOINTS[$1]}" bench "${@:2}" --warmup="${CLIENT_WARMUP_SECONDS}s" --duration="${seconds}s" -w json | from_json
 }
 
-# warm ARGUMENT...: both systems for the same time, with `cairn bench`.
-warm() { both warm_one "$@"; }
+# warm ARGUMENT...: all systems for the same time, with `cairn bench`.
+warm() { each warm_one "$@"; }
 
 warm_one() { cairn --endpoints="${ENDPOINTS[$1]}" bench "${@:2}" --warmup="${CLIENT_WARMUP_SECONDS}s" --duration="${warm_seconds}s"; }
-
-compile_log_load() {
-  cli_jvm "$CAIRN_HOME" "" bench
-  "$JAVA_HOME/bin/javac" -proc:none -cp "$CAIRN_DIST/lib/*" -d "$DIR" "$CAIRN_HOME"/scripts/dev/bench/logs/{LogLoad,CairnLoad}.java
-}
-
-# append_or_put SYSTEM: etcd has no logs. The appends of each round go through another peer.
-append_or_put() {
-  local peer
-  if [[ $1 == etcd ]]; then
-    cairn_bench etcd put --clients=64
-  else
-    peer=$(endpoint cairn $((round % 3)))
-    timeout --foreground "$TURN_SECONDS_MAX" "$JAVA_HOME/bin/java" "${CLI_JVM[@]}" -cp "$CAIRN_DIST/lib/*:$DIR" \
-      CairnLoad "$peer" "$peer" window "$CLIENT_WARMUP_SECONDS" "$seconds" | from_json
-  fi
-}
 
 # ---- Keys ----
 
@@ -170,14 +153,14 @@ store_size() {
   if [[ $1 == etcd ]]; then
     megabytes "$DIR/etcd/e4/member/snap/db"
   else
-    cairn --endpoints="$(endpoint cairn 0)" snapshot create --timeout="${TURN_SECONDS_MAX}s" >/dev/null || return
-    snapshots=("$CAIRN_DATA"/n1/snapshots/*/files)
+    cairn --endpoints="$(endpoint "$1" 0)" snapshot create --timeout="${TURN_SECONDS_MAX}s" >/dev/null || return
+    snapshots=("$DIR/$1"/n1/snapshots/*/files)
     megabytes "${snapshots[-1]}"
   fi
 }
 
 # directory_size SYSTEM: hard links count once.
-directory_size() { if [[ $1 == etcd ]]; then megabytes "$DIR/etcd/e4"; else megabytes "$CAIRN_DATA/n1"; fi; }
+directory_size() { if [[ $1 == etcd ]]; then megabytes "$DIR/etcd/e4"; else megabytes "$DIR/$1/n1"; fi; }
 
 memory() { say "mb $(memory_mb "$1")"; }
 

@@ -2,10 +2,8 @@
 # Three NATS servers on loopback to compare with, whose JetStream syncs before it acknowledges. Sourced after common.sh.
 
 readonly NATS_VERSION=v2.15.3
-# shellcheck disable=SC2034 # for the script that sources this
 readonly NATS_ENDPOINTS=127.0.0.1:24222,127.0.0.1:25222,127.0.0.1:26222
 readonly NATS_READY_SECONDS=30
-nats_pids=()
 
 # require_nats: sets NATS_BIN, if it is not set, to a directory with nats-server.
 require_nats() {
@@ -18,6 +16,7 @@ require_nats() {
 # start_nats DIR
 start_nats() {
   local dir=$1 i
+  require_nats
   mkdir -p "$dir"
   for i in 4 5 6; do
     cat >"$dir/s$i.conf" <<EOF
@@ -30,19 +29,11 @@ cluster {
   routes: [nats://127.0.0.1:24223, nats://127.0.0.1:25223, nats://127.0.0.1:26223]
 }
 EOF
-    "$NATS_BIN/nats-server" --config "$dir/s$i.conf" >"$dir/s$i.out" 2>&1 &
-    nats_pids+=($!)
+    start_process "$dir/s$i" "$NATS_BIN/nats-server" --config "$dir/s$i.conf"
   done
   local deadline=$((SECONDS + NATS_READY_SECONDS))
   until (($(cat "$dir"/s?.out | grep -c 'JetStream cluster.* metadata leader') >= 3)); do
     ((SECONDS < deadline)) || die "NATS has no leader after $NATS_READY_SECONDS s: $(tail -n 3 "$dir"/s?.out)"
     sleep 0.5
   done
-}
-
-stop_nats() {
-  ((${#nats_pids[@]} > 0)) || return 0
-  kill -KILL "${nats_pids[@]}" 2>/dev/null || true
-  wait "${nats_pids[@]}" 2>/dev/null || true
-  nats_pids=()
 }

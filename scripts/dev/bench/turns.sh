@@ -1,15 +1,16 @@
 # shellcheck shell=bash
-# Lets Cairn and another system take turns at loads, and prints the medians as Markdown. Sourced after clusters.sh and figures.sh.
+# Lets Cairn and other systems take turns at loads, and prints the medians as Markdown. Sourced after clusters.sh and figures.sh.
 #
 # A load is a function that is called as LOAD SYSTEM ARGUMENT... and prints lines of "FIGURE NUMBER". The figures are rate (a second),
-# p50, p99, ms and cpu (milliseconds), mb, and the counts of requests, errors and timeouts. WORDS name a row. A load may read
+# p50, p99, ms and cpu (milliseconds), mb, written and copied (bytes for each byte), and the counts of requests, errors and timeouts. WORDS name a row. A load may read
 # the variables words and round of its turn.
 
 # Lines of words, system, round, figure and number, separated by tabs. Each group begins a new file.
 readonly FIGURES=$DIR/figures
 readonly FAILURES=$DIR/failures PLOTTED=$DIR/plotted
 
-other=etcd
+# Cairn comes first.
+systems=()
 rounds=3
 # The length of a turn and of a warm-up, and what divides the numbers of keys and requests.
 # shellcheck disable=SC2034 # for the loads
@@ -22,13 +23,16 @@ fail() {
   say "$group: $1" >>"$FAILURES"
 }
 
-# in_order ROUND: the two systems; each goes first in every other round.
-in_order() { if (($1 % 2 == 1)); then say "cairn $other"; else say "$other cairn"; fi; }
+# in_order ROUND: the systems; each round begins with the next one.
+in_order() {
+  local first=$((($1 + ${#systems[@]} - 1) % ${#systems[@]}))
+  say "${systems[*]:first} ${systems[*]:0:first}"
+}
 
-# both LOAD ARGUMENT...: prepares the two systems alike, and keeps no figure.
-both() {
+# each LOAD ARGUMENT...: prepares the systems alike, and keeps no figure.
+each() {
   local system
-  for system in cairn "$other"; do
+  for system in "${systems[@]}"; do
     "$1" "$system" "${@:2}" >/dev/null
     settle "$system"
   done
@@ -72,8 +76,10 @@ take_turns() {
 
 # once WORDS FIGURE LOAD ARGUMENT...: a row of a single turn.
 once() {
-  turn "$1" cairn 1 "${@:3}"
-  turn "$1" "$other" 1 "${@:3}"
+  local system
+  for system in "${systems[@]}"; do
+    turn "$1" "$system" 1 "${@:3}"
+  done
   show "$1" "$2"
 }
 
@@ -83,7 +89,7 @@ numbers() {
     '$1 == words && $2 == name && $3 >= first && $4 == figure { print $5 }' "$FIGURES"
 }
 
-# medians WORDS FIGURE: Cairn's and the other system's; nothing unless both have the figure.
+# medians WORDS FIGURE: Cairn's and those of the system in the variable other; nothing unless both have the figure.
 medians() {
   local ours theirs
   ours=$(numbers "$1" cairn "$2") theirs=$(numbers "$1" "$other" "$2")
@@ -114,14 +120,29 @@ begin_table() {
   group=$1
   : >"$FIGURES"
   say
-  say "| $1 | Cairn : $other | ratio (rounds) | p50, ms | p99, ms | CPU a request, ms | errors (timeouts) |"
-  say "|---|---|---|---|---|---|---|"
+  say "| $1 | beside | Cairn : other | ratio (rounds) | p50, ms | p99, ms | CPU a request, ms | errors (timeouts) |"
+  say "|---|---|---|---|---|---|---|---|"
 }
 
-# show WORDS FIGURE [LABEL]
+# name_of SYSTEM
+name_of() {
+  local -A names=([base]="${BASE_HOME##*-}" [kafka]=Kafka [nats]=JetStream)
+  say "${names[$1]:-$1}"
+}
+
+# show WORDS FIGURE [LABEL]: a line for each other system, or Cairn's figure alone.
 show() {
-  local label=${3:-$1} both failed=
-  local -A units=([rate]="a second" [p50]=ms [p99]=ms [ms]=ms [mb]=MB)
+  local other
+  ((${#systems[@]} > 1)) || say "| ${3:-$1} | | $(median "$(numbers "$1" cairn "$2")" | awk '{ printf "%.3g", $1 }') | | | | | |"
+  for other in "${systems[@]:1}"; do
+    show_beside "$@"
+  done
+}
+
+show_beside() {
+  local label both failed=
+  label="${3:-$1} | $(name_of "$other")"
+  local -A units=([rate]="a second" [p50]=ms [p99]=ms [ms]=ms [mb]=MB [written]=bytes [copied]=bytes)
   both=$(medians "$1" "$2")
   if [[ -z $both ]]; then
     say "| $label | failed | | | | | |"
@@ -131,12 +152,15 @@ show() {
   ! grep -qsF -- "$group: $1: " "$FAILURES" || failed+=" and a failed turn"
   say "| $label | $(pair <<<"$both") ${units[$2]} | $(ratio "$1" "$2") | $(medians "$1" p50 | pair) | $(medians "$1" p99 | pair)" \
     "| $(medians "$1" cpu | pair) | $failed |"
-  [[ $2 != rate ]] || printf '%s\t%s\t%s\n' "$group: $label" "${both% *}" "${both#* }" >>"$PLOTTED"
+  [[ $2 != rate ]] || printf '%s\t%s\t%s\n' "$group: ${label/ |/,}" "${both% *}" "${both#* }" >>"$PLOTTED"
 }
 
 # show_growth LABEL WORDS BASE_WORDS: each system's p50 to its own in another row.
 show_growth() {
-  say "| $1 | $(paste <(medians "$2" p50) <(medians "$3" p50) | awk 'NF == 4 { print $1 / $3, $2 / $4 }' | pair) times | | | | | |"
+  local other
+  for other in "${systems[@]:1}"; do
+    say "| $1 | $(name_of "$other") | $(paste <(medians "$2" p50) <(medians "$3" p50) | awk 'NF == 4 { print $1 / $3, $2 / $4 }' | pair) times | | | | | |"
+  done
 }
 
 plot() {

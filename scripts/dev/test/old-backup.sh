@@ -5,24 +5,21 @@
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
+# shellcheck source=../lib/commit.sh
+source "$CAIRN_HOME/scripts/dev/lib/commit.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 # shellcheck source=bank.sh
 source "$CAIRN_HOME/scripts/dev/test/bank.sh"
 
 readonly OLD_COMMIT=c411109d
-readonly OLD=${OLD_BUILD:-$CAIRN_HOME/target/build-$OLD_COMMIT}
 readonly MEMBERS=n1=http://127.0.0.1:2380
 export CAIRN_MEMORY_LIMIT=256MiB
 unset CAIRN_ENDPOINTS CAIRN_CACERT CAIRN_CERT CAIRN_KEY CAIRN_USER
 
 require_build
-if [[ -z ${OLD_BUILD:-} && ! -e $OLD/built ]]; then
-  step "building $OLD_COMMIT"
-  mkdir -p "$OLD"
-  git -C "$CAIRN_HOME" archive "$OLD_COMMIT" | tar -x -C "$OLD" || die "this needs the commit $OLD_COMMIT; is the clone shallow?"
-  (require_maven && cd "$OLD" && mvn -B -q -Dmaven.test.skip -DskipPackages -pl '!ratis-app/spring,!ratis-app/testing/conformance' package && touch built)
-fi
+OLD=${OLD_BUILD:-$(build_commit "$OLD_COMMIT")}
+readonly OLD
 
 work=$(realpath "$(mktemp -d)")
 cd "$work"

@@ -1,60 +1,56 @@
 import io.cairn.client.CairnClient;
 import io.cairn.client.Log;
+import io.cairn.client.Start;
 import io.cairn.common.Bytes;
-import java.util.concurrent.Callable;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 
-/**
- * The load through Cairn's client with its default settings. Arguments: the writer's endpoint, the follower's, the
- * workload (threads, window, follow or put), seconds of warm-up and seconds of measurement.
- */
-final class CairnLoad extends LogLoad {
-    private static final String LOG = "bench";
-    private static final int KEYS = 10_000;
-
+/** Cairn's client with its default settings. The argument is the endpoints. */
+final class CairnLoad implements LogLoad.Client {
     private final CairnClient client;
-    private final Log log;
-    private final String followerEndpoint;
+    private final String[] endpoints;
+    private final Map<Integer, Log> logs = new HashMap<>();
+    private int followers;
 
-    private CairnLoad(String writerEndpoint, String followerEndpoint) {
-        this.client = CairnClient.connect(writerEndpoint);
-        this.log = client.log(LOG);
-        this.followerEndpoint = followerEndpoint;
-        log.trim(log.info().next());
+    private CairnLoad(String[] endpoints) {
+        this.client = CairnClient.connect(endpoints);
+        this.endpoints = endpoints;
     }
 
     public static void main(String[] args) throws Exception {
-        CairnLoad load = new CairnLoad(args[0], args[1]);
-        load.start(args[2]);
-        load.measure(Integer.parseInt(args[3]), Integer.parseInt(args[4]));
+        LogLoad.serve(() -> new CairnLoad(args[0].split(",")));
+    }
+
+    private Log log(int number) {
+        return logs.computeIfAbsent(number, absent -> client.log("bench" + number));
     }
 
     @Override
-    void start(String workload) throws Exception {
-        if (workload.equals("put")) {
-            repeat(() -> timed(this::put));
-        } else {
-            super.start(workload);
-        }
+    public CompletableFuture<?> append(int log, byte[] record) {
+        return log(log).async().append(Bytes.unsafeWrap(record));
     }
 
-    private void put() {
-        client.kv().put(Bytes.utf8("bench/" + ThreadLocalRandom.current().nextInt(KEYS)), Bytes.unsafeWrap(record()));
+    /** Each follower uses the next peer. */
+    @Override
+    public LogLoad.Follower follow() {
+        CairnClient reader = CairnClient.connect(endpoints[followers++ % endpoints.length]);
+        var follower = reader.log("bench0").follow(Start.position(log(0).info().next()));
+        return new LogLoad.Follower() {
+            @Override
+            public void next() throws Exception {
+                follower.next();
+            }
+
+            @Override
+            public void close() {
+                reader.close();
+            }
+        };
     }
 
     @Override
-    void append(byte[] record) {
-        log.append(Bytes.unsafeWrap(record));
-    }
-
-    @Override
-    CompletableFuture<?> appendAsync(byte[] record) {
-        return log.async().append(Bytes.unsafeWrap(record));
-    }
-
-    @Override
-    Callable<?> follow() {
-        return CairnClient.connect(followerEndpoint).log(LOG).follow(Start.position(log.info().next()))::next;
+    public long read(int log) {
+        return log(log).read(Start.position(1)).mapToLong(record -> 1).sum();
     }
 }

@@ -1,141 +1,186 @@
-import java.time.Duration;
+import java.io.PrintStream;
+import java.util.Arrays;
+import java.util.Locale;
 import java.util.Random;
+import java.util.Scanner;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import org.HdrHistogram.ConcurrentHistogram;
-import org.HdrHistogram.Histogram;
+import java.util.function.LongPredicate;
 
-/** The load of "bench.sh logs", which is the same for every system. Any failure ends the process. */
-abstract class LogLoad {
-    private static final int RECORD_BYTES = 256;
-    private static final int THREADS = 64;
+/**
+ * The load of "bench.sh logs", which is the same for every system. Reads an order for each turn, and prints a line of
+ * figures. The orders are "append BYTES IN_FLIGHT SECONDS", "follow SECONDS", "spread MIB" and "read RECORDS".
+ */
+final class LogLoad {
+    private static final int FOLLOWED_BYTES = 256;
 
-    /** 1 MiB of records in flight. */
-    private static final int WINDOW = 4096;
+    /** What "spread" appends: to this many logs, in records of this size, with this many in flight. */
+    private static final int SPREAD_LOGS = 16;
+
+    private static final int SPREAD_BYTES = 1024;
+    private static final int SPREAD_IN_FLIGHT = 4096;
+
+    /** What "read" reads in all, so that a short log takes as long as a long one, and the size of its records. */
+    private static final long READ_RECORDS = 10_000_000;
+
+    private static final int READ_BYTES = 64;
+    private static final int TIMEOUT_SECONDS = 60;
 
     /** Far more than a block of any store, so that compression gains nothing. */
     private static final byte[] NOISE = new byte[8 << 20];
-
-    private final Histogram micros = new ConcurrentHistogram(TimeUnit.MINUTES.toMicros(10), 3);
 
     static {
         new Random(0).nextBytes(NOISE);
     }
 
-    interface Step {
-        void run() throws Exception;
-    }
+    /** A system's own Java client. Log 0 exists in all systems, and others only in Cairn. */
+    interface Client {
+        /** The result is complete once the record is synced and acknowledged. */
+        CompletableFuture<?> append(int log, byte[] record);
 
-    /** Returns once the record is acknowledged. */
-    abstract void append(byte[] record) throws Exception;
+        /** Follows log 0 from its end, on a connection of its own. */
+        Follower follow() throws Exception;
 
-    abstract CompletableFuture<?> appendAsync(byte[] record);
-
-    /** Follows the log from its end through another server. Each call of the result waits for one record. */
-    abstract Callable<?> follow() throws Exception;
-
-    static byte[] record(int length) {
-        byte[] record = new byte[length];
-        System.arraycopy(NOISE, ThreadLocalRandom.current().nextInt(NOISE.length - length), record, 0, length);
-        return record;
-    }
-
-    static byte[] record() {
-        return record(RECORD_BYTES);
-    }
-
-    /** Starts a workload in the background. */
-    void start(String workload) throws Exception {
-        switch (workload) {
-            case "threads" -> {
-                for (int i = 0; i < THREADS; i++) {
-                    repeat(() -> timed(() -> append(record())));
-                }
-            }
-            case "window" -> appendInWindow();
-            case "follow" -> appendAndFollow();
-            default -> throw new IllegalArgumentException("unknown workload " + workload);
+        /** Reads a log from its start, and returns the number of records. */
+        default long read(int log) {
+            throw new UnsupportedOperationException("read");
         }
     }
 
-    private void appendInWindow() {
-        Semaphore window = new Semaphore(WINDOW);
-        repeat(() -> {
-            window.acquire();
+    interface Follower {
+        /** Waits for one record. */
+        void next() throws Exception;
+
+        void close() throws Exception;
+    }
+
+    private final Client client;
+    private long[] latencies = new long[1 << 20];
+    private int count;
+    private volatile Throwable failure;
+
+    private LogLoad(Client client) {
+        this.client = client;
+    }
+
+    static void serve(Callable<Client> connect) throws Exception {
+        PrintStream reports = System.out;
+        // The libraries log there.
+        System.setOut(System.err);
+        Client client = connect.call();
+        reports.println("ready");
+        for (Scanner orders = new Scanner(System.in); orders.hasNext(); ) {
+            try {
+                reports.println(new LogLoad(client).turn(orders));
+            } catch (Exception e) {
+                reports.println("failed: " + e);
+            }
+        }
+    }
+
+    private String turn(Scanner order) throws Exception {
+        long start = System.nanoTime();
+        switch (order.next()) {
+            case "append" -> append(0, 1, order.nextInt(), order.nextInt(), until(order.nextInt()));
+            case "spread" -> append(0, SPREAD_LOGS, SPREAD_BYTES, SPREAD_IN_FLIGHT, upTo((order.nextLong() << 20) / SPREAD_BYTES));
+            case "follow" -> {
+                return follow(order.nextInt());
+            }
+            case "read" -> {
+                return read(order.nextInt());
+            }
+            default -> throw new IllegalArgumentException("unknown order");
+        }
+        return report(start);
+    }
+
+    private static LongPredicate until(int seconds) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        return sent -> System.nanoTime() - end < 0;
+    }
+
+    private static LongPredicate upTo(long records) {
+        return sent -> sent < records;
+    }
+
+    private void append(int firstLog, int logs, int bytes, int inFlight, LongPredicate more) throws Exception {
+        Semaphore window = new Semaphore(inFlight);
+        for (long sent = 0; more.test(sent) && failure == null; sent++) {
+            acquire(window, 1);
+            byte[] record = record(bytes);
             long start = System.nanoTime();
-            appendAsync(record()).whenComplete((response, failure) -> {
-                if (failure != null) {
-                    fail(failure);
-                }
+            client.append(firstLog + (int) (sent % logs), record).whenComplete((response, failed) -> {
+                failure = failed == null ? failure : failed;
                 done(start);
                 window.release();
             });
-        });
+        }
+        acquire(window, inFlight);
+        if (failure != null) {
+            throw new IllegalStateException(failure.toString());
+        }
     }
 
-    private void appendAndFollow() throws Exception {
-        Callable<?> follower = follow();
-        repeat(() -> {
+    private static void acquire(Semaphore window, int permits) throws InterruptedException {
+        if (!window.tryAcquire(permits, TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            throw new IllegalStateException("an append had no response");
+        }
+    }
+
+    private String follow(int seconds) throws Exception {
+        Follower follower = client.follow();
+        long began = System.nanoTime();
+        for (LongPredicate more = until(seconds); more.test(0); ) {
+            byte[] record = record(FOLLOWED_BYTES);
             long start = System.nanoTime();
-            CompletableFuture<?> acknowledged = appendAsync(record());
-            follower.call();
+            CompletableFuture<?> acknowledged = client.append(0, record);
+            follower.next();
             done(start);
-            acknowledged.get();
-        });
+            acknowledged.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        }
+        String report = report(began);
+        follower.close();
+        return report;
     }
 
-    final void timed(Step step) throws Exception {
+    /** Fills a log at the first order with this number of records. */
+    private String read(int records) throws Exception {
+        int log = SPREAD_LOGS + records;
+        if (client.read(log) == 0) {
+            append(log, 1, READ_BYTES, SPREAD_IN_FLIGHT, upTo(records));
+        }
         long start = System.nanoTime();
-        step.run();
-        done(start);
+        long read = 0;
+        while (read < Math.min(READ_RECORDS, 200L * records)) {
+            read += client.read(log);
+        }
+        return String.format(Locale.ROOT, "rate %f", read * 1e9 / (System.nanoTime() - start));
     }
 
-    private void done(long startNanos) {
-        micros.recordValue(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - startNanos));
+    private static byte[] record(int length) {
+        int from = ThreadLocalRandom.current().nextInt(NOISE.length - length);
+        return Arrays.copyOfRange(NOISE, from, from + length);
     }
 
-    static void repeat(Step step) {
-        new Thread(() -> {
-            try {
-                while (true) {
-                    step.run();
-                }
-            } catch (Exception e) {
-                fail(e);
-            }
-        }).start();
+    private synchronized void done(long startNanos) {
+        if (count == latencies.length) {
+            latencies = Arrays.copyOf(latencies, 2 * count);
+        }
+        latencies[count++] = System.nanoTime() - startNanos;
     }
 
-    static void fail(Throwable failure) {
-        System.err.println("a request failed: " + failure);
-        Runtime.getRuntime().halt(1);
-    }
-
-    /** Prints the figures under the names that {@code cairn bench} gives them, and ends the process. */
-    final void measure(int warmupSeconds, int seconds) throws InterruptedException {
-        TimeUnit.SECONDS.sleep(warmupSeconds);
-        micros.reset();
-        Duration cpuBefore = cpu();
-        long start = System.nanoTime();
-        TimeUnit.SECONDS.sleep(seconds);
-        Histogram measured = micros.copy();
-        long nanos = System.nanoTime() - start;
-        long count = measured.getTotalCount();
-        System.out.printf(
-                "{\"requests\":%d,\"requests_per_second\":%d,\"p50_micros\":%d,\"p99_micros\":%d,"
-                        + "\"client_cpu_nanos\":%d,\"errors\":0}%n",
+    private synchronized String report(long startNanos) {
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        Arrays.sort(latencies, 0, count);
+        return String.format(
+                Locale.ROOT,
+                "requests %d rate %f p50 %f p99 %f",
                 count,
-                count * TimeUnit.SECONDS.toNanos(1) / nanos,
-                measured.getValueAtPercentile(50),
-                measured.getValueAtPercentile(99),
-                cpu().minus(cpuBefore).toNanos() / count);
-        Runtime.getRuntime().halt(0);
-    }
-
-    private static Duration cpu() {
-        return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
+                count / seconds,
+                latencies[count / 2] / 1e6,
+                latencies[(int) (count * 99L / 100)] / 1e6);
     }
 }

@@ -9,51 +9,59 @@ import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
-/** The load through NATS' Java client with its default settings, on a stream of three replicas. Arguments as for {@link CairnLoad}. */
-final class NatsLoad extends LogLoad {
+/**
+ * NATS' Java client with its default settings, on a stream of three replicas. It publishes to the stream's leader, as
+ * the other systems' clients do. The argument is the endpoints of the servers s4, s5 and s6.
+ */
+final class NatsLoad implements LogLoad.Client {
     private static final String STREAM = "bench";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final JetStream stream;
-    private final String followerEndpoint;
+    private final String[] endpoints;
+    private int followers;
 
-    private NatsLoad(String writerEndpoint, String followerEndpoint) throws Exception {
-        Connection connection = Nats.connect(writerEndpoint);
-        connection.jetStreamManagement().addStream(StreamConfiguration.builder()
-                .name(STREAM).subjects(STREAM).storageType(StorageType.File).replicas(3).build());
-        connection.jetStreamManagement().purgeStream(STREAM);
-        this.stream = connection.jetStream();
-        this.followerEndpoint = followerEndpoint;
+    private NatsLoad(String[] endpoints) throws Exception {
+        Connection first = Nats.connect(endpoints[0]);
+        StreamConfiguration configuration = StreamConfiguration.builder()
+                .name(STREAM).subjects(STREAM).storageType(StorageType.File).replicas(3).build();
+        String leader = first.jetStreamManagement().addStream(configuration).getClusterInfo().getLeader();
+        first.close();
+        this.stream = Nats.connect(endpoints[leader.charAt(1) - '4']).jetStream();
+        this.endpoints = endpoints;
     }
 
     public static void main(String[] args) throws Exception {
-        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> fail(failure));
-        NatsLoad load = new NatsLoad(args[0], args[1]);
-        load.start(args[2]);
-        load.measure(Integer.parseInt(args[3]), Integer.parseInt(args[4]));
+        LogLoad.serve(() -> new NatsLoad(args[0].split(",")));
     }
 
     @Override
-    void append(byte[] record) throws Exception {
-        stream.publish(STREAM, record);
-    }
-
-    @Override
-    CompletableFuture<?> appendAsync(byte[] record) {
+    public CompletableFuture<?> append(int log, byte[] record) {
         return stream.publishAsync(STREAM, record);
     }
 
     /** An ordered consumer, which like a follower of a log acknowledges nothing and stores no position. */
     @Override
-    Callable<?> follow() throws Exception {
+    public LogLoad.Follower follow() throws Exception {
         PushSubscribeOptions options = PushSubscribeOptions.builder()
                 .ordered(true)
                 .configuration(ConsumerConfiguration.builder().deliverPolicy(DeliverPolicy.New).build())
                 .build();
-        JetStreamSubscription follower = Nats.connect(followerEndpoint).jetStream().subscribe(STREAM, options);
-        return () -> Objects.requireNonNull(follower.nextMessage(TIMEOUT), "no record arrived");
+        Connection reader = Nats.connect(endpoints[followers++ % endpoints.length]);
+        JetStreamSubscription follower = reader.jetStream().subscribe(STREAM, options);
+        return new LogLoad.Follower() {
+            @Override
+            public void next() throws Exception {
+                Objects.requireNonNull(follower.nextMessage(TIMEOUT), "no record arrived");
+            }
+
+            @Override
+            public void close() throws Exception {
+                follower.unsubscribe();
+                reader.close();
+            }
+        };
     }
 }

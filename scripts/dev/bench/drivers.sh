@@ -1,0 +1,107 @@
+# shellcheck shell=bash
+# Loads that are Java programs: the clients of the log servers, and embedded clusters with their callers. Each runs in a JVM that stays
+# warm between turns, and takes its orders through a named pipe. The other systems' jars are fetched with Maven. Sourced after loads.sh.
+# shellcheck disable=SC2154 # seconds and systems are set in turns.sh
+
+readonly LOG_SOURCES=$CAIRN_HOME/scripts/dev/bench/logs EMBEDDED_SOURCES=$CAIRN_HOME/scripts/dev/bench/embedded
+
+# fetch_libraries SOURCES TARGET
+fetch_libraries() { mvn -B -q -f "$1/pom.xml" dependency:copy-dependencies -DoutputDirectory="$2" >&2; }
+
+# home_of cairn|base
+home_of() { if [[ $1 == base ]]; then say "$BASE_HOME"; else say "$CAIRN_HOME"; fi; }
+
+# start_driver NAME CLASS_PATH LOAD_SOURCE MAIN_SOURCE ARGUMENT...: its files are in $DIR/NAME.
+start_driver() {
+  local dir=$DIR/$1 class=${4##*/}
+  mkdir -p "$dir"
+  mkfifo "$dir/orders" "$dir/reports"
+  "$JAVA_HOME/bin/javac" -proc:none -cp "$2" -d "$dir" "$3" "$4"
+  "$JAVA_HOME/bin/java" -Xmx2g --add-opens=java.base/{java.lang,java.nio,java.util,jdk.internal.misc}=ALL-UNNAMED -Duser.home="$dir" \
+    -cp "$2:$dir" "${class%.java}" "${@:5}" 0<>"$dir/orders" 1<>"$dir/reports" 2>"$dir/jvm.out" &
+  processes+=($!)
+  say "$!" >"$dir/jvm.pid"
+  await_report "$1" >/dev/null
+}
+
+await_report() {
+  local report
+  read -r -t "$TURN_SECONDS_MAX" report <>"$DIR/$1/reports" || die "$1 does not respond: $(tail -n 20 "$DIR/$1/jvm.out")"
+  [[ $report != failed* ]] || die "$1 $report"
+  xargs -n 2 <<<"$report"
+}
+
+# order NAME WORD...
+order() {
+  say "${*:2}" 1<>"$DIR/$1/orders"
+  await_report "$1"
+}
+
+# ---- Logs ----
+
+# start_log_server SYSTEM: its three servers and its client.
+start_log_server() {
+  local class_path="$LOG_LIBRARIES/*" main=$LOG_SOURCES/${1^}Load.java
+  [[ $1 == cairn || $1 == base || -d $LOG_LIBRARIES ]] || fetch_libraries "$LOG_SOURCES" "$LOG_LIBRARIES"
+  start_cluster "$1"
+  if [[ $1 == cairn || $1 == base ]]; then
+    class_path="$(home_of "$1")/ratis-app/target/cairn/lib/*" main=$DIR/$1/CairnLoad.java
+    cp "$LOG_SOURCES/CairnLoad.java" "$main"
+    # Before the class Start, a follower began at a plain position.
+    [[ -n $(find "$(home_of "$1")/ratis-app/client" -name Start.java) ]] || sed -i '/import .*\.Start;/d; s/Start\.position//' "$main"
+  fi
+  start_driver "$1-client" "$class_path" "$LOG_SOURCES/LogLoad.java" "$main" "${ENDPOINTS[$1]}"
+}
+
+# append SYSTEM BYTES IN_FLIGHT [SECONDS]
+append() { order "$1-client" append "$2" "$3" "${4:-$seconds}"; }
+
+# follow SYSTEM [SECONDS]
+follow() { order "$1-client" follow "${2:-$seconds}"; }
+
+# spread SYSTEM MIB: appends to 16 logs, and waits for the work that this leaves behind.
+spread() {
+  local left
+  for ((left = $2; left > 0; left -= 512)); do
+    order "$1-client" spread $((left < 512 ? left : 512)) >/dev/null || return
+  done
+  cairn --endpoints="$(endpoint "$1" 0)" snapshot create --timeout="${TURN_SECONDS_MAX}s" >/dev/null || return
+  settle "$1"
+}
+
+# written_bytes SYSTEM: what each server has passed to write(2) so far, one a line.
+written_bytes() { pids "$1" | while read -r pid; do sed -n 's/^wchar: //p' "/proc/$pid/io"; done; }
+
+# snapshot_files SYSTEM: the name and size of each file in the first peer's newest snapshot.
+snapshot_files() {
+  local snapshots=("$DIR/$1"/n1/snapshots/*/files)
+  find "${snapshots[-1]}" -type f -printf '%f %s\n' | sort
+}
+
+# amplification SYSTEM MIB: for each byte appended, what the median peer writes, and what the next backup has to copy.
+amplification() {
+  local written files
+  written=$(written_bytes "$1") files=$(snapshot_files "$1")
+  spread "$1" "$2" || return
+  say "written $(median "$(paste <(say "$written") <(written_bytes "$1") | awk -v mib="$2" '{ printf "%f ", ($2 - $1) / mib / 2^20 }')")"
+  comm -13 <(say "$files") <(snapshot_files "$1") | awk -v mib="$2" '{ bytes += $2 } END { print "copied", bytes / mib / 2^20 }'
+}
+
+# read_cost SYSTEM RECORDS: of a log with so many.
+read_cost() { order "$1-client" read "$2"; }
+
+# ---- Embedded clusters ----
+
+# start_embedded SYSTEM
+start_embedded() {
+  local class_path="$DIR/embedded-lib/*" main=$1
+  if [[ $1 == cairn || $1 == base ]]; then
+    class_path="$(home_of "$1")/ratis-app/target/cairn/lib/*:$(home_of "$1")/ratis-app/embedded/target/classes" main=Cairn
+  elif [[ ! -d $DIR/embedded-lib ]]; then
+    fetch_libraries "$EMBEDDED_SOURCES" "$DIR/embedded-lib"
+  fi
+  start_driver "$1" "$class_path" "$EMBEDDED_SOURCES/CommandLoad.java" "$EMBEDDED_SOURCES/${main#SOFA}Commands.java" "$DIR/$1/data"
+}
+
+# submit SYSTEM CALLERS SECONDS
+submit() { order "$@"; }
