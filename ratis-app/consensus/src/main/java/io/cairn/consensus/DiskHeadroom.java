@@ -10,4 +10,7 @@ public interface DiskHeadroom {
 
     /** Whether this many bytes are free. */
     boolean hasFree(long bytes);
+
+    /** Whether a member accepts no entries, because its disk is full and the others can do without it. Only the leader knows. */
+    boolean rejectsEntries(long member);
 }

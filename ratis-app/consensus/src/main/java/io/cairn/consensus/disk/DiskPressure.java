@@ -106,6 +106,7 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     }
 
     /** Whether a peer currently rejects entries. Known for this peer, and for others while this peer is leader. */
+    @Override
     public boolean rejectsEntries(long peer) {
         if (peer == ownId) {
             // A peer that knows no leader may be needed to establish a new one.

@@ -175,7 +175,7 @@ final class Quota implements Proposals, AutoCloseable {
         } else if (own != null && own.automatic()) {
             reclaimSpace();
         }
-        clearAlarmsOfDownMembers();
+        clearAlarmsOfAbsentMembers();
     }
 
     private void raise(boolean full) throws InterruptedException {
@@ -187,14 +187,16 @@ final class Quota implements Proposals, AutoCloseable {
     }
 
     /**
-     * A peer that went down with a full disk may never return, and must not block writes. If it does return, it raises
-     * its alarm again.
+     * A peer that went down with a full disk may never return, and one that accepts no entries never learns of its own alarm.
+     * Neither must block writes. If the cluster needs such a peer again, it raises its alarm again.
      */
-    private void clearAlarmsOfDownMembers() throws InterruptedException {
+    private void clearAlarmsOfAbsentMembers() throws InterruptedException {
         for (Alarm alarm : inputs.alarms().get()) {
             boolean foreign = alarm.type() == Alarm.Type.NOSPACE && alarm.automatic() && alarm.member() != ownId;
-            if (foreign && inputs.down().test(alarm.member())) {
-                LOG.warn("clearing the NOSPACE alarm of member {}, which is down", Long.toHexString(alarm.member()));
+            if (foreign && (inputs.down().test(alarm.member()) || inputs.disk().rejectsEntries(alarm.member()))) {
+                LOG.warn(
+                        "clearing the NOSPACE alarm of member {}, which takes no part in writes",
+                        Long.toHexString(alarm.member()));
                 set(alarm.member(), false);
             }
         }

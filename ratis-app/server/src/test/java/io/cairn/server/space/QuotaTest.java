@@ -48,6 +48,7 @@ class QuotaTest {
     private volatile long diskFree = 1 << 20;
     private volatile int polls;
     private volatile long compacted;
+    private final List<Long> paused = new CopyOnWriteArrayList<>();
     private final List<Long> gone = new CopyOnWriteArrayList<>();
 
     private final StoreSize size = new StoreSize() {
@@ -77,6 +78,11 @@ class QuotaTest {
         @Override
         public boolean isLow() {
             return diskRefuses;
+        }
+
+        @Override
+        public boolean rejectsEntries(long member) {
+            return paused.contains(member);
         }
 
         @Override
@@ -307,6 +313,15 @@ class QuotaTest {
 
         gone.addAll(List.of(55L, 56L));
         assertSoon(() -> alarms.equals(List.of(manual)));
+    }
+
+    /** The peer was needed for a moment, while another was slow. It never applies its own alarm, so it cannot clear it. */
+    @Test
+    void shouldClearTheAlarmOfAPeerThatAcceptsNoEntries() throws Exception {
+        alarms.add(new Alarm(55, Alarm.Type.NOSPACE, true));
+
+        paused.add(55L);
+        assertSoon(alarms::isEmpty);
     }
 
     @Test
