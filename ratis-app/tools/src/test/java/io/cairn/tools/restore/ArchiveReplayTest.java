@@ -109,9 +109,8 @@ class ArchiveReplayTest {
                 .replay(store, null, false, ToolListener.NONE);
     }
 
-    private void assertRefused(long lastMillis, String reason) {
-        Exception failure = assertThrows(Exception.class, () -> replay(ArchiveReplay.NO_LIMIT, lastMillis));
-        assertTrue(failure instanceof ToolException || failure instanceof IOException, failure.toString());
+    private void assertRefused(Class<? extends Exception> kind, long lastMillis, String reason) {
+        Exception failure = assertThrows(kind, () -> replay(ArchiveReplay.NO_LIMIT, lastMillis));
         assertTrue(failure.getMessage().contains(reason), failure.getMessage());
     }
 
@@ -128,7 +127,7 @@ class ArchiveReplayTest {
 
         assertEquals(
                 List.of(3L, 3L), List.of(store.revision(), store.lastEntry().index()));
-        assertRefused(1999, "specify an earlier one");
+        assertRefused(ToolException.class, 1999, "specify an earlier one");
     }
 
     /** Members that stopped at different entries would not found a cluster. */
@@ -161,7 +160,10 @@ class ArchiveReplayTest {
         entry(1000, new Command.Upgrade(ClusterVersion.latest(), new Versions.Machine("Bank", 2)));
         undecided(new Operation.Submit(Bytes.EMPTY));
         archive(2, 2000);
-        assertRefused(ArchiveReplay.NO_LIMIT, "version 2 of the state machine Bank: give it with --state-machine");
+        assertRefused(
+                ArchiveReplay.MissingCodeException.class,
+                ArchiveReplay.NO_LIMIT,
+                "version 2 of the state machine Bank: give it with --state-machine");
     }
 
     /** Adds an entry that the peer of this test, which has no state machine, does not apply. */
@@ -184,6 +186,7 @@ class ArchiveReplayTest {
         undecided(new Operation.Submit(Bytes.EMPTY));
         archive(1, 2000);
         assertRefused(
+                ArchiveReplay.MissingCodeException.class,
                 ArchiveReplay.NO_LIMIT,
                 "needs the state machine Bank abc: give that file with --state-machine=FILE, or add --run-code");
     }
@@ -205,7 +208,7 @@ class ArchiveReplayTest {
     void shouldNoticeAnotherResultThanTheClusterHad() throws IOException {
         entry(1000, PUT);
         archive(3, 1000);
-        assertRefused(ArchiveReplay.NO_LIMIT, "after entry 2, the replay differs");
+        assertRefused(ToolException.class, ArchiveReplay.NO_LIMIT, "after entry 2, the replay differs");
     }
 
     /** What a state machine writes makes no revision. */
@@ -213,13 +216,13 @@ class ArchiveReplayTest {
     void shouldNoticeAnotherChecksum() throws IOException {
         entry(1000, new Command.Tick());
         archive(1, 1000, 0);
-        assertRefused(ArchiveReplay.NO_LIMIT, "the replay differs");
+        assertRefused(ToolException.class, ArchiveReplay.NO_LIMIT, "the replay differs");
     }
 
     @Test
     void shouldRefuseTheEntriesOfANewerBuild() throws IOException {
         entry(ByteString.copyFrom(new byte[] {99}));
         archive(1, 0);
-        assertRefused(ArchiveReplay.NO_LIMIT, "cannot read entry 2");
+        assertRefused(ToolException.class, ArchiveReplay.NO_LIMIT, "cannot read entry 2");
     }
 }
