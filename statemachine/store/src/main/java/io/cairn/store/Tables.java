@@ -2,6 +2,7 @@ package io.cairn.store;
 
 import io.cairn.store.engine.Collector;
 import io.cairn.store.engine.Database;
+import io.cairn.store.rocksdb.BlobFiles;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.TableScrub;
 import io.cairn.store.row.Family;
@@ -9,6 +10,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -59,14 +61,27 @@ public final class Tables {
                 + store.usage().bytes();
     }
 
-    /** The size of all tables and memtables, including duplicate values and obsolete rows. */
+    /** The size of all tables, blob files and memtables, including duplicate values and obsolete rows. */
     public long bytesOnDisk() {
-        return sum(TABLE_BYTES, ALL) + sum(MEMTABLE_BYTES, ALL);
+        return sum(TABLE_BYTES, ALL) + sum(MEMTABLE_BYTES, ALL) + blobFiles().bytes();
     }
 
     /** The part of {@link #bytesOnDisk} that holds the {@link Store#usage}, including what is trimmed or overwritten. */
     public long userDataBytesOnDisk() {
-        return sum(TABLE_BYTES, USER_DATA) + sum(MEMTABLE_BYTES, USER_DATA);
+        return sum(TABLE_BYTES, USER_DATA)
+                + sum(MEMTABLE_BYTES, USER_DATA)
+                + blobFiles().bytes();
+    }
+
+    /** Whether the records are spread over so many small files that {@link #defragmentUserData} should merge them. */
+    public boolean isFragmented() {
+        return blobFiles().isFragmented();
+    }
+
+    private BlobFiles blobFiles() {
+        try (PinnedView view = store.pinned()) {
+            return view.database().blobFiles();
+        }
     }
 
     private long sum(String property, Set<Family> families) {
@@ -103,10 +118,10 @@ public final class Tables {
 
     /**
      * Verifies the checksum of every block, and throws a {@link io.cairn.store.model.FaultException} if a block is
-     * damaged. Bypasses the block cache and, where the file system allows it, the page cache. Does not keep obsolete
+     * damaged. Bypasses the block cache and, for tables on a file system that allows it, the page cache. Does not keep obsolete
      * rows or tables from being deleted.
      *
-     * @param throttle a callback that receives the size of each table that was read; may block, or throw to abort
+     * @param throttle a callback that receives the number of bytes that were read; may block, or throw to abort
      */
     public void verify(LongConsumer throttle) {
         Database verified;
@@ -115,7 +130,7 @@ public final class Tables {
             verified.retain();
         }
         try {
-            TableScrub.run(verified.rocks(), throttle);
+            TableScrub.run(verified.rocks(), verified.handle(Family.RECORDS), throttle);
         } catch (RocksDBException e) {
             throw RocksFailures.reading(e);
         } finally {
@@ -125,17 +140,20 @@ public final class Tables {
 
     /** Reclaims the space of deleted data by rewriting all files. May run concurrently with any other method. */
     public void defragment() {
-        compact(ALL);
+        compact(ALL, blobs -> blobs.garbageBytes() > 0 || blobs.isFragmented());
     }
 
-    /** Like {@link #defragment}, but only for the tables of the logs and the state machine. */
+    /** Like {@link #defragment}, but only for the logs and the state machine, and leaves a small share of trimmed records. */
     public void defragmentUserData() {
-        compact(USER_DATA);
+        compact(USER_DATA, BlobFiles::isWorthRewriting);
     }
 
-    private void compact(Set<Family> families) {
+    private void compact(Set<Family> families, Predicate<BlobFiles> rewrites) {
         try (PinnedView view = store.pinned()) {
             view.database().compact(families);
+            if (rewrites.test(view.database().blobFiles())) {
+                view.database().rewriteBlobFiles();
+            }
         }
     }
 }

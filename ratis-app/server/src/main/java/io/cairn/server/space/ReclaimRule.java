@@ -32,4 +32,12 @@ final class ReclaimRule {
     void rewriting(long liveBytes) {
         peak = liveBytes;
     }
+
+    /**
+     * How long to pause after a rewrite. One that frees more than it copies needs no pause: its cost is below that of the
+     * writes that made it necessary, and garbage would outgrow the disk if it could not keep up with them.
+     */
+    static long pauseNanos(long tookNanos, long bytesBefore, long bytesAfter) {
+        return bytesBefore - bytesAfter > bytesAfter ? 0 : Quota.RECLAIM_PAUSE * tookNanos;
+    }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reclaims the disk space of trimmed records and of data that the state machine has overwritten or deleted. */
+/** Reclaims the disk space of trimmed records and of data that the state machine has overwritten or deleted, and merges small files of records. */
 final class Reclaimer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Reclaimer.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -44,13 +44,17 @@ final class Reclaimer implements AutoCloseable {
         long live = replicated.store().usage().bytes();
         long tables = replicated.store().tables().userDataBytesOnDisk();
         DiskHeadroom disk = replicated.consensus().replica().disk();
-        if (rule.isDue(live, tables, disk.isLow())
+        if ((rule.isDue(live, tables, disk.isLow())
+                        || replicated.store().tables().isFragmented())
                 && System.nanoTime() - nextNanos >= 0
                 && disk.hasFree(Quota.FILES_TWICE * Math.min(live, tables))) {
             long start = System.nanoTime();
             rule.rewriting(live);
             reclaim(disk);
-            nextNanos = System.nanoTime() + Quota.RECLAIM_PAUSE * (System.nanoTime() - start);
+            long end = System.nanoTime();
+            nextNanos = end
+                    + ReclaimRule.pauseNanos(
+                            end - start, tables, replicated.store().tables().userDataBytesOnDisk());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.cairn.server.space;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -33,5 +34,11 @@ class ReclaimRuleTest {
         assertTrue(rule.isDue(80 * MIB, 100 * MIB, true));
         rule.rewriting(80 * MIB);
         assertFalse(rule.isDue(80 * MIB, 100 * MIB, true), "the rewrite freed nothing");
+    }
+
+    @Test
+    void shouldPauseOnlyAfterARewriteThatFreedLessThanItCopied() {
+        assertEquals(0, ReclaimRule.pauseNanos(5, 217 * MIB, 100 * MIB));
+        assertEquals(100, ReclaimRule.pauseNanos(5, 217 * MIB, 200 * MIB));
     }
 }

@@ -34,7 +34,8 @@ final class LogCodec {
             out.writeByte(Tag.APPEND).writeText(append.log()).writeVarint(append.expected());
             out.writeVarint(append.expectedSequence())
                     .writeText(append.key())
-                    .writeBytes(append.records().packed());
+                    .writeVarint(append.records().size())
+                    .writeRaw(append.records().packed());
         } else if (write instanceof Trim trim) {
             out.writeByte(Tag.TRIM).writeText(trim.log()).writeVarint(trim.before());
         } else if (write instanceof Retain retain) {
@@ -78,6 +79,6 @@ final class LogCodec {
         long expected = in.readVarint();
         long expectedSequence = in.readVarint();
         String key = in.readText();
-        return new Append(log, Records.unpack(in.readBytes()), expected, expectedSequence, key);
+        return new Append(log, Records.unpack(in.readSlice()), expected, expectedSequence, key);
     }
 }

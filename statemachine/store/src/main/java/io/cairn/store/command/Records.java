@@ -3,60 +3,106 @@ package io.cairn.store.command;
 import io.cairn.common.Bytes;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
+import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
- * The records of one append, each prefixed with its length. They are packed into one array, so that many small records
- * take little heap.
+ * Consecutive records, each prefixed with its length. They keep this form from the peer that takes an append to the row
+ * that stores it, and share the buffer that they were read from, so applying an append copies no record by itself.
  */
 public final class Records implements Iterable<Bytes> {
     private final int count;
-    private final Bytes packed;
+    private final int valueBytes;
 
-    private Records(int count, Bytes packed) {
+    /** Its position and limit never move. */
+    private final ByteBuffer packed;
+
+    private Records(int count, int valueBytes, ByteBuffer packed) {
         this.count = count;
+        this.valueBytes = valueBytes;
         this.packed = packed;
     }
 
     /** Copies the records. */
     public static Records of(List<Bytes> records) {
-        ByteWriter out = new ByteWriter(records.stream()
-                .mapToInt(record -> ByteWriter.sizeOf(record.length()))
-                .sum());
+        int size = 0;
+        for (Bytes record : records) {
+            size += ByteWriter.sizeOf(record.length());
+        }
+        ByteWriter out = new ByteWriter(size);
         records.forEach(out::writeBytes);
-        return new Records(records.size(), Bytes.unsafeWrap(out.toArray()));
+        return unpack(ByteBuffer.wrap(out.toArray()));
     }
 
-    /** Propagates the reader's exceptions if the bytes are malformed. */
-    static Records unpack(Bytes packed) {
+    /** Shares the buffer's remaining bytes. Propagates the exceptions of {@link ByteReader} if they are malformed. */
+    public static Records unpack(ByteBuffer packed) {
+        return first(packed.slice(), Integer.MAX_VALUE, Integer.MAX_VALUE);
+    }
+
+    /** The first records: as many as these limits allow, but at least one if {@code countMax} is positive. */
+    public Records first(int countMax, int valueBytesMax) {
+        return countMax >= count && valueBytesMax >= valueBytes ? this : first(packed, countMax, valueBytesMax);
+    }
+
+    private static Records first(ByteBuffer packed, int countMax, int valueBytesMax) {
+        ByteReader in = new ByteReader(packed.duplicate());
         int count = 0;
-        for (ByteReader in = new ByteReader(packed.unsafeArray()); in.remaining() > 0; count++) {
-            in.skip(in.readCount());
+        int valueBytes = 0;
+        int size = 0;
+        while (count < countMax && in.remaining() > 0) {
+            int length = in.readCount();
+            if (count > 0 && length > valueBytesMax - valueBytes) {
+                break;
+            }
+            in.skip(length);
+            count++;
+            valueBytes += length;
+            size = packed.limit() - in.remaining();
         }
-        return new Records(count, packed);
+        return new Records(count, valueBytes, packed.slice(0, size));
+    }
+
+    /** The records after some {@link #first} ones. */
+    public Records after(Records first) {
+        return new Records(
+                count - first.count, valueBytes - first.valueBytes, packed.slice(first.size(), size() - first.size()));
     }
 
     public int count() {
         return count;
     }
 
+    /** The sum of the records' lengths. */
+    public int valueBytes() {
+        return valueBytes;
+    }
+
     /** The size in bytes, including the lengths. */
     public int size() {
-        return packed.length();
+        return packed.limit();
     }
 
     /** The records, each after its length. */
-    public Bytes packed() {
-        return packed;
+    public ByteBuffer packed() {
+        return packed.asReadOnlyBuffer();
     }
 
+    /** Copies each record when it is reached. */
     @Override
     public Iterator<Bytes> iterator() {
-        return Stream.generate(new ByteReader(packed.unsafeArray())::readBytes)
-                .limit(count)
-                .iterator();
+        ByteReader in = new ByteReader(packed.duplicate());
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return in.remaining() > 0;
+            }
+
+            @Override
+            public Bytes next() {
+                return in.readBytes();
+            }
+        };
     }
 
     @Override

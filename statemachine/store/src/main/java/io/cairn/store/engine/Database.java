@@ -1,5 +1,6 @@
 package io.cairn.store.engine;
 
+import io.cairn.store.rocksdb.BlobFiles;
 import io.cairn.store.rocksdb.NativeLibrary;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.RocksVersion;
@@ -126,6 +127,25 @@ public final class Database {
             for (Family family : families) {
                 rocks.compactRange(handle(family), null, null, options);
             }
+        } catch (RocksDBException e) {
+            throw RocksFailures.writing(e);
+        }
+    }
+
+    public BlobFiles blobFiles() {
+        try {
+            return BlobFiles.of(rocks, handle(Family.RECORDS));
+        } catch (RocksDBException e) {
+            throw RocksFailures.reading(e);
+        }
+    }
+
+    /** Copies the live records of all blob files to new ones. Call after {@link #compact}, or each level would copy them again. */
+    public void rewriteBlobFiles() {
+        try {
+            BlobFiles.setRewriting(rocks, handle(Family.RECORDS), true);
+            compact(Set.of(Family.RECORDS));
+            BlobFiles.setRewriting(rocks, handle(Family.RECORDS), false);
         } catch (RocksDBException e) {
             throw RocksFailures.writing(e);
         }

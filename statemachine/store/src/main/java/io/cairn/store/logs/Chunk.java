@@ -2,12 +2,14 @@ package io.cairn.store.logs;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
+import io.cairn.store.command.Records;
 import io.cairn.store.engine.MetaRows;
+import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
-import java.util.List;
+import java.nio.ByteBuffer;
 
 /**
  * Consecutive records of one append, stored as one row. The key ends in the last position, so a seek to any position
@@ -24,7 +26,7 @@ import java.util.List;
  * @param offset the offset of the first record; see {@link LogHead}
  * @param records at least one
  */
-record Chunk(long first, long sequence, long previous, long offset, long timeMillis, List<Bytes> records) {
+record Chunk(long first, long sequence, long previous, long offset, long timeMillis, Records records) {
     /** Only a single record makes a larger chunk. Reading one record reads its chunk, and trimming one rewrites it. */
     static final int BYTES_MAX = 32 << 10;
 
@@ -65,32 +67,40 @@ record Chunk(long first, long sequence, long previous, long offset, long timeMil
                         in.readVarint(),
                         in.readVarint(),
                         in.readVarint(),
-                        in.readList(in::readBytes)));
+                        records(in)));
+    }
+
+    private static Records records(ByteReader in) {
+        int count = in.readCount();
+        Records records = Records.unpack(in.readRest());
+        if (records.count() != count) {
+            throw new IllegalArgumentException(records.count() + " records instead of " + count);
+        }
+        return records;
     }
 
     byte[] encode() {
-        int size = HEADER_BYTES_MAX;
-        for (Bytes record : records) {
-            size += ByteWriter.sizeOf(record.length());
-        }
-        ByteWriter out =
-                new ByteWriter(size).writeVarint(first).writeVarint(sequence).writeVarint(previous);
-        out.writeVarint(offset).writeVarint(timeMillis).writeVarint(records.size());
-        records.forEach(out::writeBytes);
-        return out.toArray();
+        ByteWriter header = new ByteWriter(HEADER_BYTES_MAX)
+                .writeVarint(first)
+                .writeVarint(sequence)
+                .writeVarint(previous);
+        byte[] start = header.writeVarint(offset)
+                .writeVarint(timeMillis)
+                .writeVarint(records.count())
+                .toArray();
+        return ByteBuffer.allocate(start.length + records.size())
+                .put(start)
+                .put(records.packed())
+                .array();
     }
 
     /** The position after the last record. */
     long next() {
-        return first + records.size();
+        return first + records.count();
     }
 
     long lastSequence() {
-        return sequence + records.size() - 1;
-    }
-
-    Bytes record(long position) {
-        return records.get((int) (position - first));
+        return sequence + records.count() - 1;
     }
 
     long sequenceOf(long position) {
@@ -107,19 +117,20 @@ record Chunk(long first, long sequence, long previous, long offset, long timeMil
         return first + Math.max(0, Math.min(other, lastSequence()) + 1 - sequence);
     }
 
-    /** @param position from {@link #first} to {@link #next}, inclusive */
-    long offsetOf(long position) {
-        long sum = offset;
-        for (long before = first; before < position; before++) {
-            sum += record(before).length();
-        }
-        return sum;
+    /** The offset after the last record. */
+    long nextOffset() {
+        return offset + records.valueBytes();
     }
 
     /** The chunk without the records before one of its positions. */
     Chunk from(long position) {
-        List<Bytes> kept = records.subList((int) (position - first), records.size());
+        Records before = records.first((int) (position - first), Integer.MAX_VALUE);
         return new Chunk(
-                position, sequenceOf(position), sequenceBefore(position), offsetOf(position), timeMillis, kept);
+                position,
+                sequenceOf(position),
+                sequenceBefore(position),
+                offset + before.valueBytes(),
+                timeMillis,
+                records.after(before));
     }
 }

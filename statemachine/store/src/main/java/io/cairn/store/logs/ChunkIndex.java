@@ -29,7 +29,7 @@ record ChunkIndex(
                 log.name(),
                 log.id(),
                 chunk.next() - 1,
-                chunk.records().size(),
+                chunk.records().count(),
                 chunk.previous(),
                 chunk.timeMillis());
     }

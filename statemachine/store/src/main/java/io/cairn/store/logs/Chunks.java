@@ -6,10 +6,6 @@ import io.cairn.store.command.Records;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.timer.Timers;
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Adds and removes the chunks of logs, together with their {@link ChunkIndex} rows. */
 final class Chunks {
@@ -42,39 +38,16 @@ final class Chunks {
     LogHead append(LogHead before, Records records, long timeMillis) {
         long sequence = Sequences.take(table, records.count());
         LogHead log = before.createdAt(sequence);
-        for (List<Bytes> part : split(records)) {
+        Records rest = records;
+        while (rest.count() > 0) {
+            Records part = rest.first(Chunk.RECORDS_MAX, Chunk.BYTES_MAX);
             Chunk chunk = new Chunk(log.next(), sequence, log.lastSequence(), log.nextOffset(), timeMillis, part);
             put(log, chunk);
             log = log.after(chunk);
-            sequence += part.size();
+            sequence += part.count();
+            rest = rest.after(part);
         }
         return log;
-    }
-
-    private static Iterable<List<Bytes>> split(Records records) {
-        Iterator<Bytes> rest = records.iterator();
-        return () -> new Iterator<>() {
-            private @Nullable Bytes pending = rest.hasNext() ? rest.next() : null;
-
-            @Override
-            public boolean hasNext() {
-                return pending != null;
-            }
-
-            @Override
-            public List<Bytes> next() {
-                List<Bytes> part = new ArrayList<>();
-                long bytes = 0;
-                while (pending != null
-                        && (part.isEmpty()
-                                || part.size() < Chunk.RECORDS_MAX && bytes + pending.length() <= Chunk.BYTES_MAX)) {
-                    part.add(pending);
-                    bytes += pending.length();
-                    pending = rest.hasNext() ? rest.next() : null;
-                }
-                return part;
-            }
-        };
     }
 
     private void put(LogHead log, Chunk chunk) {

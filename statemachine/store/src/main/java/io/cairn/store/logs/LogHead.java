@@ -81,7 +81,7 @@ public record LogHead(
                 first,
                 chunk.next(),
                 firstOffset,
-                chunk.offsetOf(chunk.next()),
+                chunk.nextOffset(),
                 chunk.lastSequence(),
                 lastTrim,
                 retention);

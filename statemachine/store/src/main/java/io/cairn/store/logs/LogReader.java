@@ -1,5 +1,6 @@
 package io.cairn.store.logs;
 
+import io.cairn.common.Bytes;
 import io.cairn.store.logs.LogView.LogRecord;
 import io.cairn.store.model.Bookmark;
 import io.cairn.store.model.LogGap;
@@ -103,9 +104,10 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader {
     /** Offers a chunk's records from a position on. Returns the first position that was not taken. */
     static long offer(String log, Chunk chunk, long from, Predicate<LogRecord> visitor) {
         long position = from;
-        while (position < chunk.next()
-                && visitor.test(new LogRecord(
-                        log, position, chunk.sequenceOf(position), chunk.timeMillis(), chunk.record(position)))) {
+        for (Bytes record : chunk.from(from).records()) {
+            if (!visitor.test(new LogRecord(log, position, chunk.sequenceOf(position), chunk.timeMillis(), record))) {
+                break;
+            }
             position++;
         }
         return position;

@@ -1,7 +1,9 @@
 package io.cairn.store.logs;
 
+import io.cairn.common.Bytes;
 import io.cairn.store.model.Retention;
 import io.cairn.store.row.RowTable;
+import java.util.Iterator;
 
 /**
  * Decides which records of a log its retention keeps, regardless of cursors.
@@ -37,8 +39,11 @@ record RetentionCheck(LogHead log, long expiredMillis) {
             return chunk.next();
         }
         long position = chunk.first();
-        for (long offset = chunk.offset(); position < chunk.next() && exceedsSize(position, offset); position++) {
-            offset += chunk.record(position).length();
+        long offset = chunk.offset();
+        for (Iterator<Bytes> records = chunk.records().iterator();
+                records.hasNext() && exceedsSize(position, offset);
+                position++) {
+            offset += records.next().length();
         }
         return position;
     }

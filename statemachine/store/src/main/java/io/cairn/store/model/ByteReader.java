@@ -68,6 +68,13 @@ public final class ByteReader {
         return slice;
     }
 
+    /** Reads all remaining bytes, and shares them with this reader's buffer. */
+    public ByteBuffer readRest() {
+        ByteBuffer rest = buffer.slice();
+        skip(rest.remaining());
+        return rest;
+    }
+
     public String readText() {
         return new String(readArray(), StandardCharsets.UTF_8);
     }

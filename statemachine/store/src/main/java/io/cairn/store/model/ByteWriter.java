@@ -1,6 +1,7 @@
 package io.cairn.store.model;
 
 import io.cairn.common.Bytes;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -59,6 +60,14 @@ public final class ByteWriter {
     /** Length as a varint, then the bytes. */
     public ByteWriter writeBytes(Bytes bytes) {
         return writeArray(bytes.unsafeArray());
+    }
+
+    /** The buffer's remaining bytes, without their length. Does not move its position. */
+    public ByteWriter writeRaw(ByteBuffer bytes) {
+        reserve(bytes.remaining());
+        bytes.get(bytes.position(), buffer, length, bytes.remaining());
+        length += bytes.remaining();
+        return this;
     }
 
     public ByteWriter writeText(String text) {

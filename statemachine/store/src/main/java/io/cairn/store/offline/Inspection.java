@@ -1,5 +1,6 @@
 package io.cairn.store.offline;
 
+import io.cairn.common.Bytes;
 import io.cairn.store.cluster.ClusterMetadata;
 import io.cairn.store.engine.MetaRows;
 import io.cairn.store.model.Configuration;
@@ -52,7 +53,8 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
             throw new IOException(files + " is not a directory");
         }
         RocksVersion.loaded().requireReadable(files);
-        return read(files, List.of(Family.USER_DATA.label(), Family.META.label()), (rocks, meta) -> {
+        return read(files, List.of(Family.USER_DATA.label(), Family.META.label()), (rocks, families) -> {
+            ColumnFamilyHandle meta = families.get(1);
             StoredState state = MetaRows.state(rocks.get(meta, MetaRows.APPLIED));
             ClusterMetadata clusterMetadata = MetaRows.clusterMetadata(rocks.get(meta, MetaRows.MEMBERSHIP));
             return new Inspection(state, clusterMetadata.configuration(), clusterMetadata.members());
@@ -65,7 +67,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
         return read(
                 files,
                 List.of(Family.USER_DATA.label(), Family.META.label()),
-                (rocks, meta) -> MetaRows.format(rocks.get(meta, MetaRows.FORMAT_ROW)));
+                (rocks, families) -> MetaRows.format(rocks.get(families.get(1), MetaRows.FORMAT_ROW)));
     }
 
     /**
@@ -78,7 +80,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
         verify(files, bytes -> {});
     }
 
-    /** @param progress a callback that receives the size of each table that was read; may throw to abort */
+    /** @param progress a callback that receives the number of bytes that were read; may throw to abort */
     public static void verify(Path files, LongConsumer progress) throws IOException {
         RocksVersion.loaded().requireReadable(files);
         List<byte[]> all;
@@ -87,8 +89,9 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
         } catch (RocksDBException e) {
             throw RocksFailures.opening(files, e);
         }
-        read(files, all, (rocks, first) -> {
-            TableScrub.run(rocks, progress);
+        int records = all.stream().map(Bytes::unsafeWrap).toList().indexOf(Bytes.unsafeWrap(Family.RECORDS.label()));
+        read(files, all, (rocks, families) -> {
+            TableScrub.run(rocks, records < 0 ? null : families.get(records), progress);
             return files;
         });
     }
@@ -104,17 +107,17 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
     }
 
     private interface Reader<T> {
-        T read(RocksDB rocks, ColumnFamilyHandle meta) throws RocksDBException;
+        T read(RocksDB rocks, List<ColumnFamilyHandle> families) throws RocksDBException;
     }
 
-    /** @param labels the labels of the families to open; the meta family must be last if the reader uses it */
+    /** @param labels the labels of the families to open, in the order in which the reader gets them */
     private static <T> T read(Path files, List<byte[]> labels, Reader<T> reader) throws IOException {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         // Pass options to every descriptor; otherwise it allocates its own, which leak.
         try (DBOptions options = new DBOptions();
                 ColumnFamilyOptions plain = new ColumnFamilyOptions();
                 RocksDB rocks = RocksDB.openReadOnly(options, files.toString(), families(labels, plain), handles)) {
-            return reader.read(rocks, handles.get(handles.size() - 1));
+            return reader.read(rocks, handles);
         } catch (RocksDBException e) {
             throw RocksFailures.opening(files, e);
         }

@@ -129,13 +129,13 @@ public final class Generations {
     }
 
     /**
-     * Copies a database's files. Tables never change, so they can be hard-linked; the few small files that RocksDB
+     * Copies a database's files. Tables and blob files never change, so they can be hard-linked; the few small files that RocksDB
      * rewrites are always copied.
      */
     public static void copyFiles(Path from, Path to, boolean linkTables) throws IOException {
         for (Path file : DurableFiles.list(from)) {
             Path target = to.resolve(file.getFileName());
-            if (linkTables && isTable(file)) {
+            if (linkTables && isImmutable(file.toString())) {
                 Files.createLink(target, file);
             } else {
                 Files.copy(file, target);
@@ -143,6 +143,11 @@ public final class Generations {
             DurableFiles.sync(target);
         }
         DurableFiles.sync(to);
+    }
+
+    /** Whether RocksDB never changes a file with this name once it is complete. */
+    public static boolean isImmutable(String name) {
+        return name.endsWith(".sst") || name.endsWith(".blob");
     }
 
     static boolean isTable(Path file) {

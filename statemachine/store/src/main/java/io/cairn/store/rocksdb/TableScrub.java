@@ -1,23 +1,63 @@
 package io.cairn.store.rocksdb;
 
+import io.cairn.store.model.FaultException;
 import io.cairn.store.row.Family;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.SstFileReader;
 
 /**
- * Verifies the checksums of an open database's tables, one table at a time. RocksDB's own verification cannot be paced, and
- * trusts the indexes and filters that it has in memory.
+ * Verifies the checksums of an open database's tables and blob files, a part at a time. RocksDB's own verification cannot be
+ * paced, skips blob files, and trusts the indexes and filters that it has in memory.
  */
 public final class TableScrub {
+    /** An open iterator keeps files on disk that compactions have replaced, so it is reopened after this many bytes. */
+    private static final long PART_BYTES = 8 << 20;
+
     private TableScrub() {}
 
-    public static void run(RocksDB rocks, LongConsumer throttle) throws RocksDBException {
+    /** @param records the family that has blob files; null if the database has no such family */
+    public static void run(RocksDB rocks, @Nullable ColumnFamilyHandle records, LongConsumer throttle)
+            throws RocksDBException {
+        verifyTables(rocks, throttle);
+        byte[] from = records == null || BlobFiles.of(rocks, records).count() == 0 ? null : new byte[0];
+        while (from != null) {
+            from = verifyBlobs(rocks, Objects.requireNonNull(records), from, throttle);
+        }
+    }
+
+    /** An iterator reads and verifies the blob of each row that it comes to. Returns where to go on, or null at the end. */
+    private static byte @Nullable [] verifyBlobs(
+            RocksDB rocks, ColumnFamilyHandle records, byte[] from, LongConsumer throttle) {
+        long read = 0;
+        byte[] next;
+
+        try (ReadOptions uncached = new ReadOptions().setFillCache(false);
+                RocksIterator rows = rocks.newIterator(records, uncached)) {
+            for (rows.seek(from); rows.isValid() && read < PART_BYTES; rows.next()) {
+                read += rows.value().length;
+            }
+            rows.status();
+            next = rows.isValid() ? rows.key() : null;
+        } catch (RocksDBException e) {
+            // A blob file that is missing or cut short is reported as an I/O error.
+            throw FaultException.damage("cannot read the records of the store: " + e.getMessage(), e);
+        }
+        throttle.accept(read);
+        return next;
+    }
+
+    private static void verifyTables(RocksDB rocks, LongConsumer throttle) throws RocksDBException {
         // Only a reader that knows the filter policy finds the partitions of a filter.
         try (Tuning tuning = new Tuning(StoreOptions.DEFAULTS, false);
                 Options direct = new Options(tuning.database(), tuning.of(Family.LATEST)).setUseDirectReads(true);

@@ -76,6 +76,15 @@ public final class Tuning implements AutoCloseable {
      */
     private static final Duration LAST_LEVEL_REWRITE_DELAY = Duration.ofDays(1);
 
+    /**
+     * Chunks of records from this size on go to blob files, which compactions do not rewrite. Smaller ones stay in the
+     * tables, where they are compressed together and read without a system call each.
+     */
+    private static final long BLOB_BYTES_MIN = 1 << 10;
+
+    /** Trimming frees a blob file once all its records are gone. Only a rewrite makes files larger than a memtable. */
+    private static final long BLOB_FILE_BYTES = 64L << 20;
+
     private final Cache cache;
     private final Filter filter = new BloomFilter(BLOOM_BITS_PER_KEY);
     private final DBOptions database = new DBOptions();
@@ -120,6 +129,12 @@ public final class Tuning implements AutoCloseable {
         }
         if (family == Family.LATEST) {
             tuned.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE);
+        }
+        if (family == Family.RECORDS) {
+            tuned.setEnableBlobFiles(true)
+                    .setMinBlobSize(BLOB_BYTES_MIN)
+                    .setBlobFileSize(BLOB_FILE_BYTES)
+                    .setBlobCompressionType(CompressionType.LZ4_COMPRESSION);
         }
         return tuned.setTableFormatConfig(table);
     }

@@ -8,6 +8,7 @@ import io.cairn.store.model.ByteWriter;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.timer.Timers;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
@@ -39,9 +40,12 @@ public final class IdempotencyKeys {
      *
      * @param noun what the write is called in an error
      */
-    public record Use(Bytes name, Bytes content, String noun) {
+    public record Use(Bytes name, ByteBuffer content, String noun) {
         public static Use of(String user, Operation.Submit command) {
-            return new Use(Bytes.unsafeWrap(name(user, command.key()).toArray()), command.body(), "another command");
+            return new Use(
+                    Bytes.unsafeWrap(name(user, command.key()).toArray()),
+                    command.body().asReadOnlyBuffer(),
+                    "another command");
         }
 
         public static Use of(String user, Operation.Append append) {
@@ -56,7 +60,7 @@ public final class IdempotencyKeys {
 
         private byte[] checksum() {
             CRC32C crc = new CRC32C();
-            crc.update(content.unsafeArray());
+            crc.update(content.duplicate());
             return new ByteWriter(Long.BYTES).writeVarint(crc.getValue()).toArray();
         }
     }

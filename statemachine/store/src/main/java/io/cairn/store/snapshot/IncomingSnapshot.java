@@ -3,6 +3,7 @@ package io.cairn.store.snapshot;
 import io.cairn.common.DurableFiles;
 import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.rocksdb.Generations;
 import io.cairn.store.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -241,14 +242,14 @@ public final class IncomingSnapshot implements AutoCloseable {
 
     /**
      * Hard-links missing files from a snapshot on the same file system, which the caller must keep pinned. Only
-     * RocksDB's immutable tables are linked, and only after verification, since a link would share any corruption.
+     * RocksDB's immutable files are linked, and only after verification, since a link would share any corruption.
      */
     void linkFrom(Snapshot local) throws IOException {
         close();
         try {
             Set<FileSum> offered = new HashSet<>(local.manifest().files());
             for (FileSum file : manifest.files()) {
-                if (file.name().endsWith(".sst") && offered.contains(file)) {
+                if (Generations.isImmutable(file.name()) && offered.contains(file)) {
                     linkIfMissing(local.files(), file);
                 }
             }

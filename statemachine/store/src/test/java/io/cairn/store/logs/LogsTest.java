@@ -157,7 +157,7 @@ class LogsTest {
         fixture.apply(Fixture.append("a", 0, "secret", "kept"), new Trim("a", 2));
 
         assertEquals(
-                List.of(List.of(Bytes.utf8("kept"))),
+                List.of(Records.of(List.of(Bytes.utf8("kept")))),
                 fixture.values(UserDataRows.LOG_CHUNK).stream()
                         .map(row -> Chunk.decode(row).records())
                         .toList());

@@ -124,7 +124,7 @@ record BitRot(boolean inRows) implements Fault {
         Path live = store.resolve(
                 "live-" + Files.readString(store.resolve("GENERATION")).strip());
         try (Stream<Path> files = Files.list(live)) {
-            return files.filter(file -> file.toString().endsWith(".sst"))
+            return files.filter(file -> file.toString().matches(".*\\.(sst|blob)"))
                     .min(Comparator.naturalOrder())
                     .orElseThrow(() -> new NoSuchFileException(live + " has no table"));
         }

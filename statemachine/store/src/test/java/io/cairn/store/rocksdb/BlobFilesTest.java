@@ -1,0 +1,197 @@
+package io.cairn.store.rocksdb;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.common.Bytes;
+import io.cairn.common.DurableFiles;
+import io.cairn.store.Fixture;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Operation.Append;
+import io.cairn.store.command.Operation.Trim;
+import io.cairn.store.command.Records;
+import io.cairn.store.model.FaultException;
+import io.cairn.store.offline.Inspection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+class BlobFilesTest {
+    private static final int RECORD_BYTES = 4096;
+    private static final int LOGS = 16;
+
+    private final Random random = new Random(0);
+
+    @TempDir
+    private Path directory;
+
+    private Command append(String log, int records) {
+        return new Append(
+                log, Records.of(Stream.generate(this::record).limit(records).toList()), 0);
+    }
+
+    private Bytes record() {
+        byte[] record = new byte[RECORD_BYTES];
+        random.nextBytes(record);
+        return Bytes.unsafeWrap(record);
+    }
+
+    /** Appends to all logs, and returns a checkpoint. */
+    private Path round(Fixture peer, int records) throws IOException {
+        for (int log = 0; log < LOGS; log++) {
+            peer.apply(append("log" + log, records));
+        }
+        return checkpoint(peer);
+    }
+
+    private Path checkpoint(Fixture peer) throws IOException {
+        Path files = directory.resolve("checkpoint" + peer.index);
+        peer.store.writeCheckpoint(files);
+        return files;
+    }
+
+    private Fixture open() throws IOException {
+        return new Fixture(directory.resolve("store"));
+    }
+
+    private List<Path> blobFiles() throws IOException {
+        return DurableFiles.list(Inspection.live(directory.resolve("store"))).stream()
+                .filter(file -> file.toString().endsWith(".blob"))
+                .sorted()
+                .toList();
+    }
+
+    @Test
+    void shouldWriteEachRecordOnceAlthoughEveryFlushOverlapsAllTables() throws IOException {
+        Map<String, Long> written = new HashMap<>();
+        int rounds = 12;
+        try (Fixture peer = open()) {
+            for (int i = 1; i <= rounds; i++) {
+                for (Path file : DurableFiles.list(round(peer, 16))) {
+                    if (Generations.isImmutable(file.toString())) {
+                        written.put(file.getFileName().toString(), Files.size(file));
+                    }
+                }
+                if (i % 4 == 0) {
+                    peer.store.tables().defragmentUserData();
+                }
+            }
+        }
+        long appended = (long) rounds * LOGS * 16 * RECORD_BYTES;
+        assertEquals(appended, written.values().stream().mapToLong(size -> size).sum(), 0.05 * appended);
+    }
+
+    @Test
+    void shouldDropFilesThatAreTrimmedWithoutRewritingTheOthers() throws IOException {
+        try (Fixture peer = open()) {
+            round(peer, 4);
+            round(peer, 4);
+            List<Path> before = blobFiles();
+            IntStream.range(0, LOGS).forEach(log -> peer.apply(new Trim("log" + log, 5)));
+
+            peer.store.tables().defragmentUserData();
+
+            assertEquals(before.subList(1, 2), blobFiles());
+        }
+    }
+
+    @Test
+    void shouldLeaveASmallShareOfTrimmedRecordsUntilAFullDefragmentation() throws IOException {
+        try (Fixture peer = open()) {
+            round(peer, 4);
+            List<Path> before = blobFiles();
+            long size = Files.size(before.get(0));
+            peer.apply(new Trim("log0", 5));
+
+            peer.store.tables().defragmentUserData();
+            assertEquals(before, blobFiles());
+
+            peer.store.tables().defragment();
+            assertEquals(size * (LOGS - 1.0) / LOGS, Files.size(blobFiles().get(0)), RECORD_BYTES);
+            assertEquals(4, peer.read("log1", 1).size());
+
+            List<Path> rewritten = blobFiles();
+            peer.store.tables().defragmentUserData();
+            assertEquals(rewritten, blobFiles());
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void shouldMergeTheFilesThatATrickleOfRecordsLeaves() throws IOException {
+        try (Fixture peer = open()) {
+            while (!peer.store.tables().isFragmented()) {
+                assertTrue(peer.index < 300, "too many files");
+                peer.apply(append("log", 1));
+                DurableFiles.delete(checkpoint(peer));
+            }
+            int records = blobFiles().size();
+
+            peer.store.tables().defragmentUserData();
+
+            assertEquals(1, blobFiles().size());
+            assertEquals(records, peer.read("log", 1).size());
+        }
+    }
+
+    @Test
+    void shouldFindAFlippedBitInAnyRecord() throws IOException {
+        try (Fixture peer = open()) {
+            Path checkpoint = round(peer, 1);
+            Path file = blobFiles().get(0);
+            byte[] good = Files.readAllBytes(file);
+            for (int at = RECORD_BYTES / 2; at < good.length; at += RECORD_BYTES) {
+                byte[] bad = good.clone();
+                bad[at] ^= 4;
+                Files.write(file, bad);
+                assertDamaged(peer.store::verify);
+            }
+            assertDamaged(() -> Inspection.verify(checkpoint));
+            Files.write(file, good);
+            Inspection.verify(checkpoint);
+        }
+    }
+
+    @Test
+    void shouldFindAFileThatIsCutShortOrMissing() throws IOException {
+        try (Fixture peer = open()) {
+            Path checkpoint = round(peer, 1);
+            Path file = checkpoint.resolve(blobFiles().get(0).getFileName());
+
+            DurableFiles.truncate(file, Files.size(file) / 2);
+            assertDamaged(() -> Inspection.verify(checkpoint));
+
+            Files.delete(file);
+            assertDamaged(() -> Inspection.verify(checkpoint));
+        }
+    }
+
+    @Test
+    void shouldShareTheFilesOfASnapshotThatItInstalls() throws IOException {
+        try (Fixture peer = open();
+                Fixture other = new Fixture(directory.resolve("other"))) {
+            assertTrue(other.store.install(round(peer, 1)));
+
+            Path file = blobFiles().get(0);
+            assertTrue(Files.isSameFile(
+                    file, Inspection.live(directory.resolve("other")).resolve(file.getFileName())));
+            assertEquals(peer.read("log3", 1), other.read("log3", 1));
+        }
+    }
+
+    private static void assertDamaged(Executable verification) {
+        FaultException found = assertThrows(FaultException.class, verification);
+        assertTrue(found.isDamage(), found.getMessage());
+    }
+}
