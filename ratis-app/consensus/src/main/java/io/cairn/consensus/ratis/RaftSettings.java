@@ -2,6 +2,7 @@ package io.cairn.consensus.ratis;
 
 import io.cairn.consensus.ratis.rpc.RaftRpcType;
 import io.cairn.consensus.ratis.storage.OneDirectoryProperties;
+import io.cairn.consensus.ratis.storage.Preallocation;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import java.time.Duration;
 import java.util.List;
@@ -54,8 +55,7 @@ final class RaftSettings {
 
     private static void log(RaftProperties p, long segmentBytes) {
         Log.setSegmentSizeMax(p, SizeInBytes.valueOf(segmentBytes));
-        // Preallocate whole segments: an fsync into preallocated space takes 60% as long as one after an append.
-        Log.setPreallocatedSize(p, SizeInBytes.valueOf(segmentBytes));
+        Log.setPreallocatedSize(p, SizeInBytes.valueOf(Preallocation.INITIAL_BYTES));
         // The longest entry must fit, with its length and checksum.
         Log.setWriteBufferSize(p, SizeInBytes.valueOf(RaftLogFiles.ENTRY_BYTES_MAX + (1 << 10)));
         Log.setForceSyncNum(p, 1024);

@@ -10,7 +10,9 @@ import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.GrantedVotes;
 import io.cairn.consensus.ratis.repair.InstallRequests;
 import io.cairn.consensus.ratis.storage.CommitIndexFile;
+import io.cairn.consensus.ratis.storage.Preallocation;
 import io.cairn.consensus.ratis.storage.RaftLogDurability;
+import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import io.cairn.consensus.ratis.storage.TermDurability;
 import io.cairn.store.command.AuthCommand;
 import io.cairn.store.command.Batch;
@@ -36,6 +38,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.RaftServerConfigKeys.Log;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -65,6 +68,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private final InstallRequests install;
     private final Scheduler commitSync = new ThreadScheduler("commit-sync");
     private volatile @Nullable CommitIndexFile commitIndex;
+    private volatile @Nullable Preallocation preallocation;
     private volatile boolean closing;
 
     RatisStateMachine(
@@ -101,6 +105,9 @@ final class RatisStateMachine extends BaseStateMachine {
         commitIndex = CommitIndexFile.open(current);
         commitSync.every(COMMIT_SYNC_INTERVAL, this::syncCommitIndex);
         raftLogFiles.watch(current);
+        preallocation = new Preallocation(
+                new RaftLogFiles(current),
+                Log.segmentSizeMax(server.getProperties()).getSize());
         getLifeCycle().startAndTransition(() -> {});
     }
 
@@ -154,7 +161,9 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Void> flush(long index) {
         try {
-            raftLogFiles.ensure();
+            if (raftLogFiles.ensure()) {
+                Objects.requireNonNull(preallocation).extendOpenSegment();
+            }
             return FLUSHED;
         } catch (IOException failure) {
             return CompletableFuture.failedFuture(failure);

@@ -35,11 +35,17 @@ public final class RaftLogDurability {
         files = new RaftLogFiles(current);
     }
 
-    /** Blocks until all log files are durable, except for data just written to the last one. */
-    public void ensure() throws IOException {
-        if (durable == null || !Files.exists(durable)) {
-            durable = sync(Objects.requireNonNull(files, "the Raft log was written before it was opened"));
+    /**
+     * Blocks until all log files are durable, except for data just written to the last one.
+     *
+     * @return whether the open segment is another one than at the last call
+     */
+    public boolean ensure() throws IOException {
+        if (durable != null && Files.exists(durable)) {
+            return false;
         }
+        durable = sync(Objects.requireNonNull(files, "the Raft log was written before it was opened"));
+        return true;
     }
 
     private @Nullable Path sync(RaftLogFiles files) throws IOException {
