@@ -12,6 +12,7 @@ import io.cairn.client.internal.CallQueue;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Deadline;
 import io.cairn.client.internal.Failover.Effect;
+import io.cairn.client.internal.LeaderSearch;
 import io.cairn.client.internal.PendingCall;
 import io.cairn.client.internal.SessionPool;
 import io.cairn.client.internal.SessionPool.Session;
@@ -29,6 +30,7 @@ final class KvCalls {
     private final Calls calls;
     private final boolean exactlyOnce;
     private final SessionPool sessions;
+    private final LeaderSearch leader;
     private final CallQueue reads;
     private final CallQueue writes;
 
@@ -36,6 +38,7 @@ final class KvCalls {
         this.calls = calls;
         this.exactlyOnce = exactlyOnce;
         this.sessions = new SessionPool(calls);
+        this.leader = new LeaderSearch(calls);
         this.reads = new CallQueue(calls.requestTimeout(), false);
         this.writes = new CallQueue(calls.requestTimeout(), true);
     }
@@ -109,11 +112,13 @@ final class KvCalls {
     /** Sends the next write of a series. */
     <Q, A> CompletableFuture<A> write(
             MethodDescriptor<Q, A> method, Q request, SessionPool.Series series, Deadline due) {
+        leader.written();
         return writes.submit(due, deadline -> new Write<>(method, method, request, series, deadline).start());
     }
 
     /** Sends a transaction as the next write of a series. */
     CompletableFuture<TxnResponse> write(TxnRequest txn, SessionPool.Series series, Deadline due) {
+        leader.written();
         return writes.submit(
                 due,
                 deadline ->

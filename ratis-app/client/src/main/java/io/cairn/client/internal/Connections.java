@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection per endpoint, opened on first use. All calls go to the same endpoint until it fails. The first
+ * One connection per endpoint, opened on first use. All calls go to the same endpoint until it fails, or until
+ * {@link LeaderSearch} finds a better one. The first
  * endpoint is chosen at random, so that clients spread over the peers.
  */
 public final class Connections implements AutoCloseable {
@@ -110,8 +111,13 @@ public final class Connections implements AutoCloseable {
 
     /** Moves on to the next endpoint, unless another call has already done so, and reconnects broken connections. */
     public void failOver(int position) {
-        current.compareAndSet(position, (position + 1) % endpoints.size());
+        move(position, (position + 1) % endpoints.size());
         reconnect();
+    }
+
+    /** Makes calls use another endpoint, unless they no longer use the given one. */
+    void move(int from, int to) {
+        current.compareAndSet(from, to);
     }
 
     /** Reconnects broken connections now instead of after their backoff, unless that was just tried. */

@@ -1,0 +1,72 @@
+package io.cairn.client.internal;
+
+import io.cairn.api.etcd.MaintenanceGrpc;
+import io.cairn.api.etcd.StatusRequest;
+import io.cairn.api.etcd.StatusResponse;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/**
+ * Moves a client that keeps appending or submitting to the leader's endpoint, which saves each write two network hops
+ * and a copy. It asks beside the writes, so an endpoint that hangs delays none of them. Thread-safe.
+ */
+public final class LeaderSearch {
+    /** A client with fewer writes than this has too little to gain for connecting to the other peers. */
+    static final int WRITES_MIN = 32;
+
+    /** A new leader is found within this time, at the cost of one small call. */
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    private final Calls calls;
+    private int writes;
+    private Deadline next = Deadline.after(Duration.ZERO);
+
+    public LeaderSearch(Calls calls) {
+        this.calls = calls;
+    }
+
+    /** Called for each write. Does not block. */
+    public void written() {
+        if (calls.connections().endpoints().size() > 1 && isDue()) {
+            int current = calls.connections().current();
+            status(current).thenAccept(status -> search(current, status));
+        }
+    }
+
+    private synchronized boolean isDue() {
+        writes = Math.min(writes + 1, WRITES_MIN);
+        if (writes < WRITES_MIN || !next.left().isZero()) {
+            return false;
+        }
+        writes = 0;
+        next = Deadline.after(INTERVAL);
+        return true;
+    }
+
+    /** A peer that is cut off may still take itself for the leader, so the current peer's word counts. */
+    private void search(int current, StatusResponse ours) {
+        long leader = ours.getLeader();
+        if (leader == 0 || leader == ours.getHeader().getMemberId()) {
+            return;
+        }
+        IntStream.range(0, calls.connections().endpoints().size())
+                .filter(other -> other != current)
+                .forEach(other -> status(other).thenAccept(theirs -> {
+                    if (theirs.getHeader().getMemberId() == leader && theirs.getLeader() == leader) {
+                        calls.connections().move(current, other);
+                    }
+                }));
+    }
+
+    /** A failure only leaves the client where it is. */
+    private CompletableFuture<StatusResponse> status(int position) {
+        String endpoint = calls.connections().endpoints().get(position).text();
+        try {
+            return calls.at(
+                    endpoint, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), status -> status);
+        } catch (IllegalStateException closed) {
+            return CompletableFuture.failedFuture(closed);
+        }
+    }
+}
