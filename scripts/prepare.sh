@@ -13,6 +13,8 @@ readonly READY_SECONDS=120
 # The JVM writes the archive as it exits, which takes long on a slow machine.
 readonly STOP_SECONDS=180
 readonly LOAD=(--clients=16 --warmup=0s --val-size=256 --key-space=1000)
+# Enough for the JVM to record that it should compile their code.
+readonly APPENDS=150
 # Two, because peer-to-peer calls are part of every start. The first one writes the archive.
 readonly NAMES=(recorded partner)
 # Below the ephemeral ports, above the well-known ones.
@@ -99,6 +101,18 @@ load() {
   "$cli" --endpoints="http://127.0.0.1:${clients[0]},http://127.0.0.1:${clients[1]}" bench "$1" --duration="$2s" "${LOAD[@]}" &>/dev/null || true
 }
 
+# use_logs CAIRN...: appends and reads, a few dozen times each.
+use_logs() {
+  local i follower
+  "$@" log read prepare --follow --limit="$APPENDS" &>/dev/null &
+  follower=$!
+  for ((i = 0; i < APPENDS; i++)); do
+    say "$i"
+    sleep 0.01
+  done | "$@" log append prepare &>/dev/null
+  kill "$follower" 2>/dev/null
+}
+
 run() {
   start_peers
   await_ready || return 1
@@ -110,6 +124,7 @@ run() {
   load mixed 2
   load txn 1
   load renew 1
+  use_logs "${cairn[@]}" || true
   "${cairn[@]}" snapshot create >/dev/null
   kill -TERM "${pids[0]}"
   await_exit || return 1

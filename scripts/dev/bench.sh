@@ -43,8 +43,10 @@ group_logs() {
   each start_log_server
   each append 256 4096 "$warm_seconds"
   each append 256 64 "$warm_seconds"
-  # Code that runs once for each entry of the Raft log hardly warms while entries hold many records.
-  each follow $((warm_seconds * 3))
+  # Code that runs once for each entry of the Raft log hardly warms while entries hold many records. Each follower uses the next server.
+  for _ in first second third; do
+    each follow "$warm_seconds"
+  done
   row "append of 256 B, one at a time" rate append 256 1
   row "the same, until a follower has it" rate follow
   row "append of 256 B, 64 in flight" rate append 256 64
