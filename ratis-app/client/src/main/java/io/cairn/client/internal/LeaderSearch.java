@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  */
 public final class LeaderSearch {
     /** A client with fewer writes than this has too little to gain for connecting to the other peers. */
-    static final int WRITES_MIN = 32;
+    private static final int WRITES_MIN = 32;
 
     /** A new leader is found within this time, at the cost of one small call. */
     private static final Duration INTERVAL = Duration.ofSeconds(5);

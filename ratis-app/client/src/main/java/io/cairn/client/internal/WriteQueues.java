@@ -30,19 +30,16 @@ import org.jspecify.annotations.Nullable;
  * @param <R> its result
  */
 final class WriteQueues<W, R> {
-    /**
-     * The maximum size of a batch. A larger request takes an extra round trip, since it exceeds the peers' flow control
-     * window.
-     */
-    static final int BATCH_BYTES_MAX = 256 << 10;
+    /** The maximum size of a batch: enough to outweigh the fixed cost of a Raft log entry, and below the peers' default limit. */
+    static final int BATCH_BYTES_MAX = 1 << 20;
 
     /**
      * The total capacity of the queues, in batches. It is small enough that even a slow cluster processes all queued
      * batches within the timeout.
      */
-    static final int BATCHES_MAX = 16;
+    static final int BATCHES_MAX = 8;
 
-    /** The longest wait for threads that are about to write again; see {@link WriteQueue#gather}. */
+    /** The longest wait for callers that are about to write again; see {@link WriteQueue#gather}. */
     static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
 
     /**
@@ -173,8 +170,13 @@ final class WriteQueues<W, R> {
         private final SessionPool.Series series;
         private final Deque<Write<W, R>> waiting = new ArrayDeque<>();
 
-        /** The number of threads that the last batch has woken and that have not written again. */
+        /** How many more writes are expected in return for the last batch, and by when. */
         private int awaited;
+
+        private Deadline returnBy = Deadline.after(Duration.ZERO);
+
+        /** Whether those writes all came in time, as they do from a caller that keeps a fixed number in flight. */
+        private boolean returned;
 
         private CompletableFuture<Void> gathered = CompletableFuture.completedFuture(null);
 
@@ -186,8 +188,12 @@ final class WriteQueues<W, R> {
         /** Call with the lock held, and run the result without it. */
         Runnable add(Write<W, R> write) {
             waiting.add(write);
+            if (awaited == 0 || --awaited > 0) {
+                return () -> {};
+            }
+            returned = !returnBy.left().isZero();
             CompletableFuture<Void> all = gathered;
-            return write.blocking && awaited > 0 && --awaited == 0 ? () -> all.complete(null) : () -> {};
+            return () -> all.complete(null);
         }
 
         /**
@@ -205,20 +211,23 @@ final class WriteQueues<W, R> {
         }
 
         /**
-         * Completes when the threads of a batch have written again, or after half its round trip. Without this wait,
-         * threads that write in a loop would stay split into two groups that take turns. Call this before waking the
-         * threads.
+         * Completes when the callers of a batch have written again, or after half its round trip. Without this wait, callers
+         * that write in a loop would stay split into two groups that take turns. Callers that do not block are waited for only
+         * if they returned the last time. Call this before waking the callers.
          */
         private CompletableFuture<Void> gather(List<Write<W, R>> batch, long tookNanos) {
             lock.lock();
             try {
-                awaited = (int) batch.stream().filter(Write::blocking).count();
-                if (awaited == 0 || awaited + waiting.size() == 1) {
+                long nanos = Math.min(tookNanos / 2, GATHER_NANOS_MAX);
+                boolean expected = returned || batch.stream().anyMatch(Write::blocking);
+                awaited = batch.size();
+                returnBy = Deadline.after(Duration.ofNanos(nanos));
+                returned = false;
+                if (!expected || awaited == 0 || awaited + waiting.size() == 1 || queuedBytes >= batchBytes) {
                     return CompletableFuture.completedFuture(null);
                 }
                 gathered = new CompletableFuture<>();
-                return gathered.completeOnTimeout(
-                        null, Math.min(tookNanos / 2, GATHER_NANOS_MAX), TimeUnit.NANOSECONDS);
+                return gathered.completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS);
             } finally {
                 lock.unlock();
             }

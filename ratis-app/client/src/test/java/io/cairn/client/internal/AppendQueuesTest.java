@@ -16,12 +16,14 @@ import io.cairn.common.Bytes;
 import io.cairn.testkit.Await;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -311,5 +313,26 @@ class AppendQueuesTest {
 
         assertTrue(sent.isEmpty() || held.left().isZero(), "sent without waiting");
         Await.until("the next batch", () -> sent.size() == 1);
+    }
+
+    /** Appends again after each response, as a caller does that keeps a fixed number in flight. */
+    private void appendInALoop(Executor caller) {
+        append("r").thenRunAsync(() -> appendInALoop(caller), caller);
+    }
+
+    /** The caller returns after the callbacks, so without a wait, the groups of 1 and 7 would take turns for ever. */
+    @Test
+    void shouldJoinTheGroupsOfACallerThatKeepsAFixedNumberInFlight() {
+        Queue<Runnable> caller = new ArrayDeque<>();
+        IntStream.range(0, 8).forEach(i -> appendInALoop(caller::add));
+
+        Await.until("a batch has all appends", () -> {
+            int size = acknowledge(1).size();
+            while (!caller.isEmpty()) {
+                caller.remove().run();
+            }
+            Await.until("the next batch", () -> !sent.isEmpty());
+            return size == 8;
+        });
     }
 }
