@@ -1,7 +1,7 @@
 package io.cairn.consensus.metrics;
 
-import com.codahale.metrics.ExponentiallyDecayingReservoir;
 import com.codahale.metrics.Reservoir;
+import com.codahale.metrics.SlidingWindowReservoir;
 import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.Timer;
 import io.cairn.consensus.ApplyGaps;
@@ -21,6 +21,9 @@ public final class BucketTimer extends Timer {
 
     /** From 16 us to 4.2 s in powers of four: for durations that are usually short but may be long. */
     private static final int CALL_BUCKETS = 10;
+
+    /** How many of the latest durations Dropwizard's percentiles cover; the size of its default reservoir. */
+    private static final int RECENT_SAMPLES = 1028;
 
     private final Samples samples;
 
@@ -80,8 +83,8 @@ public final class BucketTimer extends Timer {
         private final LongAdder[] counts;
         private final LongAdder sumNanos = new LongAdder();
 
-        /** Not the lock-free kind, which Metrics 3 lacks; Hadoop puts that version on the class path. */
-        private final Reservoir recent = new ExponentiallyDecayingReservoir();
+        /** Every entry of the Raft log updates a dozen timers, and Dropwizard's default reservoir took 2% of its CPU time. */
+        private final Reservoir recent = new SlidingWindowReservoir(RECENT_SAMPLES);
 
         Samples(long[] boundsNanos) {
             this.boundsNanos = boundsNanos;

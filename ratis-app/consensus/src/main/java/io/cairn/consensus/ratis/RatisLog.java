@@ -237,12 +237,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
             if (reply.isDone()) {
                 throwRejection(reply.join().getException());
             }
-            long index = lastIndex();
-            for (Participant member : configuration().current()) {
-                if (entry.isAwaitedAt(member.id())) {
-                    expediteCommit(member.id(), index);
-                }
-            }
+            running().replicators().appended(entry, lastIndex());
             return reply;
         } catch (IOException | CompletionException e) {
             throwRejection(e instanceof CompletionException ? e.getCause() : e);

@@ -42,7 +42,10 @@ import org.jspecify.annotations.Nullable;
  * sent unless the client has consumed what came before. So a client that never reads costs one page.
  */
 final class FollowCall implements StreamObserver<FollowRequest> {
-    /** Also the time after which a peer that is cut off begins to find out. */
+    /**
+     * Also the time after which a peer that is cut off begins to find out. The read of each heartbeat tells the leader
+     * that this peer wants to know of appends at once.
+     */
     static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
     private static final Executor AFTER_INTERVAL =

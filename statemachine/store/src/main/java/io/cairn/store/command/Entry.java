@@ -12,16 +12,14 @@ public record Entry(long timeMillis, List<Batch> batches) {
     /**
      * Whether clients of the given peer may be waiting for this entry, because it contains their commands or appends
      * records to a log that they may be following.
+     *
+     * @param hasReaders false if no client of that peer follows a log
      */
-    public boolean isAwaitedAt(long peer) {
+    public boolean isAwaitedAt(long peer, boolean hasReaders) {
         for (Batch batch : batches) {
-            if (batch.origin() == peer) {
+            if (batch.origin() == peer
+                    || hasReaders && batch.commands().stream().anyMatch(Entry::appends)) {
                 return true;
-            }
-            for (Command command : batch.commands()) {
-                if (appends(command)) {
-                    return true;
-                }
             }
         }
         return false;

@@ -23,8 +23,8 @@ class EntryTest {
 
     @Test
     void shouldAwaitAPutOnlyAtItsOrigin() {
-        assertTrue(entry(PUT).isAwaitedAt(ORIGIN));
-        assertFalse(entry(PUT).isAwaitedAt(OTHER));
+        assertTrue(entry(PUT).isAwaitedAt(ORIGIN, true));
+        assertFalse(entry(PUT).isAwaitedAt(OTHER, true));
     }
 
     @Test
@@ -32,8 +32,14 @@ class EntryTest {
         Command once = new Command.SessionWrite(
                 new Command.RequestId(1, 1, 1), new Txn(List.of(), List.of(APPEND), List.of()));
 
-        assertTrue(entry(PUT, APPEND).isAwaitedAt(OTHER));
+        assertTrue(entry(PUT, APPEND).isAwaitedAt(OTHER, true));
         assertTrue(
-                entry(new Command.UserCommand(new Principal("alice", 1), once)).isAwaitedAt(OTHER));
+                entry(new Command.UserCommand(new Principal("alice", 1), once)).isAwaitedAt(OTHER, true));
+    }
+
+    @Test
+    void shouldAwaitAnAppendOnlyAtItsOriginIfNobodyReads() {
+        assertTrue(entry(APPEND).isAwaitedAt(ORIGIN, false));
+        assertFalse(entry(APPEND).isAwaitedAt(OTHER, false));
     }
 }

@@ -50,6 +50,9 @@ public final class Replicator extends LogAppenderBase {
     /** If no client of the follower is waiting, the next entry gets this long to carry the commit index for free. */
     private static final Duration COMMIT_DELAY = Duration.ofMillis(3);
 
+    /** A peer whose clients follow a log asks for a read index every two seconds, so one that does not has no such clients. */
+    private static final Duration READERS_TIMEOUT = Duration.ofSeconds(5);
+
     /** Ratis does not report the end of the leader's own fsync, which an early commit has to wait for. */
     private static final Duration FLUSH_POLL_INTERVAL = Duration.ofNanos(500_000);
 
@@ -67,6 +70,9 @@ public final class Replicator extends LogAppenderBase {
 
     /** The highest index that a client of the follower is waiting for. */
     private final AtomicLong awaited = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
+
+    /** Until when the follower counts as having readers. A new leader assumes that it has. */
+    private volatile long readersUntilNanos;
 
     /** The highest commit index sent. */
     private volatile long sentCommit = RaftLog.INVALID_LOG_INDEX;
@@ -89,6 +95,7 @@ public final class Replicator extends LogAppenderBase {
         this.progress = new FollowerProgress(this);
         this.shared = shared;
         this.id = RaftIds.id(follower.getId());
+        this.readersUntilNanos = shared.clock().nanoTime() + READERS_TIMEOUT.toNanos();
     }
 
     /** Ratis gives each appender a thread, and interrupts it to stop. */
@@ -115,6 +122,17 @@ public final class Replicator extends LogAppenderBase {
     void expedite(long index) {
         awaited.accumulateAndGet(index, Math::max);
         notifyLogAppender();
+    }
+
+    /** Like {@link #expedite}, for a read. Thread-safe. */
+    void expediteRead(long index) {
+        readersUntilNanos = shared.clock().nanoTime() + READERS_TIMEOUT.toNanos();
+        expedite(index);
+    }
+
+    /** Whether clients of the follower may be following a log. Thread-safe. */
+    boolean hasReaders() {
+        return shared.clock().nanoTime() - readersUntilNanos < 0;
     }
 
     /** In nanoseconds, or {@link #UNKNOWN}. Thread-safe. */

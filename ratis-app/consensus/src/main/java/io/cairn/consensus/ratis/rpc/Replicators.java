@@ -3,6 +3,7 @@ package io.cairn.consensus.ratis.rpc;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.EntryPause;
+import io.cairn.store.command.Entry;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import java.util.Arrays;
@@ -46,11 +47,20 @@ public final class Replicators {
         byFollower.clear();
     }
 
-    /** Notifies a follower as soon as an index is committed. */
+    /** Notifies the followers whose clients may be waiting for an entry as soon as it is committed. */
+    public void appended(Entry entry, long index) {
+        byFollower.forEach((follower, replicator) -> {
+            if (entry.isAwaitedAt(follower, replicator.hasReaders())) {
+                replicator.expedite(index - 1);
+            }
+        });
+    }
+
+    /** Notifies a follower as soon as an index is committed that a read of its own waits for. */
     public void expedite(long follower, long index) {
         Replicator replicator = byFollower.get(follower);
         if (replicator != null) {
-            replicator.expedite(index - 1);
+            replicator.expediteRead(index - 1);
         }
     }
 
