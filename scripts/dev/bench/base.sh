@@ -4,6 +4,7 @@
 # shellcheck source=../lib/commit.sh
 source "$CAIRN_HOME/scripts/dev/lib/commit.sh"
 
+# shellcheck disable=SC2034 # for clusters.sh
 readonly BASE_ENDPOINTS=127.0.0.1:27379,127.0.0.1:28379,127.0.0.1:29379
 BASE_HOME=
 

@@ -2,6 +2,7 @@
 # Three NATS servers on loopback to compare with, whose JetStream syncs before it acknowledges. Sourced after common.sh.
 
 readonly NATS_VERSION=v2.15.3
+# shellcheck disable=SC2034 # for clusters.sh
 readonly NATS_ENDPOINTS=127.0.0.1:24222,127.0.0.1:25222,127.0.0.1:26222
 readonly NATS_READY_SECONDS=30
 

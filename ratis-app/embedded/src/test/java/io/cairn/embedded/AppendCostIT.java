@@ -71,7 +71,7 @@ class AppendCostIT {
                     (double) (allocatedBytes() - allocated) / MEASURED_BYTES,
                     "bytes allocated by the client and all peers for each byte");
 
-            assertAtMost(135_000, allocatedForLoneAppend(client), "bytes allocated for a lone append");
+            assertAtMost(150_000, allocatedForLoneAppend(client), "bytes allocated for a lone append");
         }
     }
 

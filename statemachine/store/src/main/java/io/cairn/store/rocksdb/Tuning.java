@@ -26,10 +26,10 @@ public final class Tuning implements AutoCloseable {
     private static final int BACKGROUND_JOBS = 2;
 
     /**
-     * Ten million keys can take 700 tables. The JVM raises its file descriptor limit to the hard limit, usually 4096 or
+     * Ten million keys can take 700 tables, and records one blob file for each flush. The JVM raises its file descriptor limit to the hard limit, usually 4096 or
      * more.
      */
-    private static final int MAX_OPEN_FILES = 1024;
+    public static final int MAX_OPEN_FILES = 1024;
 
     /**
      * Each shard of the table cache has its own share of the open files. With RocksDB's default of 64 shards, tables
