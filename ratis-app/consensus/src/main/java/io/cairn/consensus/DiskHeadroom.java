@@ -11,6 +11,6 @@ public interface DiskHeadroom {
     /** Whether this many bytes are free. */
     boolean hasFree(long bytes);
 
-    /** Whether a member accepts no entries, because its disk is full and the others can do without it. Only the leader knows. */
-    boolean rejectsEntries(long member);
+    /** Whether a member's disk is full, and a majority has space and responds without it. Only the leader knows. */
+    boolean isSpared(long member);
 }

@@ -37,7 +37,7 @@ final class WriteQueues<W, R> {
      * The total capacity of the queues, in batches. It is small enough that even a slow cluster processes all queued
      * batches within the timeout.
      */
-    static final int BATCHES_MAX = 8;
+    static final int BATCHES_MAX = 16;
 
     /** The longest wait for callers that are about to write again; see {@link WriteQueue#gather}. */
     static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);

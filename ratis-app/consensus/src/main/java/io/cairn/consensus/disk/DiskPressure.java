@@ -100,13 +100,17 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
         return space.freeBytes() >= bytes;
     }
 
+    @Override
+    public boolean isSpared(long member) {
+        return hasAllReports() && isFull(member) && hasHealthyMajority();
+    }
+
     /** Whether this peer currently rejects entries. Thread-safe. */
     public boolean rejectsEntries() {
         return rejectsEntries(ownId);
     }
 
     /** Whether a peer currently rejects entries. Known for this peer, and for others while this peer is leader. */
-    @Override
     public boolean rejectsEntries(long peer) {
         if (peer == ownId) {
             // A peer that knows no leader may be needed to establish a new one.

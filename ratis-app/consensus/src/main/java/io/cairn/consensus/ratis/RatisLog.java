@@ -53,7 +53,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
     /** Ratis' entry size limit, minus headroom for its framing. */
     public static final int ENTRY_BYTES_MAX = RaftLogFiles.ENTRY_BYTES_MAX - (1 << 20);
 
-    /** The largest size of a Raft log segment, which is fully preallocated. */
+    /** The largest size of a Raft log segment. The file of the open segment has this size too. */
     public static final long SEGMENT_BYTES = RaftSettings.SEGMENT_BYTES;
 
     /** A Ratis configuration and its converted form, cached because every read round and peer call needs it. */

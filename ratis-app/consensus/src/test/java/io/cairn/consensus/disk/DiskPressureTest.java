@@ -162,10 +162,13 @@ class DiskPressureTest {
         assertTrue(member(3).pressure.rejectsEntries());
         assertTrue(member(1).pressure.rejectsEntries(3), "the leader knows at once");
         assertFalse(member(1).pressure.rejectsEntries(2));
+        assertTrue(member(1).pressure.isSpared(3));
+        assertFalse(member(2).pressure.isSpared(3), "only the leader knows");
 
         member(1).raft.silentMillis.put(2L, SILENCE_MAX.toMillis() + 1);
         pass(Duration.ofSeconds(2));
         assertFalse(member(3).pressure.rejectsEntries(), "nothing can be committed without it");
+        assertFalse(member(1).pressure.isSpared(3));
         assertFalse(member(1).pressure.rejectsEntries(3));
         assertEquals(List.of(3L), rejectingWrites(), "its remaining space is not for writes that grow the store");
 

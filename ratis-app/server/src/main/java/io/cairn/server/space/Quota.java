@@ -193,7 +193,7 @@ final class Quota implements Proposals, AutoCloseable {
     private void clearAlarmsOfAbsentMembers() throws InterruptedException {
         for (Alarm alarm : inputs.alarms().get()) {
             boolean foreign = alarm.type() == Alarm.Type.NOSPACE && alarm.automatic() && alarm.member() != ownId;
-            if (foreign && (inputs.down().test(alarm.member()) || inputs.disk().rejectsEntries(alarm.member()))) {
+            if (foreign && (inputs.down().test(alarm.member()) || inputs.disk().isSpared(alarm.member()))) {
                 LOG.warn(
                         "clearing the NOSPACE alarm of member {}, which takes no part in writes",
                         Long.toHexString(alarm.member()));

@@ -81,7 +81,7 @@ class QuotaTest {
         }
 
         @Override
-        public boolean rejectsEntries(long member) {
+        public boolean isSpared(long member) {
             return paused.contains(member);
         }
 

@@ -16,7 +16,7 @@ public record BlobFiles(long count, long bytes, long garbageBytes) {
     /** Every snapshot links and lists each file, so a trickle of records must not leave a file for each flush forever. */
     private static final long SMALL_FILES_MAX = 256;
 
-    /** Less than the smallest memtable, so a steady stream of records never makes files that count as small. */
+    /** Half of the smallest memtable. Each merge leaves far larger files, so merges become rarer as the records grow. */
     private static final long SMALL_FILE_BYTES = 2 << 20;
 
     /** A rewrite copies all records, which is not worth it for a smaller share of garbage. */

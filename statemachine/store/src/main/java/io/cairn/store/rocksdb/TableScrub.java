@@ -38,7 +38,7 @@ public final class TableScrub {
 
     /** An iterator reads and verifies the blob of each row that it comes to. Returns where to go on, or null at the end. */
     private static byte @Nullable [] verifyBlobs(
-            RocksDB rocks, ColumnFamilyHandle records, byte[] from, LongConsumer throttle) {
+            RocksDB rocks, ColumnFamilyHandle records, byte[] from, LongConsumer throttle) throws RocksDBException {
         long read = 0;
         byte[] next;
 
@@ -50,8 +50,11 @@ public final class TableScrub {
             rows.status();
             next = rows.isValid() ? rows.key() : null;
         } catch (RocksDBException e) {
-            // A blob file that is missing or cut short is reported as an I/O error.
-            throw FaultException.damage("cannot read the records of the store: " + e.getMessage(), e);
+            if (String.valueOf(e.getMessage()).contains("No such file")) {
+                // RocksDB reports a missing table as corruption, but a missing blob file as any other I/O error.
+                throw FaultException.damage("a file of records is missing: " + e.getMessage(), e);
+            }
+            throw e;
         }
         throttle.accept(read);
         return next;

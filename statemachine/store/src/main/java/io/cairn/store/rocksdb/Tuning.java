@@ -22,8 +22,11 @@ import org.rocksdb.LRUCache;
 
 /** RocksDB options for one database. Closed once the database is open, since RocksDB keeps its own references. */
 public final class Tuning implements AutoCloseable {
-    /** One flush and one compaction at a time, leaving resources for the Raft log and for clients. */
-    private static final int BACKGROUND_JOBS = 2;
+    /**
+     * One flush at a time, and one compaction, leaving resources for the Raft log and for clients. RocksDB begins a second
+     * compaction only when writes would otherwise stall, as they would behind a long rewrite of blob files.
+     */
+    private static final int BACKGROUND_JOBS = 3;
 
     /**
      * Ten million keys can take 700 tables, and records one blob file for each flush. The JVM raises its file descriptor limit to the hard limit, usually 4096 or
@@ -85,6 +88,9 @@ public final class Tuning implements AutoCloseable {
     /** Trimming frees a blob file once all its records are gone. Only a rewrite makes files larger than a memtable. */
     private static final long BLOB_FILE_BYTES = 64L << 20;
 
+    /** The tables of records hold mostly references, and pile up while blob files are rewritten: one for each flush of several minutes. */
+    private static final int RECORD_TABLES_BEFORE_STALL = 512;
+
     private final Cache cache;
     private final Filter filter = new BloomFilter(BLOOM_BITS_PER_KEY);
     private final DBOptions database = new DBOptions();
@@ -131,7 +137,9 @@ public final class Tuning implements AutoCloseable {
             tuned.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE);
         }
         if (family == Family.RECORDS) {
-            tuned.setEnableBlobFiles(true)
+            tuned.setLevel0SlowdownWritesTrigger(RECORD_TABLES_BEFORE_STALL)
+                    .setLevel0StopWritesTrigger(2 * RECORD_TABLES_BEFORE_STALL)
+                    .setEnableBlobFiles(true)
                     .setMinBlobSize(BLOB_BYTES_MIN)
                     .setBlobFileSize(BLOB_FILE_BYTES)
                     .setBlobCompressionType(CompressionType.LZ4_COMPRESSION);

@@ -30,11 +30,11 @@ enum DataFileKind {
     CLOSED_LOG("raft/.*/log_\\d+-\\d+"),
     OPEN_LOG("raft/.*/log_inprogress_\\d+"),
     /** Linked into all snapshots that have it. */
-    TABLE("store/.*\\.sst"),
+    TABLE("store/.*\\.(sst|blob)"),
     STORE_CURRENT("store/.*/CURRENT"),
     STORE_MANIFEST("store/.*/MANIFEST-\\d+"),
     GENERATION("store/GENERATION"),
-    SNAPSHOT_TABLE("snapshots/.*\\.sst"),
+    SNAPSHOT_TABLE("snapshots/.*\\.(sst|blob)"),
     SNAPSHOT_MANIFEST("snapshots/.*/manifest");
 
     private final List<Pattern> patterns;
