@@ -17,6 +17,9 @@ final class LogAppender implements Actor {
     private static final List<Way> WAYS = List.of(Way.SINGLE, Way.QUEUED, Way.BATCH, Way.AT_POSITION);
     private static final int RECORDS_MAX = 8;
 
+    /** Makes an append large enough for a blob file, so that faults meet those files too. */
+    private static final String PADDING = ".".repeat(1024);
+
     private final LogCaller caller;
     private final String name;
     private final Random random;
@@ -36,7 +39,8 @@ final class LogAppender implements Actor {
             case QUEUED ->
                 some().stream().map(record -> one(log, way, record)).toList().forEach(CompletableFuture::join);
             case BATCH -> {
-                List<String> records = some();
+                List<String> records = Stream.concat(Stream.of(caller.unique() + PADDING), some().stream())
+                        .toList();
                 caller.append(name, way, records, 0, () -> log.append(bytes(records)))
                         .join();
             }

@@ -141,7 +141,8 @@ class DataThroughEventsIT {
         lease = app.leases().grant(3600).id();
         app.kv().put(Bytes.utf8("app/leased"), Bytes.EMPTY, PutOptions.DEFAULTS.lease(lease));
         app.log("app/log/1").retain(Log.Retention.NONE.age(event == Event.RESTORE ? RETENTION : Duration.ofDays(1)));
-        Stream.of("1", "2", "1").forEach(log -> app.log("app/log/" + log).append("kept"));
+        Stream.of("1", "2").forEach(log -> app.log("app/log/" + log).append("kept"));
+        app.log("app/log/1").append("kept in a blob file".repeat(100));
         records = app.logs("app/log/").read(Start.OLDEST).toList();
         follower = app.logs("app/log/").follow(Start.END);
         cursor = app.logs("app/log/").cursor("app/cursor");
@@ -171,7 +172,7 @@ class DataThroughEventsIT {
         peer.terminate();
         peer.exitCode(Await.LONG);
         for (Path file : Directories.files(peer.data().resolve("store"))) {
-            if (file.toString().endsWith(".sst")) {
+            if (file.toString().matches(".*\\.(sst|blob)")) {
                 Files.write(file, new byte[(int) Files.size(file)]);
             }
         }
