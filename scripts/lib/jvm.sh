@@ -8,10 +8,10 @@ readonly PEER_CLASS=io.cairn.server.PeerMain CLI_CLASS=io.cairn.cli.Cairn
 source "${BASH_SOURCE[0]%/*}/memory.sh"
 
 # docs/benchmarks.md lists what else was tried.
-# G1 frees old log entries without a full collection. The heap grows under load, so that large entries die young, and an idle peer gives
-# it back after a minute. An entry of up to 2 MiB needs no region of its own, which only a marking cycle would free.
+# G1 frees old log entries without a full collection. The heap grows under load, so that large entries die young.
+# An entry of up to 2 MiB needs no region of its own, which only a marking cycle would free.
 # A peer has no classes to unload, and looking for them makes each of the frequent marking cycles pause for 15 ms instead of 1.
-readonly DEFAULT_GC='-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxTenuringThreshold=2 -XX:GCTimeRatio=49 -XX:G1PeriodicGCInterval=60000 -XX:-ClassUnloadingWithConcurrentMark'
+readonly DEFAULT_GC='-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxTenuringThreshold=2 -XX:GCTimeRatio=49 -XX:-ClassUnloadingWithConcurrentMark'
 # In a small heap a full collection is short, and G1 would round each large value up to whole regions.
 readonly SMALL_GC='-XX:+UseSerialGC -XX:MaxNewSize=16m'
 # Shallow inlining cuts the CPU time of the optimizing compiler (C2), which competes with requests after every start.
