@@ -13,7 +13,7 @@
 #   start      the first 25,000 puts after a start
 #   api        watches, leases and other calls; runs only if it is named
 # --with adds a build of another commit to the systems that take turns, and --only compares with nothing else.
-# Without a GROUP it takes about half an hour. --short only shows that everything runs. Exits with 1 if a turn or a group failed.
+# Each group takes a few minutes. --short only shows that everything runs. Exits with 1 if a turn or a group failed.
 # Needs curl, Maven and Go, which builds etcd, its load generator, Toxiproxy and NATS. Stop your local cluster first: the peers use its ports.
 # Other benchmarks, each with its own --help: bench.sh quiet | recovery | secure | archiving | zookeeper
 set -euo pipefail
