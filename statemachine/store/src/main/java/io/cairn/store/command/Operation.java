@@ -144,6 +144,10 @@ public sealed interface Operation {
     record Append(String log, Records records, long expected, long expectedSequence, String key) implements LogWrite {
         public Append {
             LogInfo.checkName(log);
+            if (records.count() == 0) {
+                // It would create a log without taking a sequence number, so the next log would get the same id.
+                throw new IllegalArgumentException("an append needs at least one record");
+            }
         }
 
         public Append(String log, Records records, long expected) {

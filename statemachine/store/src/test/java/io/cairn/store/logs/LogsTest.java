@@ -224,6 +224,11 @@ class LogsTest {
     }
 
     @Test
+    void shouldRejectAnAppendWithoutRecords() {
+        assertThrows(IllegalArgumentException.class, () -> new Append("a", Records.of(List.of()), 0));
+    }
+
+    @Test
     void shouldAgreeWithAListOfRecords() throws IOException {
         compareWithLists(Long.getLong("cairn.seed", System.nanoTime()));
     }
@@ -314,7 +319,7 @@ class LogsTest {
 
         private Append append(Random random, long now) {
             long expected = next;
-            int count = random.nextInt(random.nextInt(8) == 0 ? 2500 : 6);
+            int count = random.nextInt(1, random.nextInt(8) == 0 ? 2500 : 6);
             List<Bytes> records = new ArrayList<>();
             for (int i = 0; i < count; i++) {
                 byte[] record = new byte[random.nextInt(count < 6 && random.nextBoolean() ? 40_000 : 9)];
