@@ -45,7 +45,7 @@ group_logs() {
   each append 256 64 "$warm_seconds"
   # Code that runs once for each entry of the Raft log hardly warms while entries hold many records. Each follower uses the next server.
   for _ in first second third; do
-    each follow "$warm_seconds"
+    each follow $((warm_seconds * 5 / 2))
   done
   row "append of 256 B, one at a time" rate append 256 1
   row "the same, until a follower has it" rate follow

@@ -17,7 +17,9 @@ start_driver() {
   mkdir -p "$dir"
   mkfifo "$dir/orders" "$dir/reports"
   "$JAVA_HOME/bin/javac" -proc:none -cp "$2" -d "$dir" "$3" "$4"
+  # Without a configuration, Logback would print every HTTP/2 frame.
   "$JAVA_HOME/bin/java" -Xmx2g --add-opens=java.base/{java.lang,java.nio,java.util,jdk.internal.misc}=ALL-UNNAMED -Duser.home="$dir" \
+    -Dlogback.configurationFile="$CAIRN_HOME/conf/logback-cli.xml" \
     -cp "$2:$dir" "${class%.java}" "${@:5}" 0<>"$dir/orders" 1<>"$dir/reports" 2>"$dir/jvm.out" &
   processes+=($!)
   say "$!" >"$dir/jvm.pid"

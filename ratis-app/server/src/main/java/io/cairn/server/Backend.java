@@ -4,6 +4,7 @@ import io.cairn.common.CloseStack;
 import io.cairn.consensus.FailStop;
 import io.cairn.server.config.ApiOptions;
 import io.cairn.server.etcd.lease.PeerLeases;
+import io.cairn.server.etcd.watch.WatchHeartbeat;
 import io.cairn.server.etcd.watch.WatchPump;
 import io.cairn.server.integrity.FullChecks;
 import io.cairn.server.rpc.ReplicatedStore;
@@ -28,6 +29,7 @@ record Backend(
                 failStop));
         replicated.store().listen(watches);
         watches.start();
+        resources.push(new WatchHeartbeat(replicated.consensus(), watches));
         Housekeeping housekeeping = resources.push(new Housekeeping(
                 replicated,
                 leases.proposals(),

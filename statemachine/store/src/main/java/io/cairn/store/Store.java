@@ -254,8 +254,7 @@ public final class Store implements ReplicatedState {
 
     private Execution execute(Execution.Context entry, List<Batch> batches) {
         boolean timersDue = nextDueMillis <= entry.metadata().timeMillis();
-        if (!(timersDue && entry.metadata().versions().machine() != null)
-                && batches.stream().noneMatch(Batch::callsMachine)) {
+        if (!(timersDue && entry.metadata().versions().machine() != null) && !callsMachine(batches)) {
             EntryAttempt<Execution> only = attempt(entry, batches, timersDue);
             only.run();
             return only.result();
@@ -265,6 +264,15 @@ public final class Store implements ReplicatedState {
         EntryAttempt.Effects effects = last.effects();
         machineChecksum = effects == null ? machineChecksum : effects.after();
         return last.result();
+    }
+
+    private static boolean callsMachine(List<Batch> batches) {
+        for (Batch batch : batches) {
+            if (batch.callsMachine()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** An attempt has its own reference to the state, since its thread may outlive the entry. */

@@ -10,9 +10,10 @@ import io.cairn.store.row.RowTable;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.timer.Timers;
-import java.util.List;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,7 @@ public record UserDataUsage(
     private static final Bytes KEY = UserDataRows.USAGE.key();
 
     /** The other kinds are bounded, or a log's head accounts for them. */
-    private static final List<UserDataRows> COUNTED = List.of(
+    private static final Set<UserDataRows> COUNTED = EnumSet.of(
             UserDataRows.LOG_HEAD,
             UserDataRows.MACHINE_KEY,
             UserDataRows.MACHINE_TIMER,
@@ -78,7 +79,7 @@ public record UserDataUsage(
         UserDataUsage change = NONE;
         for (Map.Entry<Bytes, Optional<byte[]>> row : entry.changes().entrySet()) {
             Bytes key = row.getKey();
-            if (COUNTED.stream().anyMatch(kind -> kind.includes(key))) {
+            if (COUNTED.contains(UserDataRows.of(key))) {
                 change = change.plus(1, of(key, row.getValue().orElse(null))).plus(-1, of(key, stored.row(key)));
             }
         }

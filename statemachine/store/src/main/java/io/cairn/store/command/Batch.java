@@ -18,11 +18,15 @@ public record Batch(long origin, long incarnation, long nonce, long sequence, Li
 
     /** Whether any command may call the state machine. */
     public boolean callsMachine() {
-        return commands.stream()
-                .map(Batch::unwrapped)
-                .anyMatch(command -> command instanceof Command.MachineCommand
-                        || command instanceof Operation operation
-                                && operation.contains(Operation.Submit.class::isInstance));
+        for (Command wrapped : commands) {
+            Command command = unwrapped(wrapped);
+            if (command instanceof Command.MachineCommand
+                    || command instanceof Operation operation
+                            && operation.contains(Operation.Submit.class::isInstance)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the command without its user and its session. */

@@ -17,16 +17,20 @@ public record Entry(long timeMillis, List<Batch> batches) {
      */
     public boolean isAwaitedAt(long peer, boolean hasReaders) {
         for (Batch batch : batches) {
-            if (batch.origin() == peer
-                    || hasReaders && batch.commands().stream().anyMatch(Entry::appends)) {
+            if (batch.origin() == peer || hasReaders && appends(batch)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean appends(Command command) {
-        return Batch.unwrapped(command) instanceof Operation operation
-                && operation.contains(inner -> inner instanceof Operation.Append);
+    private static boolean appends(Batch batch) {
+        for (Command command : batch.commands()) {
+            if (Batch.unwrapped(command) instanceof Operation operation
+                    && operation.contains(Operation.Append.class::isInstance)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

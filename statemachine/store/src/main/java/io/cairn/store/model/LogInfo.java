@@ -29,10 +29,14 @@ public record LogInfo(String name, long first, long next, long bytes, Retention 
 
     /** Whether {@link #checkName} accepts the name. */
     public static boolean isName(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            if (Character.isISOControl(name.charAt(i))) {
+                return false;
+            }
+        }
         Bytes encoded = Bytes.utf8(name);
         return !name.isEmpty()
                 && encoded.length() <= NAME_BYTES_MAX
-                && name.chars().noneMatch(Character::isISOControl)
                 && encoded.text().equals(name);
     }
 }

@@ -53,6 +53,14 @@ public enum UserDataRows {
     /** The timers that remove idempotency keys; see {@link Timers}. */
     IDEMPOTENCY_EXPIRY('x');
 
+    private static final UserDataRows[] BY_PREFIX = new UserDataRows[Byte.MAX_VALUE];
+
+    static {
+        for (UserDataRows kind : values()) {
+            BY_PREFIX[kind.prefix] = kind;
+        }
+    }
+
     private final byte prefix;
 
     UserDataRows(char prefix) {
@@ -74,6 +82,11 @@ public enum UserDataRows {
 
     public boolean includes(Bytes key) {
         return key.unsafeArray()[0] == prefix;
+    }
+
+    /** The kind of a key that {@link #key} returned. */
+    public static UserDataRows of(Bytes key) {
+        return BY_PREFIX[key.unsafeArray()[0]];
     }
 
     /** The family that stores this row. Records never change, so they are not compacted together with rows that do. */

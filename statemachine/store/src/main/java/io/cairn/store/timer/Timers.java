@@ -10,7 +10,9 @@ import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,14 @@ public final class Timers {
     private static final Bytes NEXT = Bytes.utf8("n");
     private static final Bytes WAITING = Bytes.utf8("w");
     private static final int QUEUE_PREFIX_BYTES = 2 + Long.BYTES;
+
+    /** The kinds of rows that decide when the next timer is due. */
+    private static final Set<UserDataRows> SCHEDULING = EnumSet.of(
+            UserDataRows.MACHINE_TIMER,
+            UserDataRows.LOG_EXPIRY,
+            UserDataRows.LOG_SWEEP,
+            UserDataRows.IDEMPOTENCY_EXPIRY,
+            UserDataRows.HOLD);
 
     private final TableOverlay table;
     private final UserDataRows kind;
@@ -67,12 +77,12 @@ public final class Timers {
 
     /** Whether the entry may have changed when the next timer of any kind is due. */
     public static boolean isNextDueChangedBy(TableOverlay entry) {
-        return entry.changes().keySet().stream()
-                .anyMatch(key -> UserDataRows.MACHINE_TIMER.includes(key)
-                        || UserDataRows.LOG_EXPIRY.includes(key)
-                        || UserDataRows.LOG_SWEEP.includes(key)
-                        || UserDataRows.HOLD.includes(key)
-                        || UserDataRows.IDEMPOTENCY_EXPIRY.includes(key));
+        for (Bytes key : entry.changes().keySet()) {
+            if (SCHEDULING.contains(UserDataRows.of(key))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static long time(byte @Nullable [] row) {

@@ -13,6 +13,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class RaftCallGuard {
     /** The error for calls that arrive too early; a retry may succeed. Other peers compare the text, so it must not change. */
     public static final String NOT_YET = "this peer takes no part in a cluster yet";
+
+    /** Far fewer than the queue of Ratis' log writer holds, so that adding them does not wait for the disk. */
+    private static final int ROUTINE_ENTRIES_MAX = 64;
 
     private final Supplier<@Nullable Division> division;
     private final TermDurability durability;
@@ -155,7 +159,7 @@ public final class RaftCallGuard {
     /** Whether the request changes neither term, role, leader nor configuration, so that it does not wait for the disk. */
     public boolean isRoutine(AppendEntriesRequestProto request) {
         Division current = division.get();
-        if (current == null || request.getEntriesCount() > 1) {
+        if (current == null || request.getEntriesCount() > ROUTINE_ENTRIES_MAX) {
             return false;
         }
         DivisionInfo info = current.getInfo();
@@ -163,7 +167,16 @@ public final class RaftCallGuard {
                 && durability.isDurable(request.getLeaderTerm())
                 && info.getLeaderId() != null
                 && info.getCurrentTerm() == request.getLeaderTerm()
-                && (request.getEntriesCount() == 0 || request.getEntries(0).hasStateMachineLogEntry());
+                && hasOnlyCommands(request);
+    }
+
+    private static boolean hasOnlyCommands(AppendEntriesRequestProto request) {
+        for (LogEntryProto entry : request.getEntriesList()) {
+            if (!entry.hasStateMachineLogEntry()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     public CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request) throws IOException {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -32,6 +33,7 @@ final class FollowerProgress {
     private final LogAppender appender;
     private final FollowerInfo follower;
     private final RaftLog raftLog;
+    private final LongSupplier commitLimit;
 
     /** The ids and the term, which are the same in every request. */
     private final AppendEntriesRequestProto template;
@@ -42,9 +44,14 @@ final class FollowerProgress {
     /** The highest index from {@link EarlyCommit}. */
     private volatile long offered = RaftLog.INVALID_LOG_INDEX;
 
-    /** Ratis creates appenders under the server's monitor, so the current term is the leader's. */
-    FollowerProgress(LogAppender appender) {
+    /**
+     * Ratis creates appenders under the server's monitor, so the current term is the leader's.
+     *
+     * @param commitLimit the highest commit index to tell the follower for now; thread-safe
+     */
+    FollowerProgress(LogAppender appender, LongSupplier commitLimit) {
         this.appender = appender;
+        this.commitLimit = commitLimit;
         this.follower = appender.getFollower();
         this.raftLog = appender.getRaftLog();
         Division leader = appender.getServer();
@@ -57,7 +64,11 @@ final class FollowerProgress {
 
     /** The highest commit index that the follower could accept once it has the entries before {@code next}. Thread-safe. */
     long commit(long next) {
-        return Math.min(Math.max(raftLog.getLastCommittedIndex(), offered), next - 1);
+        return Math.min(limited(Math.max(raftLog.getLastCommittedIndex(), offered)), next - 1);
+    }
+
+    private long limited(long commit) {
+        return Math.min(commit, commitLimit.getAsLong());
     }
 
     /** Lets the follower commit as much as is safe before the leader does. */
@@ -129,12 +140,12 @@ final class FollowerProgress {
                 .setServerRequest(nextHeader())
                 .setInitializing(appender.getLeaderState().isFollowerBootstrapping(follower))
                 .addAllEntries(entries);
-        long commit = raftLog.getLastCommittedIndex();
+        long commit = limited(raftLog.getLastCommittedIndex());
         TermIndex previous = appender.getPrevious(next);
         if (previous != null) {
             // The follower may commit only as far as this request verifies its log.
             request.setPreviousLog(previous.toProto())
-                    .setLeaderCommit(Math.min(Math.max(commit, early), previous.getIndex() + entries.size()));
+                    .setLeaderCommit(Math.min(Math.max(commit, limited(early)), previous.getIndex() + entries.size()));
         }
         if (request.getLeaderCommit() < commit) {
             // Shows the follower how far it lags.

@@ -1,6 +1,7 @@
 package io.cairn.consensus.ratis.rpc;
 
 import io.cairn.consensus.ratis.repair.VoterRole;
+import java.util.Collection;
 import java.util.function.ToLongFunction;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -23,8 +24,9 @@ record LeavingVoters(ToLongFunction<RaftPeerId> matchIndex) {
      * @param end the index after the leader's last entry
      */
     long end(RaftConfiguration configuration, RaftPeerId leader, long end, RaftPeerId follower) {
-        boolean wasVoter = configuration.getPreviousPeers(RaftPeerRole.FOLLOWER).stream()
-                .anyMatch(voter -> voter.getId().equals(follower));
+        Collection<RaftPeer> previous = configuration.getPreviousPeers(RaftPeerRole.FOLLOWER);
+        boolean wasVoter = !previous.isEmpty()
+                && previous.stream().anyMatch(voter -> voter.getId().equals(follower));
         if (!wasVoter || VoterRole.isVoter(configuration, follower)) {
             return end;
         }

@@ -50,7 +50,13 @@ public final class Replicator extends LogAppenderBase {
     /** If no client of the follower is waiting, the next entry gets this long to carry the commit index for free. */
     private static final Duration COMMIT_DELAY = Duration.ofMillis(3);
 
-    /** A peer whose clients follow a log asks for a read index every two seconds, so one that does not has no such clients. */
+    /**
+     * A follower without readers hears of commits only this often. It then applies several entries in a row, which
+     * costs a fraction of waking for each.
+     */
+    private static final Duration UNREAD_COMMIT_INTERVAL = Duration.ofMillis(20);
+
+    /** A peer whose clients watch keys or follow a log asks for a read index every two seconds. */
     private static final Duration READERS_TIMEOUT = Duration.ofSeconds(5);
 
     /** Ratis does not report the end of the leader's own fsync, which an early commit has to wait for. */
@@ -59,7 +65,7 @@ public final class Replicator extends LogAppenderBase {
     /** The round trip to a follower that does not respond. */
     static final long UNKNOWN = -1;
 
-    record Shared(EntryPause pause, EarlyCommit earlyCommit, LeavingVoters leaving, Clock clock) {}
+    record Shared(EntryPause pause, EarlyCommit earlyCommit, LeavingVoters leaving, Hedging hedging, Clock clock) {}
 
     private final FollowerLink link;
     private final FollowerProgress progress;
@@ -80,19 +86,23 @@ public final class Replicator extends LogAppenderBase {
     /** Whether entries are held back: before the start, and until a retry is due. */
     private volatile boolean held = true;
 
+    /** Whether entries wait for the {@link Hedging#DELAY}, unless a client of the follower needs them. */
+    private volatile boolean hedged;
+
     /** Cleared by a failed heartbeat, so that no entries are read for a follower that is down. */
     private volatile boolean reachable = true;
 
     private Future<?> delayedCommit = CompletableFuture.completedFuture(null);
 
     private Future<?> flushPoll = delayedCommit;
+    private Future<?> hedgeEnd = delayedCommit;
     /** Whether a failure was logged since entries last got through. */
     private boolean reported;
 
     Replicator(Division division, LeaderState leader, FollowerInfo follower, FollowerLink link, Shared shared) {
         super(division, leader, follower);
         this.link = link;
-        this.progress = new FollowerProgress(this);
+        this.progress = new FollowerProgress(this, this::commitLimit);
         this.shared = shared;
         this.id = RaftIds.id(follower.getId());
         this.readersUntilNanos = shared.clock().nanoTime() + READERS_TIMEOUT.toNanos();
@@ -130,9 +140,13 @@ public final class Replicator extends LogAppenderBase {
         expedite(index);
     }
 
-    /** Whether clients of the follower may be following a log. Thread-safe. */
+    /** Whether clients of the follower have read lately, or may be waiting for changes. Thread-safe. */
     boolean hasReaders() {
         return shared.clock().nanoTime() - readersUntilNanos < 0;
+    }
+
+    private long commitLimit() {
+        return hasReaders() ? Long.MAX_VALUE : awaited.get();
     }
 
     /** In nanoseconds, or {@link #UNKNOWN}. Thread-safe. */
@@ -158,7 +172,11 @@ public final class Replicator extends LogAppenderBase {
     }
 
     private boolean hasRoom() {
-        return !held && (window.isEmpty() || isStreaming());
+        return !held && !isHedged() && (window.isEmpty() || isStreaming());
+    }
+
+    private boolean isHedged() {
+        return hedged && awaited.get() < nextToSend();
     }
 
     private boolean isStreaming() {
@@ -188,6 +206,7 @@ public final class Replicator extends LogAppenderBase {
         long period = getServer().properties().minRpcTimeoutMs() / 2;
         link.schedule(Duration.ofMillis(reachable ? period : Math.min(period, RETRY_AFTER.toMillis())), this::tick);
         getLeaderState().checkHealth(getFollower());
+        awaited.accumulateAndGet(getRaftLog().getLastCommittedIndex(), Math::max);
         sendHeartbeat();
     }
 
@@ -239,7 +258,9 @@ public final class Replicator extends LogAppenderBase {
                 // Ratis notifies this replicator again once it has adopted that configuration.
                 return;
             }
-            delayedCommit.cancel(false);
+            if (hasReaders()) {
+                delayedCommit.cancel(false);
+            }
             sendInOrder(request, next);
         }
     }
@@ -274,10 +295,25 @@ public final class Replicator extends LogAppenderBase {
                 .whenComplete((reply, failure) -> window.completed(bytes, failure == null && isAccepted(reply)))
                 .thenApply(reply -> {
                     reported = false;
+                    hedgeAfter(request);
                     record(reply, next, commit);
                     return isAccepted(reply) || getFollower().getNextIndex() != next;
                 })
                 .whenComplete(this::proceed);
+    }
+
+    /** Call before the match index rises, so that of two followers only the later one finds itself unneeded. */
+    private void hedgeAfter(AppendEntriesRequestProto request) {
+        hedgeEnd.cancel(false);
+        hedged = !hasReaders() && !isDistant() && shared.hedging().delaysAfter(request, getServer(), getFollowerId());
+        if (hedged) {
+            hedgeEnd = link.schedule(Hedging.DELAY, this::endHedge);
+        }
+    }
+
+    private void endHedge() {
+        hedged = false;
+        advance();
     }
 
     private static boolean isAccepted(AppendEntriesReplyProto reply) {
@@ -288,12 +324,17 @@ public final class Replicator extends LogAppenderBase {
         if (failure != null) {
             retry(cause(failure));
         } else if (Boolean.TRUE.equals(progressed)) {
-            delayedCommit.cancel(false);
-            delayedCommit =
-                    link.schedule(COMMIT_DELAY, () -> expedite(getFollower().getMatchIndex()));
+            scheduleCommit();
             advance();
         } else {
             hold();
+        }
+    }
+
+    private void scheduleCommit() {
+        if (delayedCommit.isDone()) {
+            Duration delay = hasReaders() ? COMMIT_DELAY : UNREAD_COMMIT_INTERVAL;
+            delayedCommit = link.schedule(delay, () -> expedite(getFollower().getMatchIndex()));
         }
     }
 

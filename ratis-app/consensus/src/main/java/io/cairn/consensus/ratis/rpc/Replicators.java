@@ -29,8 +29,8 @@ public final class Replicators {
 
     /** Replaces the follower's previous replicator, if any. */
     public Replicator add(Division division, LeaderState leader, FollowerInfo follower, FollowerLink link) {
-        Replicator.Shared shared =
-                new Replicator.Shared(pause, earlyCommit, new LeavingVoters(this::matchIndex), clock);
+        Replicator.Shared shared = new Replicator.Shared(
+                pause, earlyCommit, new LeavingVoters(this::matchIndex), new Hedging(this::matchIndex), clock);
         Replicator replicator = new Replicator(division, leader, follower, link, shared);
         byFollower.put(RaftIds.id(follower.getId()), replicator);
         return replicator;

@@ -1,0 +1,30 @@
+package io.cairn.server.etcd.watch;
+
+import io.cairn.common.concurrent.SharedScheduler;
+import io.cairn.consensus.Consensus;
+import java.time.Duration;
+import java.util.concurrent.Future;
+
+/**
+ * Asks the leader for a read index at intervals while this peer has watches. The leader sends entries and commits
+ * without delay only to peers that have asked lately.
+ */
+public final class WatchHeartbeat implements AutoCloseable {
+    /** Less than half of the time for which the leader remembers a request. */
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    private final Future<?> schedule;
+
+    public WatchHeartbeat(Consensus consensus, WatchPump watches) {
+        schedule = SharedScheduler.every(INTERVAL, () -> {
+            if (watches.watches() > 0 && consensus.replica().raft().leader() != 0) {
+                consensus.fresh(INTERVAL);
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        schedule.cancel(false);
+    }
+}
