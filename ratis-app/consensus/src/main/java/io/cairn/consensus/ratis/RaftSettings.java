@@ -69,7 +69,7 @@ final class RaftSettings {
         Log.setUnsafeFlushEnabled(p, false);
         Log.setAsyncFlushEnabled(p, false);
         // Every in-process request has a new id, so the retry cache only wastes memory.
-        RetryCache.setExpiryTime(p, TimeDuration.valueOf(5, TimeUnit.SECONDS));
+        RetryCache.setExpiryTime(p, millis(100));
     }
 
     private static void replication(RaftProperties p) {

@@ -17,6 +17,7 @@ import io.cairn.consensus.ratis.repair.GrantedVotes;
 import io.cairn.consensus.ratis.repair.InstallRequests;
 import io.cairn.consensus.ratis.repair.QuorumWatchdog;
 import io.cairn.consensus.ratis.repair.RaftCallGuard;
+import io.cairn.consensus.ratis.repair.ReplyExecutor;
 import io.cairn.consensus.ratis.repair.VoteRequests;
 import io.cairn.consensus.ratis.repair.VoterRole;
 import io.cairn.consensus.ratis.rpc.PeerTraffic;
@@ -214,6 +215,7 @@ public final class RatisServer implements AutoCloseable {
         Division division = server.getDivision(group);
         Duration timeout = options.electionTimeout();
         ApplySignal.install(division);
+        ReplyExecutor.install(division);
         VoterRole.start(division);
         FollowerMonitor followers =
                 new FollowerMonitor(division, pause, successor -> raft.transfer(successor, timeout));

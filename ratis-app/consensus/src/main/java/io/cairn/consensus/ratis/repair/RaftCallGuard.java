@@ -184,8 +184,8 @@ public final class RaftCallGuard {
             throw new IOException("a heartbeat with entries");
         }
         Division current = admit(request.getServerRequest());
-        return current.getRaftServer()
-                .appendEntriesAsync(truncation.limit(current.getRaftLog(), request))
+        AppendEntriesRequestProto limited = truncation.limit(current.getRaftLog(), request);
+        return ReplyExecutor.replyAtOnce(() -> current.getRaftServer().appendEntriesAsync(limited))
                 .thenApply(reply -> durable(request, reply));
     }
 

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
@@ -53,6 +55,7 @@ public final class RatisInternals {
     private final Method getState;
     private final Method getStateMachineUpdater;
     private final Field awaitForSignal;
+    private final Field serverExecutor;
     private final Field cacheEviction;
 
     RatisInternals(ClassLoader loader) throws StartRefusedException {
@@ -82,6 +85,7 @@ public final class RatisInternals {
             getState = method(loader, "RaftServerImpl", "getState");
             getStateMachineUpdater = method(loader, "ServerState", "getStateMachineUpdater");
             awaitForSignal = field(loader, IMPL + "StateMachineUpdater", "awaitForSignal");
+            serverExecutor = field(loader, IMPL + "RaftServerImpl", "serverExecutor");
             cacheEviction = field(loader, SEGMENTED_LOG, "cacheEviction");
         } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError e) {
             throw new StartRefusedException(
@@ -211,6 +215,15 @@ public final class RatisInternals {
      */
     void setApplySignal(Division division, AwaitForSignal signal) throws IllegalAccessException {
         awaitForSignal.set(call(getStateMachineUpdater, call(getState, division)), signal);
+    }
+
+    /**
+     * Replaces the executor on which a follower builds its replies.
+     *
+     * @throws IllegalAccessException if the JVM denies writes to final fields
+     */
+    void wrapServerExecutor(Division division, UnaryOperator<ExecutorService> wrapper) throws IllegalAccessException {
+        serverExecutor.set(division, wrapper.apply((ExecutorService) serverExecutor.get(division)));
     }
 
     /** The thread that evicts segments from the log's cache. */

@@ -196,6 +196,11 @@ public final class Replicator extends LogAppenderBase {
         return sentCommit < awaited.get() && sentCommit < progress.commit(next);
     }
 
+    /** Whether a client of the follower waits for an entry that the follower has acknowledged. */
+    private boolean awaitsWhatItHas() {
+        return sentCommit < awaited.get() && awaited.get() <= getFollower().getMatchIndex();
+    }
+
     /** Whether a client of the follower waits for an entry that it could commit early. */
     private boolean isWaitingForFlush() {
         return isStreaming() && sentCommit < Math.min(awaited.get(), nextToSend() - 1) && commitsEarly();
@@ -221,7 +226,7 @@ public final class Replicator extends LogAppenderBase {
         }
         StagedListener.mark(this);
         try {
-            if (commitsEarly()) {
+            if (commitsEarly() || awaitsWhatItHas()) {
                 progress.offer(shared.earlyCommit());
             }
             replicate();
