@@ -126,16 +126,19 @@ group_age() {
 }
 
 group_small() {
+  local stm=(stm --clients=32 --keys=1000 --keys-per-txn=2 --isolation=s)
   each start_cluster
   warm put --clients=64
   # Code that runs once for each log entry hardly warms while entries hold many puts.
-  warm put --clients=1 --conns=3
+  warm_seconds=$((warm_seconds * 4)) warm put --clients=1 --conns=3
   each control put key "$(printf '%256s' '')"
-  row "put, 1 client*" rate generate 1000 put --clients=1 --conns=1
-  row "put, 8 clients*" rate generate 3000 put --clients=8
-  row "put, 64 clients*" rate generate 8000 put --clients=64
+  each generate_exactly $((200000 / shrink)) range key --clients=64
+  each generate_exactly $((10000 / shrink)) "${stm[@]}"
   row "put, 1,000 clients*" rate generate 15000 put --clients=1000
-  row "read-modify-write transaction (stm), 32 clients*" rate generate 3000 stm --clients=32 --keys=1000 --keys-per-txn=2 --isolation=s
+  row "put, 64 clients*" rate generate 8000 put --clients=64
+  row "put, 8 clients*" rate generate 3000 put --clients=8
+  row "put, 1 client*" rate generate 1000 put --clients=1 --conns=1
+  row "read-modify-write transaction (stm), 32 clients*" rate generate 3000 "${stm[@]}"
   row "linearizable get, 1 client*" rate generate 2000 range key --clients=1 --conns=1
   row "linearizable get, 64 clients*" rate generate 15000 range key --clients=64
   take_turns

@@ -218,7 +218,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 storage.pressure()::rejectsEntries,
                 slow,
                 core.clock(),
-                new ThreadScheduler("read-timer"));
+                new ThreadScheduler("read-timer"),
+                EventLoops::afterReading);
     }
 
     private Applier applier() {

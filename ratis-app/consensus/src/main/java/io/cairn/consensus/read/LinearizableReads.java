@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -30,7 +31,7 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
     private final Clock clock;
     private final Scheduler timer;
     private final Freshness freshness;
-    private final Rounds<WaitingRead> rounds = new Rounds<>(this::run);
+    private final Rounds<WaitingRead> rounds;
 
     /** Rounds whose reads are dequeued but not yet completed, oldest first. */
     private final Queue<ReadRound> inProgress = new ConcurrentLinkedQueue<>();
@@ -39,14 +40,19 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
     private final AtomicBoolean polling = new AtomicBoolean();
     private volatile boolean closed;
 
-    /** @param cutOff whether this peer rejects entries, in which case reads must not wait for an apply */
+    /**
+     * @param cutOff whether this peer rejects entries, in which case reads must not wait for an apply
+     * @param starter sends each request for a read index; reads that arrive until it does so share that request
+     */
     public LinearizableReads(
             AppliedIndex applied,
             ReadIndex readIndex,
             BooleanSupplier cutOff,
             SlowRequests slow,
             Clock clock,
-            Scheduler timer) {
+            Scheduler timer,
+            Executor starter) {
+        this.rounds = new Rounds<>(this::run, starter);
         this.applied = applied;
         this.readIndex = readIndex;
         this.cutOff = cutOff;

@@ -27,7 +27,7 @@ public final class ReadIndex {
     private final RaftState raft;
     private final ApplyProgress progress;
     private final PeerCalls calls;
-    private final Rounds<CompletableFuture<Long>> rounds = new Rounds<>(this::run);
+    private final Rounds<CompletableFuture<Long>> rounds = new Rounds<>(this::run, Runnable::run);
     private final AtomicLong roundIds = new AtomicLong();
 
     public ReadIndex(long self, RaftState raft, ApplyProgress progress, PeerCalls calls) {

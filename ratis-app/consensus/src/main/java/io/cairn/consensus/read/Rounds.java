@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -16,9 +17,15 @@ final class Rounds<T> {
     private final AtomicBoolean running = new AtomicBoolean();
     private final Consumer<List<T>> round;
 
-    /** @param round starts a round, which ends by calling {@link #finished} and then {@link #startNext} */
-    Rounds(Consumer<List<T>> round) {
+    private final Executor starter;
+
+    /**
+     * @param round starts a round, which ends by calling {@link #finished} and then {@link #startNext}
+     * @param starter runs {@code round}; requests that arrive until it does so join that round
+     */
+    Rounds(Consumer<List<T>> round, Executor starter) {
         this.round = round;
+        this.starter = starter;
     }
 
     /** The requests for the next round. Call {@link #startNext} after adding to them. */
@@ -32,16 +39,21 @@ final class Rounds<T> {
 
     /** Starts a round, unless one is running or no request waits. */
     void startNext() {
-        while (!waiting.isEmpty() && running.compareAndSet(false, true)) {
-            List<T> joined = new ArrayList<>();
-            for (T next = waiting.poll(); next != null; next = waiting.poll()) {
-                joined.add(next);
-            }
-            if (joined.isEmpty()) {
-                finished();
-            } else {
-                round.accept(joined);
-            }
+        if (!waiting.isEmpty() && running.compareAndSet(false, true)) {
+            starter.execute(this::start);
+        }
+    }
+
+    private void start() {
+        List<T> joined = new ArrayList<>();
+        for (T next = waiting.poll(); next != null; next = waiting.poll()) {
+            joined.add(next);
+        }
+        if (joined.isEmpty()) {
+            finished();
+            startNext();
+        } else {
+            round.accept(joined);
         }
     }
 }

@@ -29,6 +29,16 @@ public final class EventLoops implements AutoCloseable {
         return CURRENT.getIfExists();
     }
 
+    /** Runs a task once the caller's loop has read what its sockets have; on any other thread, at once. */
+    public static void afterReading(Runnable task) {
+        Executor loop = current();
+        if (loop == null) {
+            task.run();
+        } else {
+            loop.execute(task);
+        }
+    }
+
     public EventLoopGroup group() {
         return group;
     }

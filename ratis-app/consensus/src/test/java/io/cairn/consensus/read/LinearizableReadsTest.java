@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -49,6 +50,7 @@ class LinearizableReadsTest {
     private LinearizableReads reads;
 
     private boolean cutOff;
+    private Executor starter = Runnable::run;
     private final List<String> explained = new ArrayList<>();
     private final SimulatedTime time = new SimulatedTime();
 
@@ -67,7 +69,8 @@ class LinearizableReadsTest {
                 () -> cutOff,
                 new SlowRequests(Duration.ZERO, time, explained::add),
                 clock,
-                time.newScheduler());
+                time.newScheduler(),
+                task -> starter.execute(task));
     }
 
     @Test

@@ -89,7 +89,8 @@ final class SimulatedPeer {
         proposer = proposer(identity, slow, loop);
         ReadIndex readIndex = new ReadIndex(id, raft, progress, calls);
         new ReadIndexService(raft, readIndex).register(service);
-        reads = new LinearizableReads(progress.appliedIndex(), readIndex, () -> false, slow, world.time, thread);
+        reads = new LinearizableReads(
+                progress.appliedIndex(), readIndex, () -> false, slow, world.time, thread, Runnable::run);
         applier = new Applier(
                 state,
                 identity,
