@@ -153,5 +153,5 @@ fi
 trap clean_up EXIT
 # Beside the archive: moving it must not copy it.
 dir=$(mktemp -d "${PEER_ARCHIVE%/*}/prepare.XXXXXX")
-say "creating the class archive for Java $JAVA_MAJOR (once per build, a few seconds) ..."
+say "creating the class archive for Java $JAVA_MAJOR (once per build, about half a minute) ..."
 run || die "could not create the class archive, so peers will start more slowly: $(tail -n 3 "$dir/${NAMES[0]}.out" | cut -c 1-200)"

@@ -9,7 +9,8 @@
 # the data directory of a stopped etcd.
 # --exact preserves revisions, so that 'scripts/cairn migrate' can follow the old cluster. Otherwise the revision is
 # bumped so that none is reused.
-# To add a peer: scripts/cairn member add n4 --peer-urls=http://127.0.0.1:12380 && scripts/start-cluster.sh n4
+# Peers that are not members of a running cluster yet are added: 'start-cluster.sh 5' grows three peers to five, and
+# 'stop-cluster.sh --remove n4 n5' shrinks them again.
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
@@ -130,7 +131,7 @@ scripts/stop-cluster.sh && CAIRN_DATA=DIR scripts/start-cluster.sh --from-etcd $
     [[ -z $secure ]] || is_secure || die "the cluster in $CAIRN_DATA was created without TLS; to create another one: \
 scripts/stop-cluster.sh && CAIRN_DATA=DIR scripts/start-cluster.sh --secure" 2
     for name in "${names[@]}"; do
-      is_initial_member "$name" || [[ -d $CAIRN_DATA/$name ]] || require_membership "$name"
+      is_initial_member "$name" || [[ -d $CAIRN_DATA/$name ]] || add_member "$name"
     done
     return
   fi
@@ -165,13 +166,16 @@ pairs() {
   (IFS=, && printf '%s\n' "${pairs[*]}")
 }
 
-# A new peer must be added as a member explicitly; starting it does not change membership.
-require_membership() {
-  local url
+# add_member NAME: unless it has been added by hand.
+add_member() {
+  local url members
   url=$(peer_url "$1")
-  "$CAIRN_HOME/scripts/cairn" member list 2>/dev/null | grep -F -- "$url" >/dev/null \
-    || die "$1 is not a member of the cluster in $CAIRN_DATA (or the cluster does not respond); add it, then start it:
-  scripts/cairn member add $1 --peer-urls=$url && scripts/start-cluster.sh $1" 2
+  members=$("$CAIRN_HOME/scripts/cairn" member list 2>/dev/null) \
+    || die "$1 cannot join the cluster in $CAIRN_DATA, which does not respond; start that first: scripts/start-cluster.sh" 2
+  if [[ $members != *"$url"* ]]; then
+    "$CAIRN_HOME/scripts/cairn" member add "$1" --peer-urls="$url" >/dev/null
+    say "added $1 to the cluster"
+  fi
 }
 
 # Sets cluster_flags: an initial member bootstraps the cluster or restarts; any other peer joins through the local peers.
@@ -209,6 +213,14 @@ wait_until_ready() {
   done
 }
 
+# What the peers that were just started found on their disks, or fetched from the others.
+print_recoveries() {
+  local name
+  for name in "${missing[@]}"; do
+    sed -n "s/.* \(recovered .* and replayed .*\)/$name \1/p" "$CAIRN_DATA/$name.log" | tail -n 1
+  done
+}
+
 print_next_steps() {
   local first=${names[0]} dir
   printf -v dir '%q' "${CAIRN_DATA/#"$PWD"\//}"
@@ -219,11 +231,11 @@ print_next_steps() {
   cat <<TEXT
 
 Try:
-  scripts/cairn put greeting hello
-  scripts/cairn get greeting
-  etcdctl --endpoints=127.0.0.1:$(client_port "$first") get greeting     # every etcd v3 client works
+  scripts/cairn log append orders pizza
+  scripts/cairn log read orders
   scripts/cairn snapshot create
-  kill -9 \$(cat $dir/\$(scripts/cairn leader).pid)      # then scripts/start-cluster.sh again
+  kill -9 \$(cat $dir/\$(scripts/cairn leader).pid)     # then scripts/start-cluster.sh again
+  etcdctl --endpoints=127.0.0.1:$(client_port "$first") put greeting hello     # every etcd v3 client works
   scripts/stop-cluster.sh
 TEXT
 }
@@ -281,6 +293,8 @@ for name in "${missing[@]}"; do
   done
 done
 select_machine
+existed=
+[[ ! -e $INITIAL_CLUSTER ]] || existed=yes
 bootstrap_cluster
 prepare_peers
 share_memory "$(local_members | wc -l)"
@@ -290,13 +304,14 @@ for name in "${missing[@]}"; do
 done
 for name in "${missing[@]}"; do
   await_process "$name"
-  say "started $name, client port $(client_port "$name"), log $CAIRN_DATA/$name.log"
+  say "started $name, client port $(client_port "$name"), log ${CAIRN_DATA/#"$PWD"\//}/$name.log"
 done
 # Every peer now has a valid pid. Release the lock: they may be waiting for a peer from another start.
 release_lock
 wait_until_ready
+[[ -z $existed ]] || print_recoveries
 [[ -z $machine ]] || printf '%s\n' "$machine" >"$MACHINE_FILE"
 ! is_secure || enable_users
 # Status may fail because another peer is down. The peers started here were confirmed ready above.
 show_status || [[ -z $snapshot ]] || say "If users came with the snapshot, log in to see it: scripts/cairn --user=NAME status"
-print_next_steps
+[[ -n $existed ]] || print_next_steps

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Stops local peers: stop-cluster.sh [NAME...] [--purge]
+# Stops local peers: stop-cluster.sh [NAME...] [--purge | --remove]
 # Stops all peers if none is named. Each hands over leadership, takes a snapshot and exits. --purge then permanently
-# deletes their data and logs.
+# deletes their data and logs. --remove does that too, after it has removed the named peers from the running cluster.
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
@@ -26,6 +26,22 @@ is_peer_data() {
   [[ ! -e $1 || -f $1/identity ]] || [[ -d $1 && -z $(find -H "$1" -mindepth 1 ! -name lock ! -name identity.tmp ! -name lost+found -print -quit) ]]
 }
 
+# Talks to the local peers, whatever cluster the caller's environment points to.
+cairn() { env -u CAIRN_ENDPOINTS -u CAIRN_USER -u CAIRN_CACERT -u CAIRN_CERT -u CAIRN_KEY "$CAIRN_HOME/scripts/cairn" "$@"; }
+
+# Ends the script if the cluster refuses, before any data is deleted.
+remove_members() {
+  local name members
+  members=$(cairn member list)
+  for name in "${names[@]}"; do
+    if [[ $members == *", $name, "* ]]; then
+      cairn member remove "$name" >/dev/null
+      say "removed $name from the cluster"
+    fi
+    forget_initial_member "$name"
+  done
+}
+
 purge_cluster() {
   local members=$CAIRN_DATA/cluster
   if [[ -f $members ]] && ! grep -qvE '^(n[0-9]=[^,]+,?)*$' "$members"; then
@@ -40,20 +56,24 @@ purge_cluster() {
 }
 
 purge=
+remove=
 kept=
 names=()
 for word in "$@"; do
   case $word in
     --purge) purge=yes ;;
+    --remove) purge=yes remove=yes ;;
     -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
-    -*) die "unknown flag $word; usage: stop-cluster.sh [NAME...] [--purge]" 2 ;;
+    -*) die "unknown flag $word; usage: stop-cluster.sh [NAME...] [--purge | --remove]" 2 ;;
     *)
       known_peer "$word" || die "unknown peer '$word'; local peers are $LOCAL_PEERS" 2
       names+=("$word")
       ;;
   esac
 done
+[[ -z $remove || ${#names[@]} -gt 0 ]] || die "--remove needs the names of the peers" 2
 [[ ! -d $CAIRN_DATA ]] || acquire_lock
+[[ -z $remove ]] || remove_members
 if ((${#names[@]} == 0)); then
   mapfile -t names < <(local_peers)
 fi
@@ -66,7 +86,7 @@ for name in "${names[@]}"; do
     stopping[$name]=$pid
   else
     rm -f "$CAIRN_DATA/$name.pid"
-    say "$name was not running"
+    [[ -n $remove ]] || say "$name was not running"
   fi
 done
 
@@ -76,7 +96,7 @@ while ((${#stopping[@]} > 0 && SECONDS < deadline)); do
   for name in "${!stopping[@]}"; do
     if ! pid=$(any_pid "$name"); then
       rm -f "$CAIRN_DATA/$name.pid"
-      say "$name stopped"
+      [[ -n $remove ]] || say "$name stopped"
       unset "stopping[$name]"
     elif ! belongs_to_peer "${stopping[$name]}" "$name"; then
       # The signalled process has exited, but another one uses the directory and may have missed the signal.

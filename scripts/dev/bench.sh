@@ -3,7 +3,7 @@
 # Prints the tables of docs/benchmarks.md on standard output, and every turn on standard error. Each group starts its own clusters.
 #   logs       appends, and the time until a follower has a record, beside Kafka and NATS JetStream
 #   bytes      what a peer writes for each byte in the fifth GiB of 16 logs, and reading a long log
-#   embedded   commands of an embedded cluster, beside SOFAJRaft
+#   embedded   commands of an embedded cluster, beside SOFAJRaft and Aeron Cluster
 # Beside etcd:
 #   distance   puts and a follower's catch-up, with a round trip of 50 ms between peers
 #   size       large values
@@ -161,7 +161,7 @@ group_start() {
 group_embedded() {
   each start_embedded
   each submit 64 "$warm_seconds"
-  each submit 1 "$warm_seconds"
+  each submit 1 $((warm_seconds * 5))
   row "command, 1 caller" rate submit 1 "$seconds"
   row "command, 64 callers" rate submit 64 "$seconds"
   take_turns
@@ -185,7 +185,7 @@ run_group() (
   set -e
   trap drop_clusters EXIT
   trap 'exit 130' INT TERM
-  local -A others=([logs]="kafka nats" [bytes]=" " [embedded]=SOFAJRaft)
+  local -A others=([logs]="kafka nats" [bytes]=" " [embedded]="SOFAJRaft Aeron")
   read -r -a systems <<<"cairn ${base:+base} $([[ -n $only ]] || say "${others[$1]:-etcd}")"
   begin_table "$1"
   "group_$1"

@@ -136,8 +136,9 @@ make_root
 add_packages
 add_java
 add_cairn
-# The class archive records the jars' timestamps, and layers store only whole seconds.
-time=$(stat -c %Y "$CAIRN_DIST"/lib/cairn-server-*.jar)
+# The class archive records the jars' timestamps, and layers store only whole seconds. No jar from elsewhere has this
+# timestamp, which is how cairn-peer notices one.
+time=$(date +%s)
 find "$root" -exec touch --no-dereference --date="@$time" {} +
 if [[ -n $quick ]]; then
   GZIP_LEVEL=1

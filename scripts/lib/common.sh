@@ -157,10 +157,15 @@ build() (
   require_maven
   say "building with JDK $JAVA_MAJOR (the first build downloads dependencies and takes a few minutes) ..."
   local began
-  began=$(date +%s)
+  began=$(date +%s.%N)
   cd "$CAIRN_HOME" || exit
-  mvn -B -q -Dstyle.color=never -Dmaven.test.skip -DskipPackages -pl '!ratis-app/spring,!ratis-app/testing/conformance' package \
-    || die "the build failed; see Maven's output above"
+  mkdir -p target
+  set -o pipefail
+  if ! mvn -B -Dstyle.color=never -Dmaven.test.skip -DskipPackages -pl '!ratis-app/spring,!ratis-app/testing/conformance' package 2>&1 \
+    | tee target/build.log | sed -unE 's/^\[INFO\] Building (.*) [^ ]+ +(\[[0-9]+\/[0-9]+\])$/  \2 \1/p'; then
+    grep -a -m 20 '^\[ERROR\]' target/build.log >&2 || true
+    die "the build failed; Maven's output is in $CAIRN_HOME/target/build.log"
+  fi
   # Use the start time: changes made during the build are not included in it.
   touch -d "@$began" "$CAIRN_DIST/.built"
 )

@@ -18,7 +18,7 @@ start_driver() {
   mkfifo "$dir/orders" "$dir/reports"
   "$JAVA_HOME/bin/javac" -proc:none -cp "$2" -d "$dir" "$3" "$4"
   # Without a configuration, Logback would print every HTTP/2 frame.
-  "$JAVA_HOME/bin/java" -Xmx2g --add-opens=java.base/{java.lang,java.nio,java.util,jdk.internal.misc}=ALL-UNNAMED -Duser.home="$dir" \
+  "$JAVA_HOME/bin/java" -Xmx2g --add-opens=java.base/{java.lang,java.nio,java.util,java.util.zip,jdk.internal.misc}=ALL-UNNAMED -Duser.home="$dir" \
     -Dlogback.configurationFile="$CAIRN_HOME/conf/logback-cli.xml" \
     -cp "$2:$dir" "${class%.java}" "${@:5}" 0<>"$dir/orders" 1<>"$dir/reports" 2>"$dir/jvm.out" &
   processes+=($!)

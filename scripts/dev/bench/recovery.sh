@@ -134,7 +134,7 @@ snapshots_under_load() {
   start_load
   sleep "$CLIENT_WARMUP_SECONDS"
   while ((${#took[@]} == 0)) || kill -0 "$load_pid" 2>/dev/null; do
-    report=$(cairn --endpoints="127.0.0.1:$(client_port "$leader")" snapshot create --timeout=600s -w json)
+    report=$(cairn --endpoints="127.0.0.1:$(client_port "$leader")" snapshot create "$leader" --timeout=600s -w json)
     took+=("$(field took_micros <<<"$report")")
     held+=("$(field max_apply_delay_micros <<<"$report")")
   done
@@ -209,7 +209,7 @@ measure_cairn() {
     times+=("$(back "$name")")
   done
   say "cairn: ready after kill -9, ms: ${times[*]}"
-  cairn --endpoints="$PEERS" snapshot create --cluster --timeout=600s >/dev/null
+  cairn --endpoints="$PEERS" snapshot create --timeout=600s >/dev/null
   snapshots=("$CAIRN_DATA/$leader"/snapshots/*/files)
   files=${snapshots[-1]}
   for ((round = 1; round <= rounds; round++)); do

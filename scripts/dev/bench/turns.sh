@@ -2,7 +2,7 @@
 # Lets Cairn and other systems take turns at loads, and prints the medians as Markdown. Sourced after clusters.sh and figures.sh.
 #
 # A load is a function that is called as LOAD SYSTEM ARGUMENT... and prints lines of "FIGURE NUMBER". The figures are rate (a second),
-# p50, p99, ms and cpu (milliseconds), mb, written and copied (bytes for each byte), and the counts of requests, errors and timeouts. WORDS name a row. A load may read
+# p50, p99, ms and cpu (milliseconds), switches, mb, written and copied (bytes for each byte), and the counts of requests, errors and timeouts. WORDS name a row. A load may read
 # the variables words and round of its turn.
 
 # Lines of words, system, round, figure and number, separated by tabs. Each group begins a new file.
@@ -38,16 +38,22 @@ each() {
   done
 }
 
+# thread_switches SYSTEM: how often the threads that its servers have now were given a core.
+thread_switches() {
+  pids "$1" | while read -r pid; do cat "/proc/$pid"/task/*/schedstat 2>/dev/null || true; done | awk '{ sum += $3 } END { print sum + 0 }'
+}
+
 # turn WORDS SYSTEM ROUND LOAD ARGUMENT...: adds the servers' CPU time for each request, including the work that they put off.
 turn() {
-  local words=$1 system=$2 round=$3 report before
-  before=$(cpu_ms "$system")
+  local words=$1 system=$2 round=$3 report before switches
+  before=$(cpu_ms "$system") switches=$(thread_switches "$system")
   if ! report=$("$4" "$system" "${@:5}"); then
     fail "$words: $system, round $round"
     return
   fi
   settle "$system"
-  report=$(awk -v ms=$(($(cpu_ms "$system") - before)) '{ print } $1 == "requests" { print "cpu", ms / $2 }' <<<"$report")
+  report=$(awk -v ms=$(($(cpu_ms "$system") - before)) -v switches=$(($(thread_switches "$system") - switches)) \
+    '{ print } $1 == "requests" { print "cpu", ms / $2; print "switches", switches / $2 }' <<<"$report")
   awk -v key="$words\t$system\t$round" '{ print key "\t" $1 "\t" $2 }' <<<"$report" >>"$FIGURES"
   warn "$words: $system, round $round: $(xargs <<<"$report")"
 }
@@ -120,8 +126,8 @@ begin_table() {
   group=$1
   : >"$FIGURES"
   say
-  say "| $1 | beside | Cairn : other | ratio (rounds) | p50, ms | p99, ms | CPU a request, ms | errors (timeouts) |"
-  say "|---|---|---|---|---|---|---|---|"
+  say "| $1 | beside | Cairn : other | ratio (rounds) | p50, ms | p99, ms | CPU a request, ms | thread switches | errors (timeouts) |"
+  say "|---|---|---|---|---|---|---|---|---|"
 }
 
 # name_of SYSTEM
@@ -133,7 +139,7 @@ name_of() {
 # show WORDS FIGURE [LABEL]: a line for each other system, or Cairn's figure alone.
 show() {
   local other
-  ((${#systems[@]} > 1)) || say "| ${3:-$1} | | $(median "$(numbers "$1" cairn "$2")" | awk '{ printf "%.3g", $1 }') | | | | | |"
+  ((${#systems[@]} > 1)) || say "| ${3:-$1} | | $(median "$(numbers "$1" cairn "$2")" | awk '{ printf "%.3g", $1 }') | | | | | | |"
   for other in "${systems[@]:1}"; do
     show_beside "$@"
   done
@@ -145,13 +151,13 @@ show_beside() {
   local -A units=([rate]="a second" [p50]=ms [p99]=ms [ms]=ms [mb]=MB [written]=bytes [copied]=bytes)
   both=$(medians "$1" "$2")
   if [[ -z $both ]]; then
-    say "| $label | failed | | | | | |"
+    say "| $label | failed | | | | | | |"
     return
   fi
   [[ -z $(numbers "$1" cairn errors) ]] || failed="$(errors "$1" cairn) : $(errors "$1" "$other")"
   ! grep -qsF -- "$group: $1: " "$FAILURES" || failed+=" and a failed turn"
   say "| $label | $(pair <<<"$both") ${units[$2]} | $(ratio "$1" "$2") | $(medians "$1" p50 | pair) | $(medians "$1" p99 | pair)" \
-    "| $(medians "$1" cpu | pair) | $failed |"
+    "| $(medians "$1" cpu | pair) | $(medians "$1" switches | pair) | $failed |"
   [[ $2 != rate ]] || printf '%s\t%s\t%s\n' "$group: ${label/ |/,}" "${both% *}" "${both#* }" >>"$PLOTTED"
 }
 
@@ -159,7 +165,7 @@ show_beside() {
 show_growth() {
   local other
   for other in "${systems[@]:1}"; do
-    say "| $1 | $(name_of "$other") | $(paste <(medians "$2" p50) <(medians "$3" p50) | awk 'NF == 4 { print $1 / $3, $2 / $4 }' | pair) times | | | | | |"
+    say "| $1 | $(name_of "$other") | $(paste <(medians "$2" p50) <(medians "$3" p50) | awk 'NF == 4 { print $1 / $3, $2 / $4 }' | pair) times | | | | | | |"
   done
 }
 

@@ -160,16 +160,16 @@ CAIRN_DATA=$(realpath --relative-to=. "$CAIRN_DATA")/ three_stop
 [[ -z $(compgen -G "$CAIRN_DATA/n?.pid") ]] || die "a stopped cluster leaves no pid behind"
 
 step "two of three start while the third is down, and keep their data"
-expect "a start of two" '^Try:$' "$SCRIPTS/start-cluster.sh" n1 n2
+expect "a start of two" '^n2 recovered from the snapshot at entry [0-9]* and replayed ' "$SCRIPTS/start-cluster.sh" n1 n2
 expect_failure "doctor" '^n3 does not respond: ' cairn doctor
 "$SCRIPTS/start-cluster.sh" >/dev/null
 expect "get after a restart" '^value of n2$' cairn get from-n2
 
 step "a snapshot of every peer, the leader's last"
 leader=$(leader_name)
-snapshots=$(cairn snapshot create --cluster | grep -v "gaps between applies")
-[[ $(tail -n 1 <<<"$snapshots") == "$leader "* ]] || die "the leader $leader should be last: $snapshots"
-(($(wc -l <<<"$snapshots") == 4)) || die "one line for each of three peers: $snapshots"
+snapshots=$(cairn snapshot create)
+[[ $(tail -n 1 <<<"$snapshots") == "$leader: "* ]] || die "the leader $leader should be last: $snapshots"
+(($(grep -c '; freed ' <<<"$snapshots") == 3)) || die "one line for each of three peers: $snapshots"
 
 step "a verified backup, and an incremental one"
 expect "backup save" . cairn backup save "$CAIRN_DATA/backups"
@@ -195,6 +195,7 @@ cairn backup unschedule
 
 step "a fourth peer joins in two commands"
 expect "member add" 'added to cluster' cairn member add n4 --peer-urls=http://127.0.0.1:12380
+expect "the name before the start" 'unstarted, n4, ' cairn member list
 "$SCRIPTS/start-cluster.sh" n4 >/dev/null
 eventually has_voter n4
 expect "get on the joined peer" '^yes$' cairn --endpoints="$(endpoint n4)" get after-backup
@@ -226,10 +227,10 @@ mv "$CAIRN_DATA"/restored/n? "$CAIRN_DATA"
 step "concurrent starts start each peer once, and a stop reaches every peer"
 "$SCRIPTS/start-cluster.sh" >"$CAIRN_DATA/start.txt" 2>&1 &
 starting=$!
-expect "the second start" '^Try:$' "$SCRIPTS/start-cluster.sh"
+expect "the second start" ' leader ' "$SCRIPTS/start-cluster.sh"
 wait "$starting" || die "the first start: $(<"$CAIRN_DATA/start.txt")"
 expect "get after a restore" '^yes$' cairn get after-backup
-expect_failure "the old members" 'n5 is not a member' "$SCRIPTS/start-cluster.sh" n5
+[[ $(member_names) == "n1 n2 n3" ]] || die "the members after a restore are $(member_names)"
 (($(compgen -G "$CAIRN_DATA/n?.pid" | wc -l) == 3)) || die "three pids should be on record: $(ls "$CAIRN_DATA")"
 rm "$CAIRN_DATA/n2.pid"
 three_stop

@@ -85,7 +85,7 @@ await "a put" cairn put before yes
 step "its disk is filled: writes are rejected, reads continue"
 fill "$ALMOST"
 await "the refusal" eval '! cairn put more no'
-await "what cairn status says of it" eval 'cairn status | grep -q refusing'
+await "what cairn status says of it" eval 'cairn status --wide | grep -q refusing'
 await "a read" has_before
 
 step "the reserve is used up: it exits, and waits for free space"

@@ -127,8 +127,8 @@ follow() {
   expect_failure "without a user" 'old cluster cannot be read.*--from-user' "$SCRIPTS/cairn" --user=root:secret migrate --from="$ETCD"
   start migrate "${migrate[@]}" --quiet=1s --hold-leases=1h
   eventually grep -q 'point its clients' "$dir/migrate.out"
-  expect "the end" "both clusters hold the same data at revision $(revision "$ETCD") .* 2 leases" cat "$dir/migrate.out"
-  [[ $1 == 3.4 ]] || expect "the new role" 'users or roles' cat "$dir/migrate.out"
+  expect "the end" "both clusters hold the same keys at revision $(revision "$ETCD") .* 2 leases" cat "$dir/migrate.out"
+  expect "the new role" 'users or roles' cat "$dir/migrate.out"
 
   check_users_and_leases "$CAIRN"
   watch_from $((seen + 1)) written-meanwhile

@@ -105,6 +105,18 @@ expect_voters() {
 step "the image matches its digests"
 python3 "$CAIRN_HOME/scripts/dev/test/image/unpack.py" "$image" "$work"
 mapfile -t run <"$work/run"
+
+step "the class archive is used only with the jars that it was made from"
+home=$root/usr/share/cairn
+uses_archive() { CAIRN_JAVA_OPTS=-XX:+PrintCommandLineFlags "$root/usr/bin/cairn-peer" --help 2>&1 | grep -F "=$home/peer.archive" >/dev/null; }
+[[ -e $home/peer.archive ]] || : >"$home/peer.archive"
+uses_archive || die "the unchanged image does not use its class archive"
+touch -r "$CAIRN_DIST"/lib/cairn-server-*.jar "$home"/lib/cairn-server-*.jar
+! uses_archive || die "the class archive is used although a jar was replaced"
+touch -r "$home/place.sh" "$home"/lib/cairn-server-*.jar
+[[ -s $home/peer.archive ]] || rm "$home/peer.archive"
+
+step "the network of the containers"
 mount -t tmpfs run /run
 ip link add switch type bridge
 ip link set switch up

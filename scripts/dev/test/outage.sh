@@ -188,7 +188,7 @@ new_cluster() {
   start_all
   eventually cairn put kept yes >/dev/null 2>&1
   eventually is_healthy
-  cairn snapshot create --cluster >/dev/null
+  cairn snapshot create >/dev/null
 }
 
 # forge NAME FAMILY ROW XOR: restarts the peer with a changed row.

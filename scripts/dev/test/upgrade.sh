@@ -91,7 +91,7 @@ restart() {
 
 # True once no log begins with the first entry.
 are_purged() {
-  cairn snapshot create --cluster >/dev/null
+  cairn snapshot create >/dev/null
   [[ $(cairn status -w json | grep -oE '"raft_log_start_index":([2-9]|[0-9]{2,})' | wc -l) == 3 ]]
 }
 
@@ -176,7 +176,7 @@ members=${MEMBERS%%,*}
 cairn backup restore backups --name=n1 --data-dir="$root/n1" --initial-cluster="$members" >/dev/null
 start new n1
 serving n1
-expect "status" " $FROM -> $TO " cairn status
+expect "status" " $FROM -> $TO " cairn status --wide
 restart old n1
 stop n1
 unset members

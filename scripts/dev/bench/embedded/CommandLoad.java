@@ -16,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The load of "bench.sh embedded", which is the same for both libraries: threads submit commands to the leader of three
+ * The load of "bench.sh embedded", which is the same for all libraries: threads submit commands to the leader of three
  * peers in this JVM, and each waits for its result. Reads "CALLERS SECONDS" for each turn, and prints a line of figures.
  */
 final class CommandLoad {

@@ -17,7 +17,7 @@ final class JoinProbe {
         Host.exitAfter(() -> {
             try (CairnClient client = CairnClient.connect(args[0])) {
                 String url = "http://127.0.0.1:" + EmbeddedProbe.freePort();
-                MemberAdded added = client.members().add(List.of(url), true);
+                MemberAdded added = client.members().add("", List.of(url), true);
                 try {
                     join(url, added);
                 } finally {

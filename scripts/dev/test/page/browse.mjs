@@ -55,7 +55,8 @@ async function showsWhatNeedsAttention(chrome) {
     one.overview.status.findings = [{ rule: "disk_low", problem: "has 1 GB left on its disk (level: low)" }, backup(20), archive];
     two.overview.status.findings = [backup(9), archive];
     three.overview.status.abstentions = ["backup_overdue"];
-    two.overview.status.transfers = [{ sending: false, peer_id: three.id, peer_name: "n3", bytes: "37000000", total_bytes: "100000000", bytes_per_second: "7000000", eta_ms: "9000" }];
+    Object.assign(two.overview.status, { raft_log_start_index: "11", snapshot_index: "20", applied: "30", commit: "40", index: "50" });
+    two.overview.status.transfers = [{ index: "9000", sending: false, peer_id: three.id, peer_name: "n3", bytes: "37000000", total_bytes: "100000000", bytes_per_second: "7000000", eta_ms: "9000" }];
     three.overview.status.transfers = [{ ...two.overview.status.transfers[0], sending: true, peer_id: two.id, peer_name: "n2", bytes: "36000000" }];
     await route.fulfill({ response, json });
   });
@@ -64,6 +65,7 @@ async function showsWhatNeedsAttention(chrome) {
   await says(page, "#findings", "The last good backup is 9h old");
   assert.equal(await page.locator("#findings li").count(), 3, "one peer knows that the archive is recent");
   await says(page, "#transfers", "n3 to n2: 37 MB of 100 MB, 7.0 MB/s, 9 s left");
+  await says(page, "#raft-logs", "purged up to 10, in the snapshot up to 20, applied up to 30, committed up to 40, not yet committed up to 50, being received up to 9,000");
   assert.equal(await page.locator("#transfers li").count(), 1, "both ends tell of the same transfer");
   assert.deepEqual(page.complaints, []);
   await page.close();

@@ -71,7 +71,7 @@ class ClusterCommandsIT {
         cluster.upgrade(1);
         assertTrue(at(0, "doctor").out().contains("(cluster version 5)=[n2, n3]"));
         cluster.upgrade(3);
-        assertTrue(at(0, "status").out().contains(" 5 -> 6 "));
+        assertTrue(at(0, "status", "--wide").out().contains(" 5 -> 6 "));
         assertTrue(
                 at(0, "doctor").out().contains("the upgrade is not finalized: the cluster runs at cluster version 5"));
     }
@@ -86,7 +86,7 @@ class ClusterCommandsIT {
 
     @Test
     void shouldShowAllMembersWhenOneEndpointIsGiven() {
-        CommandLineRun run = at(0, "status");
+        CommandLineRun run = at(0, "status", "--wide");
         assertEquals(0, run.exitCode(), run.err());
         List<String> lines = run.out().lines().toList();
         assertEquals(4, lines.size());
@@ -109,6 +109,7 @@ class ClusterCommandsIT {
                         "VERSION",
                         "TOLERATES",
                         "READY",
+                        "STARTUP",
                         "TRANSFER"),
                 List.of(lines.get(0).split(" +")));
         assertEquals(
@@ -133,6 +134,7 @@ class ClusterCommandsIT {
                         "5",
                         "1",
                         "true",
+                        "-",
                         "sending",
                         "to",
                         "n3",
@@ -179,7 +181,7 @@ class ClusterCommandsIT {
         cluster.addUnstarted();
         CommandLineRun run = at(0, "status");
         assertEquals(1, run.exitCode());
-        assertTrue(run.out().contains("ff  unreachable"), run.out());
+        assertTrue(run.out().contains("\nff "), run.out());
         assertTrue(run.err().contains("it has never started"), run.err());
     }
 
@@ -192,18 +194,30 @@ class ClusterCommandsIT {
     }
 
     @Test
-    void shouldTakeASnapshotOnTheConnectedPeerOnly() {
-        CommandLineRun run = at(2, "snapshot", "create");
+    void shouldTakeASnapshotOnTheNamedMemberOnly() {
+        CommandLineRun run = at(0, "snapshot", "create", "n3");
         assertEquals(0, run.exitCode(), run.err());
         assertEquals(List.of("n3"), cluster.snapshotsTaken());
-        assertTrue(run.out().contains("12.5ms"), run.out());
-        assertTrue(run.out().contains("1-50 (17 MB)"), run.out());
-        assertTrue(run.out().contains("n3: gaps between applies: 7 up to 100µs, 1 longer\n"), run.out());
+        assertTrue(
+                run.out().matches("n3: snapshot at entry 40 \\(.*\\); freed 50 entries \\(17 MB\\) of the Raft log\n"),
+                run.out());
+        assertEquals(128, at(0, "snapshot", "create", "abc").exitCode());
+    }
+
+    @Test
+    void shouldFitTheStatusIntoATerminal() {
+        assertEquals(
+                List.of(),
+                at(0, "status", "-w", "table")
+                        .out()
+                        .lines()
+                        .filter(line -> line.length() > 100)
+                        .toList());
     }
 
     @Test
     void shouldTakeSnapshotsOnAllPeersWithTheLeaderLast() {
-        CommandLineRun run = at(0, "snapshot", "create", "--cluster", "-w", "json");
+        CommandLineRun run = at(0, "snapshot", "create", "-w", "json");
         assertEquals(List.of("n1", "n3", "n2"), cluster.snapshotsTaken());
         JsonObject first =
                 JsonParser.parseString(run.out()).getAsJsonArray().get(0).getAsJsonObject();

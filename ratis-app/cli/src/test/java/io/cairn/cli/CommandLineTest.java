@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.cli.text.ExitCode;
 import io.cairn.common.Version;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine.Command;
 
 class CommandLineTest {
     @ParameterizedTest
@@ -58,9 +62,25 @@ class CommandLineTest {
     }
 
     @Test
-    void shouldPrintHelpForCommandsAndAliases() {
-        assertTrue(CommandLineRun.of("snapshot", "create", "--help").out().contains("--cluster"));
-        assertTrue(CommandLineRun.of("--help").out().contains("compaction, compact"));
+    void shouldListEveryCommandByTaskBeforeTheGlobalOptions() {
+        String help = CommandLineRun.of("--help").out();
+        Set<String> commands = Stream.of(
+                        Cairn.class.getAnnotation(Command.class).subcommands())
+                .map(command -> command.getAnnotation(Command.class).name())
+                .collect(Collectors.toSet());
+        for (String command : commands) {
+            int listed = help.indexOf("\n  " + command + " ");
+            assertTrue(listed > 0 && listed < help.indexOf("--endpoints"), command + " in " + help);
+        }
+        assertTrue(CommandLineRun.of("snapshot", "list", "--help").out().contains("--cluster"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"save, cairn backup save", "restore, cairn import etcd"})
+    void shouldNameTheCommandThatDoesWhatEtcdsDoes(String command, String advice) {
+        CommandLineRun run = CommandLineRun.of("snapshot", command, "snapshot.db", "--data-dir=new");
+        assertEquals(128, run.exitCode());
+        assertTrue(run.err().contains(advice), run.err());
     }
 
     @Test

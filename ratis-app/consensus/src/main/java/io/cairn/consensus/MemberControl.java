@@ -30,8 +30,8 @@ public interface MemberControl {
         /** The unsigned id of the affected member. */
         long id();
 
-        /** Announces a peer, which joins once it is started. */
-        record Add(long id, List<String> peerUrls, boolean learner) implements MemberChange {
+        /** Announces a peer, which joins once it is started. The name may be empty. */
+        record Add(long id, String name, List<String> peerUrls, boolean learner) implements MemberChange {
             public Add {
                 peerUrls = List.copyOf(peerUrls);
             }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A peer's progress, for operators.
  *
- * @param raftLog the entries on disk and their size
+ * @param raftLog the entries on disk and their size, without preallocation
  * @param commit the highest index known to be committed on any peer
  * @param snapshot the newest snapshot; null if there is none
  * @param toleratedFailures how many more voters may fail; -1 unless this peer is the leader
@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param supported the highest versions that this peer can run
  * @param clockSkewMillis how far this peer's clock is ahead of the cluster's time; 0 if that is not known
  * @param standstillMillis how far the voters' clocks are behind the time of the last entry; 0 unless they are
+ * @param startup null until this peer has caught up after its start
  */
 public record ReplicaStatus(
         SnapshotControl.RaftLogExtent raftLog,
@@ -29,7 +30,8 @@ public record ReplicaStatus(
         Versions active,
         Versions supported,
         long clockSkewMillis,
-        long standstillMillis) {
+        long standstillMillis,
+        @Nullable Startup startup) {
     public ReplicaStatus {
         transfers = List.copyOf(transfers);
     }

@@ -18,7 +18,7 @@ public interface SnapshotControl {
      */
     record SnapshotMetadata(EntryId lastIncluded, long revision, long bytes, long createdMillis) {}
 
-    /** The Raft log on disk: its first and last index, and its size including preallocation. */
+    /** A part of the Raft log: its first and last index, and its size in bytes. */
     record RaftLogExtent(long firstIndex, long lastIndex, long bytes) {}
 
     /**
@@ -28,14 +28,20 @@ public interface SnapshotControl {
      * @param gaps apply gaps during that time
      * @param before the Raft log before the snapshot
      * @param after the Raft log after the purge
+     * @param heldBy why the purge fell short, for operators; empty if it did not
      */
     record SnapshotResult(
-            SnapshotMetadata snapshot, long tookMicros, ApplyGaps gaps, RaftLogExtent before, RaftLogExtent after) {}
+            SnapshotMetadata snapshot,
+            long tookMicros,
+            ApplyGaps gaps,
+            RaftLogExtent before,
+            RaftLogExtent after,
+            String heldBy) {}
 
     /**
      * A Raft log segment and why it is still on disk.
      *
-     * @param heldBy "open", "snapshot", "retained", "transfer" or "purging"
+     * @param heldBy "open", "snapshot", "retained", "transfer", "archive" or "purging"
      * @param reason an explanation for operators
      */
     record SegmentStatus(RaftLogExtent extent, String heldBy, String reason) {}
@@ -45,6 +51,15 @@ public interface SnapshotControl {
      * {@link UnavailableException}.
      */
     CompletableFuture<SnapshotResult> create();
+
+    /**
+     * Like {@link #create}, but purges the segment that is being written too, so that only the entries after the call
+     * remain. Proposes an empty entry, and waits a few seconds at most for followers and backups that need earlier ones.
+     */
+    CompletableFuture<SnapshotResult> truncate();
+
+    /** Retains the entries after an index for a few seconds, because a continuous backup is about to read them. */
+    void retainForArchive(long schedule, long index);
 
     /**
      * Like {@link #create}, but leaves the purge to the schedule, which retains entries for whoever reads the Raft log.

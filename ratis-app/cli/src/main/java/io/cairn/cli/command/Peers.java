@@ -177,7 +177,7 @@ public final class Peers {
     private static Peer peer(Member member) {
         String endpoint =
                 member.clientUrls().isEmpty() ? "" : member.clientUrls().get(0);
-        return new Peer(member.name(), member.id(), endpoint.replaceFirst("^http://", ""));
+        return new Peer(member.label(), member.id(), endpoint.replaceFirst("^http://", ""));
     }
 
     /**
@@ -190,6 +190,12 @@ public final class Peers {
                 peers.stream().filter(peer -> peer.name().equals(nameOrId)).toList();
         if (named.size() == 1) {
             return named.get(0).id();
+        }
+        // A member may be added under the name of the one that it is to replace.
+        List<Peer> started =
+                named.stream().filter(peer -> !peer.endpoint().isEmpty()).toList();
+        if (started.size() == 1) {
+            return started.get(0).id();
         }
         if (named.size() > 1) {
             throw badArguments("more than one member is named " + nameOrId + "; give its ID");

@@ -1,5 +1,8 @@
 package io.cairn.cli.maintenance;
 
+import static io.cairn.cli.text.CliException.badArguments;
+
+import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.command.GlobalOptions.Format;
@@ -11,6 +14,7 @@ import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
 import io.cairn.client.CairnClient;
+import io.cairn.client.admin.RaftLogExtent;
 import io.cairn.client.admin.Snapshots.GapCount;
 import io.cairn.client.admin.Snapshots.Snapshot;
 import io.cairn.client.admin.Snapshots.SnapshotTaken;
@@ -20,25 +24,40 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Unmatched;
 
 @Command(
         name = "snapshot",
-        description = "Creates and lists the snapshots of peers, and explains what their Raft logs still hold",
-        subcommands = {SnapshotCommand.Create.class, SnapshotCommand.ListSnapshots.class, ExplainCommand.class})
+        description = "Takes and lists snapshots, and explains what the Raft logs still hold",
+        subcommands = {
+            SnapshotCommand.Create.class,
+            SnapshotCommand.ListSnapshots.class,
+            ExplainCommand.class,
+            SnapshotCommand.Save.class,
+            SnapshotCommand.Restore.class
+        })
 public final class SnapshotCommand extends CommandGroup {
-    @Command(name = "create", description = "Takes a snapshot on the connected peer and purges its Raft log")
+    @Command(
+            name = "create",
+            description = {
+                "Takes a snapshot and truncates the Raft log, on all members or on those named",
+                "The members take turns, the leader last."
+            })
     static final class Create extends ClientCommand {
-        @Option(names = "--cluster", description = "snapshot every member in turn, the leader last")
-        private boolean cluster;
 
         @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout per peer; default: 60s")
         private Duration timeout = Duration.ofSeconds(60);
+
+        @Parameters(paramLabel = "MEMBER", description = "name or ID; default: all members")
+        private List<String> names = new ArrayList<>();
 
         private final Table table = new Table(
                 "name",
@@ -51,12 +70,11 @@ public final class SnapshotCommand extends CommandGroup {
                 "Raft log before",
                 "Raft log after");
         private final List<Json> list = new ArrayList<>();
-        private final List<String> gapLines = new ArrayList<>();
 
         @Override
         protected int run(CairnClient client) {
             int exitCode = ExitCode.OK;
-            for (Peer peer : leaderLast(client, Peers.chosen(client, cluster))) {
+            for (Peer peer : leaderLast(client, members(client))) {
                 Response<SnapshotTaken> response = Peers.query(
                         peer.endpoint(), endpoint -> client.snapshots().async().create(endpoint, timeout));
                 if (response instanceof Response.Success<SnapshotTaken> given) {
@@ -68,13 +86,23 @@ public final class SnapshotCommand extends CommandGroup {
             }
             if (wantsJson()) {
                 print(list);
-            } else if (!list.isEmpty()) {
-                printColumns(table);
-                if (globals().format() == Format.SIMPLE) {
-                    gapLines.forEach(console()::line);
-                }
+            } else if (globals().format() == Format.TABLE) {
+                print(table);
             }
             return exitCode;
+        }
+
+        /** Leaves out members whose peers have never started, unless they are named. */
+        private List<Peer> members(CairnClient client) {
+            Set<Long> named =
+                    names.stream().map(name -> Peers.memberId(client, name)).collect(Collectors.toSet());
+            List<Peer> chosen = Peers.all(client).stream()
+                    .filter(peer -> named.isEmpty() ? !peer.endpoint().isEmpty() : named.contains(peer.id()))
+                    .toList();
+            if (chosen.size() < named.size()) {
+                throw badArguments("not all of these are members: " + String.join(", ", names));
+            }
+            return chosen;
         }
 
         /** Orders the leader last, because taking a snapshot costs disk bandwidth. */
@@ -100,7 +128,10 @@ public final class SnapshotCommand extends CommandGroup {
                     GoDuration.format(taken.maxApplyDelay()),
                     ExplainCommand.extent(taken.raftLogBefore()),
                     ExplainCommand.extent(taken.raftLogAfter()));
-            gapLines.add(peer.label() + ": gaps between applies: " + gaps(taken.applyGaps()));
+            if (globals().format() == Format.SIMPLE) {
+                console().line(peer.label() + ": " + summary(taken));
+                console().flush();
+            }
             list.add(json(peer, snapshot)
                     .put("took_micros", TimeUnit.MICROSECONDS.convert(taken.took()))
                     .put("max_apply_delay_micros", TimeUnit.MICROSECONDS.convert(taken.maxApplyDelay()))
@@ -110,7 +141,42 @@ public final class SnapshotCommand extends CommandGroup {
                                     .map(SnapshotCommand::json)
                                     .toList())
                     .put("raft_log_before", ExplainCommand.json(taken.raftLogBefore()))
-                    .put("raft_log_after", ExplainCommand.json(taken.raftLogAfter())));
+                    .put("raft_log_after", ExplainCommand.json(taken.raftLogAfter()))
+                    .putUnlessEmpty("held_by", taken.heldBy()));
+        }
+    }
+
+    @Command(name = "save", hidden = true)
+    static final class Save extends Elsewhere {
+        Save() {
+            super("a peer keeps its snapshots to itself. To save a copy of the data, run 'cairn backup save DIRECTORY';"
+                    + " 'etcdctl snapshot save FILE' works too");
+        }
+    }
+
+    @Command(name = "restore", hidden = true)
+    static final class Restore extends Elsewhere {
+        Restore() {
+            super("to restore a backup, run 'cairn backup restore DIRECTORY'; for the file of 'etcdctl snapshot save',"
+                    + " run 'cairn import etcd FILE'");
+        }
+    }
+
+    /** A command of etcd's tools that has another name here. */
+    abstract static class Elsewhere extends CliCommand {
+        private final String advice;
+
+        @Unmatched
+        @SuppressWarnings("unused") // It makes picocli accept etcd's flags.
+        private List<String> flags = new ArrayList<>();
+
+        Elsewhere(String advice) {
+            this.advice = advice;
+        }
+
+        @Override
+        protected int run() {
+            throw badArguments(advice);
         }
     }
 
@@ -151,16 +217,20 @@ public final class SnapshotCommand extends CommandGroup {
                 .put("created", snapshot.created().toString());
     }
 
-    /** For example {@code 200 up to 1ms, 3 up to 2.5ms}; leaves out empty buckets. */
-    private static String gaps(List<GapCount> gaps) {
-        String counted = gaps.stream()
-                .filter(gap -> gap.count() > 0)
-                .map(gap -> gap.count()
-                        + gap.upTo()
-                                .map(upTo -> " up to " + GoDuration.format(upTo))
-                                .orElse(" longer"))
-                .collect(Collectors.joining(", "));
-        return counted.isEmpty() ? "none, nothing was applied" : counted;
+    private static String summary(SnapshotTaken taken) {
+        RaftLogExtent before = taken.raftLogBefore();
+        RaftLogExtent after = taken.raftLogAfter();
+        String snapshot = "snapshot at entry " + taken.snapshot().index() + " ("
+                + ByteSize.format(taken.snapshot().bytes()) + "); ";
+        if (taken.heldBy().isEmpty()) {
+            return snapshot + "freed " + entries(before) + " of the Raft log";
+        }
+        return snapshot + "kept " + entries(after) + " of the Raft log: " + taken.heldBy();
+    }
+
+    private static String entries(RaftLogExtent extent) {
+        long count = extent.firstIndex() == 0 ? 0 : extent.lastIndex() - extent.firstIndex() + 1;
+        return count + (count == 1 ? " entry (" : " entries (") + ByteSize.format(extent.bytes()) + ")";
     }
 
     /** The last bucket has no {@code up_to_micros}. */

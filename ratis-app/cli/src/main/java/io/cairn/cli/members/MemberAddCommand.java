@@ -62,7 +62,7 @@ final class MemberAddCommand extends MembershipChange {
 
     @Override
     void change(CairnClient client) {
-        MemberAdded added = client.members().add(peerUrls, learner);
+        MemberAdded added = client.members().add(name(), peerUrls, learner);
         output(() -> json(added), () -> show(added));
         if (wait) {
             console().flush();

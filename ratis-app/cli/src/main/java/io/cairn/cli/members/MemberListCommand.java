@@ -46,7 +46,7 @@ final class MemberListCommand extends ClientCommand {
         table.row(
                 Long.toHexString(member.id()),
                 member.name().isEmpty() ? "unstarted" : "started",
-                member.name(),
+                member.label(),
                 String.join(",", member.peerUrls()),
                 String.join(",", member.clientUrls()),
                 member.learner());

@@ -47,7 +47,7 @@ final class MemberOutput {
      */
     static String initialCluster(MemberList list, long id, String name) {
         return list.members().stream()
-                .flatMap(m -> m.peerUrls().stream().map(url -> (m.id() == id ? name : m.name()) + "=" + url))
+                .flatMap(m -> m.peerUrls().stream().map(url -> (m.id() == id ? name : m.label()) + "=" + url))
                 .collect(Collectors.joining(","));
     }
 }

@@ -107,7 +107,7 @@ final class MemberReplaceCommand extends MembershipChange {
     }
 
     private long addLearner(CairnClient client) {
-        MemberAdded added = client.members().add(newUrls(), true);
+        MemberAdded added = client.members().add(newName(), newUrls(), true);
         long id = added.member().id();
         console().error("Member " + Long.toHexString(id) + " added as learner. Start its peer with");
         console()

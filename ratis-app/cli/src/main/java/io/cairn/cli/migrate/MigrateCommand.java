@@ -130,7 +130,8 @@ public final class MigrateCommand extends ClientCommand {
 
         private void show(Outcome outcome) {
             console()
-                    .line("both clusters hold the same " + (outcome.keysOnly() ? "keys" : "data") + " at revision "
+                    .line("both clusters hold the same "
+                            + (outcome.keysOnly() || outcome.usersChanged() ? "keys" : "data") + " at revision "
                             + outcome.revision() + " (" + outcome.followed() + " revisions copied, " + outcome.leases()
                             + " leases)");
             console()

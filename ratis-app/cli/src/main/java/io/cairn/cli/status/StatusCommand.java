@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "status",
@@ -29,6 +30,15 @@ import picocli.CommandLine.Command;
             "Exits with 1 when a member cannot be reached or is not ready."
         })
 public final class StatusCommand extends ClientCommand {
+    /** The columns that fit a terminal. */
+    private static final List<String> NARROW =
+            List.of("name", "endpoint", "role", "term", "applied", "lag", "snapshot", "raft log", "ready");
+
+    @Option(
+            names = "--wide",
+            description = "also show IDs, revisions, disks, versions and how each peer recovered at its start")
+    private boolean wide;
+
     @Override
     protected int run(CairnClient client) {
         List<Peer> peers = Peers.all(client);
@@ -58,7 +68,10 @@ public final class StatusCommand extends ClientCommand {
                         .noneMatch(response -> response.either(status -> status.leaderId() != 0, error -> false))) {
             console().error("there is no leader; run cairn doctor");
         }
-        output(list, table);
+        output(list, wide ? table : table.only(NARROW));
+        if (!wide && !wantsJson()) {
+            Peers.successes(peers, responses).values().forEach(this::printTransfers);
+        }
         return healthy ? ExitCode.OK : ExitCode.ERROR;
     }
 
@@ -66,6 +79,10 @@ public final class StatusCommand extends ClientCommand {
         if (!status.ready()) {
             console().error(status.name() + " is not ready: " + status.reason());
         }
+    }
+
+    private void printTransfers(PeerStatus status) {
+        status.transfers().forEach(transfer -> console().line(status.name() + " is " + transfer(transfer)));
     }
 
     private static final String UNREACHABLE = "unreachable";
@@ -90,6 +107,7 @@ public final class StatusCommand extends ClientCommand {
         "version",
         "tolerates",
         "ready",
+        "startup",
         "transfer"
     };
     private static final int ROLE_COLUMN = 3;
@@ -113,6 +131,7 @@ public final class StatusCommand extends ClientCommand {
             VersionText.cell(status.activeVersions(), status.supportedVersions()),
             status.toleratedFailures().isPresent() ? status.toleratedFailures().getAsInt() : "",
             status.ready(),
+            status.startup().map(StatusCommand::startup).orElse(""),
             transfers(status.transfers())
         };
     }
@@ -120,7 +139,7 @@ public final class StatusCommand extends ClientCommand {
     private static Object[] unreachableCells(Peer peer, String role) {
         Object[] cells = new Object[HEADINGS.length];
         Arrays.fill(cells, "");
-        cells[0] = peer.name();
+        cells[0] = peer.endpoint().isEmpty() ? peer.label() : peer.name();
         cells[1] = peer.endpoint();
         cells[2] = peer.id() == 0 ? "" : Long.toHexString(peer.id());
         cells[ROLE_COLUMN] = role;
@@ -150,6 +169,7 @@ public final class StatusCommand extends ClientCommand {
                 .put("raft_log_bytes", status.raftLog().bytes())
                 .put("raft_log_max_bytes", status.raftLogMaxBytes());
         status.toleratedFailures().ifPresent(failures -> json.put("tolerated_failures", failures));
+        status.startup().ifPresent(startup -> json.put("startup", json(startup)));
         return json.put("ready", status.ready())
                 .putUnlessEmpty("reason", status.reason())
                 .put("db_bytes", status.dbBytes())
@@ -188,6 +208,19 @@ public final class StatusCommand extends ClientCommand {
                 .put("machine_keys", data.machineKeys())
                 .put("timers", data.timers())
                 .put("machine_bytes", data.machineBytes());
+    }
+
+    private static Json json(PeerStatus.Startup startup) {
+        return new Json()
+                .put("snapshot_index", startup.snapshotIndex())
+                .put("replayed_entries", startup.replayedEntries())
+                .put("took_ms", startup.took().toMillis());
+    }
+
+    /** For example {@code snapshot 120 + 4 replayed in 310ms}. */
+    private static String startup(PeerStatus.Startup startup) {
+        String snapshot = startup.snapshotIndex() == 0 ? "" : "snapshot " + startup.snapshotIndex() + " + ";
+        return snapshot + startup.replayedEntries() + " replayed in " + GoDuration.format(startup.took());
     }
 
     private static Json unreachableJson(Peer peer, String role, String why) {

@@ -24,6 +24,17 @@ public final class Table {
         rows.add(Arrays.stream(cells).map(Object::toString).toList());
     }
 
+    /** A copy with only these columns. */
+    public Table only(List<String> columns) {
+        Table narrow = new Table(columns.toArray(String[]::new));
+        for (List<String> row : rows) {
+            narrow.rows.add(narrow.headings.stream()
+                    .map(heading -> row.get(headings.indexOf(heading)))
+                    .toList());
+        }
+        return narrow;
+    }
+
     /** Prints rows with cells separated by commas, without headings. */
     public void printWithCommas(Console console) {
         for (List<String> row : rows) {

@@ -16,15 +16,16 @@ import org.junit.jupiter.api.Test;
 class MembershipPlannerTest {
     private static MemberHealth voter(int n, boolean responsive) {
         return new MemberHealth(
-                new Member(n, "n" + n, List.of("http://h:" + n), List.of(), false), true, responsive, n == 1);
+                new Member(n, "n" + n, List.of("http://h:" + n), List.of(), false, "n" + n), true, responsive, n == 1);
     }
 
     private static MemberHealth learner(int n) {
-        return new MemberHealth(new Member(n, "n" + n, List.of("http://h:" + n), List.of(), true), false, true, false);
+        return new MemberHealth(
+                new Member(n, "n" + n, List.of("http://h:" + n), List.of(), true, "n" + n), false, true, false);
     }
 
     private static MemberHealth announced(int n) {
-        return new MemberHealth(new Member(n, "", List.of("http://h:" + n), List.of(), false), false, false, false);
+        return new MemberHealth(new Member(n, "", List.of("http://h:" + n), List.of(), false, ""), false, false, false);
     }
 
     private static MembershipPlanner of(MemberHealth... members) {
@@ -115,7 +116,8 @@ class MembershipPlannerTest {
     void shouldRejectPromotingAVoterOrAnUnstartedMember() {
         assertEquals(
                 "n2 is already a voter", voters(3, 3).promote(voter(2, true)).refusal());
-        MemberHealth absent = new MemberHealth(new Member(0xaa, "", List.of(), List.of(), true), false, false, false);
+        MemberHealth absent =
+                new MemberHealth(new Member(0xaa, "", List.of(), List.of(), true, ""), false, false, false);
         assertEquals("aa has not joined yet", voters(3, 3).promote(absent).refusal());
     }
 

@@ -35,8 +35,10 @@ public final class Members {
      * @param peerUrls the URLs at which other members reach this member
      * @param clientUrls the URLs at which clients reach this member; empty until its peer has started once
      * @param learner whether the member is a learner, which has no vote
+     * @param label the name, or until there is one, the name with which the member was added; may be empty
      */
-    public record Member(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {
+    public record Member(
+            long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner, String label) {
         public Member {
             peerUrls = List.copyOf(peerUrls);
             clientUrls = List.copyOf(clientUrls);
@@ -48,7 +50,8 @@ public final class Members {
                     wire.getName(),
                     wire.getPeerURLsList(),
                     wire.getClientURLsList(),
-                    wire.getIsLearner());
+                    wire.getIsLearner(),
+                    wire.getName().isEmpty() ? wire.getAddedName() : wire.getName());
         }
     }
 
@@ -125,11 +128,12 @@ public final class Members {
      * Adds a member. Start its peer afterwards; the member does not count toward a majority until that peer has caught
      * up.
      *
+     * @param name what to call the member until its peer has started; may be empty
      * @param peerUrls the URLs at which other members will reach the new member
      * @param learner whether the member stays without a vote until {@link #promote} is called
      */
-    public MemberAdded add(List<String> peerUrls, boolean learner) {
-        return Calls.await(async.add(peerUrls, learner));
+    public MemberAdded add(String name, List<String> peerUrls, boolean learner) {
+        return Calls.await(async.add(name, peerUrls, learner));
     }
 
     /** Removes a member. Its peer stops by itself. */
@@ -207,9 +211,10 @@ public final class Members {
                     r -> MemberList.of(r.getHeader(), r.getMembersList()));
         }
 
-        /** See {@link Members#add(List, boolean)}. */
-        public CompletableFuture<MemberAdded> add(List<String> peerUrls, boolean learner) {
+        /** See {@link Members#add(String, List, boolean)}. */
+        public CompletableFuture<MemberAdded> add(String name, List<String> peerUrls, boolean learner) {
             MemberAddRequest request = MemberAddRequest.newBuilder()
+                    .setName(name)
                     .addAllPeerURLs(peerUrls)
                     .setIsLearner(learner)
                     .build();

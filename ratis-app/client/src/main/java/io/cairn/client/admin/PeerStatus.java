@@ -19,7 +19,7 @@ import java.util.OptionalInt;
  * @param compactRevision oldest revision that can still be read
  * @param snapshotIndex the index of the last entry in the peer's newest snapshot, 0 if there is no snapshot
  * @param snapshotAge time since the newest snapshot was finished, empty if there is no snapshot
- * @param raftLog the extent of the peer's Raft log on disk; the last index is {@code index}
+ * @param raftLog the entries in the peer's Raft log and their size; the last index is {@code index}
  * @param raftLogMaxBytes the size limit of the Raft log on disk
  * @param lag the number of committed entries that the peer has not applied yet
  * @param toleratedFailures how many more voters may fail before writes stop; only the leader knows
@@ -43,6 +43,7 @@ import java.util.OptionalInt;
  *     prevents another repair
  * @param findings the health rules that the peer violates
  * @param abstentions the rules about the cluster that the peer cannot judge, because it may have missed their schedule
+ * @param startup how the peer got its state back when it started; empty until it has caught up
  */
 public record PeerStatus(
         String name,
@@ -80,7 +81,8 @@ public record PeerStatus(
         Optional<Checks> checks,
         Optional<Duration> repairAge,
         List<Finding> findings,
-        List<String> abstentions) {
+        List<String> abstentions,
+        Optional<Startup> startup) {
     public PeerStatus {
         findings = List.copyOf(findings);
         abstentions = List.copyOf(abstentions);
@@ -188,6 +190,19 @@ public record PeerStatus(
         }
     }
 
+    /**
+     * How a peer got its state back when it started.
+     *
+     * @param snapshotIndex the last entry of the snapshot that it started from, its own or another peer's; 0 if there was none
+     * @param replayedEntries the entries that it applied until it had caught up
+     * @param took the time from opening the data directory until then
+     */
+    public record Startup(long snapshotIndex, long replayedEntries, Duration took) {
+        private static Startup of(io.cairn.api.admin.Startup wire) {
+            return new Startup(wire.getSnapshotIndex(), wire.getReplayedEntries(), Duration.ofMillis(wire.getTookMs()));
+        }
+    }
+
     static PeerStatus of(PeerStatusResponse wire) {
         return new PeerStatus(
                 wire.getName(),
@@ -225,7 +240,8 @@ public record PeerStatus(
                 wire.hasChecks() ? Optional.of(Checks.of(wire.getChecks())) : Optional.empty(),
                 wire.hasRepairAgeMs() ? duration(wire.getRepairAgeMs()) : Optional.empty(),
                 wire.getFindingsList().stream().map(Finding::of).toList(),
-                wire.getAbstentionsList());
+                wire.getAbstentionsList(),
+                wire.hasStartup() ? Optional.of(Startup.of(wire.getStartup())) : Optional.empty());
     }
 
     private static Role role(io.cairn.api.admin.Role wire) {

@@ -47,12 +47,13 @@ public final class Snapshots {
     /**
      * A snapshot taken on request, and what it cost.
      *
-     * @param took time from the request until the Raft log was purged
+     * @param took the time that it took to write the snapshot
      * @param maxApplyDelay the longest time that a committed entry waited to be applied while the snapshot was taken
      * @param applyGaps a histogram of the time between applied entries while the snapshot was taken, shortest gaps
      *     first; empty if the peer does not count them
      * @param raftLogBefore the Raft log on disk before the snapshot
      * @param raftLogAfter the Raft log on disk after it was purged
+     * @param heldBy why entries from before the request are still in the Raft log; empty if none are
      */
     public record SnapshotTaken(
             Snapshot snapshot,
@@ -60,7 +61,8 @@ public final class Snapshots {
             Duration maxApplyDelay,
             List<GapCount> applyGaps,
             RaftLogExtent raftLogBefore,
-            RaftLogExtent raftLogAfter) {
+            RaftLogExtent raftLogAfter,
+            String heldBy) {
         public SnapshotTaken {
             applyGaps = List.copyOf(applyGaps);
         }
@@ -72,7 +74,8 @@ public final class Snapshots {
                     Duration.of(wire.getMaxApplyDelayMicros(), ChronoUnit.MICROS),
                     wire.getApplyGapsList().stream().map(GapCount::of).toList(),
                     RaftLogExtent.of(wire.getRaftLogBefore()),
-                    RaftLogExtent.of(wire.getRaftLogAfter()));
+                    RaftLogExtent.of(wire.getRaftLogAfter()),
+                    wire.getHeldBy());
         }
     }
 
@@ -96,7 +99,7 @@ public final class Snapshots {
         return async;
     }
 
-    /** Takes a snapshot on the peer at {@code endpoint} and purges the Raft log entries that the snapshot covers. */
+    /** Takes a snapshot on the peer at {@code endpoint} and truncates its Raft log to the entries that follow the call. */
     public SnapshotTaken create(String endpoint, Duration timeout) {
         return Calls.await(async.create(endpoint, timeout));
     }

@@ -117,8 +117,11 @@ public final class SimulatedTime implements Clock {
 
         @Override
         public Future<?> schedule(Duration delay, Runnable task) {
-            Future<?> handle = new Handle();
-            add(delay, handle, task);
+            Handle handle = new Handle();
+            add(delay, handle, () -> {
+                task.run();
+                handle.run();
+            });
             return handle;
         }
 

@@ -1,8 +1,11 @@
 package io.cairn.consensus.apply;
 
+import io.cairn.consensus.Startup;
 import io.cairn.consensus.raft.AppliedIndex;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.model.EntryId;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far the Raft log has been applied, and how far it may be purged. The {@link Applier} writes it; any thread reads
@@ -22,6 +25,12 @@ public final class ApplyProgress {
     private volatile EntryId reportedPurgeLimit;
     private volatile long lastChange;
 
+    /** Where applying began: the last entry of the snapshot, and that of the store. */
+    private record Origin(long snapshot, long stored) {}
+
+    private volatile Origin origin;
+    private volatile @Nullable Startup startup;
+
     /** @param from the entry to replay from: the last entry of the snapshot last reported to the Raft log */
     public ApplyProgress(ReplicatedState store, EntryId from, ApplyMeter meter) {
         this.store = store;
@@ -31,6 +40,7 @@ public final class ApplyProgress {
         this.purgeLimit = from;
         this.reportedPurgeLimit = from;
         this.lastChange = store.lastEntry().index();
+        this.origin = new Origin(from.index(), lastChange);
         publish();
     }
 
@@ -45,6 +55,19 @@ public final class ApplyProgress {
 
     public ApplyMeter meter() {
         return meter;
+    }
+
+    /** Records that this peer has caught up after its start, which took this long. */
+    public Startup recovered(Duration took) {
+        Origin from = origin;
+        Startup done = new Startup(from.snapshot(), Math.max(0, appliedIndex.get() - from.stored()), took);
+        startup = done;
+        return done;
+    }
+
+    /** Null until this peer has {@link #recovered}. */
+    public @Nullable Startup startup() {
+        return startup;
     }
 
     /** Index of the last entry that changed the state; reads need not wait for later ones. Thread-safe. */
@@ -103,6 +126,7 @@ public final class ApplyProgress {
         lastIncluded = snapshot;
         purgeLimit = snapshot;
         lastChange = store.lastEntry().index();
+        origin = new Origin(snapshot.index(), lastChange);
     }
 
     /** @param changes false for an entry that leaves the state as it is */

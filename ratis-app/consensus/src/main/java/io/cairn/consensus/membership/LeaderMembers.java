@@ -114,7 +114,7 @@ record LeaderMembers(
         if (!add.learner()) {
             rules().checkAdd();
         }
-        propose(new AddMember(add.id(), add.peerUrls(), add.learner(), learnersMax));
+        propose(new AddMember(add.id(), add.name(), add.peerUrls(), add.learner(), learnersMax));
         LOG.info("{} {} at {} may join", add.learner() ? "learner" : "member", hex(add.id()), add.peerUrls());
     }
 

@@ -74,6 +74,7 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
             case ADD ->
                 new MemberChange.Add(
                         request.getAdd().getId(),
+                        request.getAdd().getName(),
                         request.getAdd().getPeerUrlsList(),
                         request.getAdd().getLearner());
             case REMOVE -> new MemberChange.Remove(request.getRemove());
@@ -92,6 +93,7 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
         MemberChangeRequest.Builder request = MemberChangeRequest.newBuilder();
         if (change instanceof MemberChange.Add add) {
             request.setAdd(MemberChangeRequest.Add.newBuilder()
+                    .setName(add.name())
                     .setId(add.id())
                     .addAllPeerUrls(add.peerUrls())
                     .setLearner(add.learner()));

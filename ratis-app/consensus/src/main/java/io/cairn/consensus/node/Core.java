@@ -28,12 +28,14 @@ import java.util.function.LongSupplier;
 /**
  * The components that all parts of a {@link RaftNode} share.
  *
+ * @param openedNanos when this peer began to open its data directory
  * @param identity the identity that distinguishes this process from all others that ever ran as this member
  * @param proposerLoop the proposer's loop, which runs on the same event loop as the calls to other peers
  */
 record Core(
         ConsensusOptions options,
         Clock clock,
+        long openedNanos,
         DataDirectory directory,
         OwnIdentity identity,
         OpenedState state,
@@ -46,12 +48,13 @@ record Core(
 
     static Core open(ConsensusOptions options, RaftNode.Host host, CloseStack resources)
             throws IOException, StartRefusedException {
+        Clock clock = Clock.SYSTEM;
+        long openedNanos = clock.nanoTime();
         DataDirectory directory = host.directory();
         OpenedState state = StateLoader.open(options, host);
         resources.push(state.store());
         PeerTransport transport = resources.push(host.loops().transport(host.tls()));
 
-        Clock clock = Clock.SYSTEM;
         Identity identity = directory.identity();
         RatisLog raft = new RatisLog();
         LongSupplier clusterId = () -> directory.identity().clusterId();
@@ -64,6 +67,7 @@ record Core(
         return new Core(
                 options,
                 clock,
+                openedNanos,
                 directory,
                 new OwnIdentity(identity.id(), identity.incarnation(), new SecureRandom().nextLong()),
                 state,

@@ -122,10 +122,7 @@ record LocalReplica(
     public ReplicaStatus status() {
 
         return new ReplicaStatus(
-                new SnapshotControl.RaftLogExtent(
-                        firstIndex(),
-                        raft().lastIndex(),
-                        storage.snapshots().schedule().raftLogBytes()),
+                raftLog(),
                 raft().clusterCommit(),
                 core.progress().delivered().index(),
                 storage.snapshots().control().list().stream().findFirst().orElse(null),
@@ -136,7 +133,8 @@ record LocalReplica(
                 core.store().cluster().versions(),
                 supported,
                 clockSkewMillis(),
-                standstillMillis());
+                standstillMillis(),
+                core.progress().startup());
     }
 
     @Override
@@ -160,11 +158,12 @@ record LocalReplica(
         return Math.max(0, core.store().cluster().timeMillis() - clock.millis().orElse(Long.MAX_VALUE));
     }
 
-    private long firstIndex() {
+    private SnapshotControl.RaftLogExtent raftLog() {
+        SnapshotControl.RaftLogExtent unknown = new SnapshotControl.RaftLogExtent(0, raft().lastIndex(), 0);
         try {
-            return raft().isOpen() ? raft().files().firstIndex() : 0;
+            return raft().isOpen() ? raft().extent() : unknown;
         } catch (IOException e) {
-            return 0;
+            return unknown;
         }
     }
 

@@ -74,12 +74,16 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One peer's {@link Consensus}. Its owner calls {@link #open}, {@link #start}, {@link #join}, {@link #catchUp} and
  * {@link #publish} in this order, and at the end {@link #leave}, {@link #stop} and {@link #close}.
  */
 public final class RaftNode implements Consensus, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
+
     /**
      * The resources that the process provides, and that it closes after the node.
      *
@@ -132,7 +136,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
     private RaftNode(Core core, Host host, CloseStack resources) throws IOException {
         this.core = core;
         this.resources = resources;
-        storage = Storage.open(core, resources);
+        storage = Storage.open(core, this::propose, resources);
         features = new MemberFeatures(core.id(), core.raft()::configuration, core.calls(), host.machine());
         core.serve(CallCase.FEATURES, features);
 
@@ -343,7 +347,9 @@ public final class RaftNode implements Consensus, AutoCloseable {
      * @return false if that is so or if no majority is reachable, so that its state may be stale
      */
     public boolean catchUp(BooleanSupplier awaitsOperator) throws InterruptedException {
-        if (!awaitBarrier(awaitsOperator)) {
+        boolean caughtUp = awaitBarrier(awaitsOperator);
+        LOG.info("{}", core.progress().recovered(Duration.ofNanos(core.clock().nanoTime() - core.openedNanos())));
+        if (!caughtUp) {
             return false;
         }
         // The limit is published before this peer's clients can send a command that the peer has no memory for.

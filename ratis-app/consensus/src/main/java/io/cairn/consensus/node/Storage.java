@@ -4,6 +4,7 @@ import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.ConsensusOptions;
+import io.cairn.consensus.Proposals;
 import io.cairn.consensus.disk.DiskPressure;
 import io.cairn.consensus.disk.DiskWatch;
 import io.cairn.consensus.disk.EarlyPurge;
@@ -16,7 +17,7 @@ import java.io.IOException;
 /** The components that keep a peer's disk from filling up: its snapshots, and its reactions to low free space. */
 record Storage(Snapshotting snapshots, DiskWatch disk, DiskPressure pressure) {
 
-    static Storage open(Core core, CloseStack resources) throws IOException {
+    static Storage open(Core core, Proposals proposals, CloseStack resources) throws IOException {
         ConsensusOptions options = core.options();
         Clock clock = core.clock();
         LocalState state = new LocalState(
@@ -32,6 +33,7 @@ record Storage(Snapshotting snapshots, DiskWatch disk, DiskPressure pressure) {
                 core.directory().incoming(),
                 core.raft(),
                 core.network(),
+                proposals,
                 core.metrics(),
                 core.failStop(),
                 clock));

@@ -65,6 +65,8 @@ final class RaftSettings {
         Log.setReadLockEnabled(p, false);
         Log.setPurgeUptoSnapshotIndex(p, true);
         Log.setPurgeGap(p, 1);
+        // Without its last entry, the Raft log could not show that it was purged rather than lost.
+        p.setLong(Log.PURGE_PRESERVATION_LOG_NUM_KEY, 1);
         Log.setCorruptionPolicy(p, Log.CorruptionPolicy.EXCEPTION);
         Log.setUnsafeFlushEnabled(p, false);
         Log.setAsyncFlushEnabled(p, false);

@@ -2,16 +2,17 @@ package io.cairn.consensus.ratis;
 
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.consensus.Role;
-import io.cairn.consensus.SnapshotControl.RaftLogExtent;
 import io.cairn.consensus.raft.LeaderRaftLog;
 import io.cairn.consensus.raft.MemberChanges;
 import io.cairn.consensus.raft.RefusedException;
 import io.cairn.consensus.ratis.convert.RaftGroups;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.LeaderContact;
+import io.cairn.consensus.ratis.repair.OpenSegment;
 import io.cairn.consensus.ratis.rpc.Replicators;
 import io.cairn.consensus.ratis.storage.PurgeableRaftLog;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
+import io.cairn.consensus.ratis.storage.RaftLogFiles.Segment;
 import io.cairn.store.command.Entry;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
@@ -362,8 +363,16 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
     }
 
     @Override
-    public RaftLogExtent extent() throws IOException {
-        return files().extent(lastIndex());
+    public List<Segment> segments() throws IOException {
+        long used = OpenSegment.bytes(running().division());
+        return files().segments(lastIndex()).stream()
+                .map(segment -> segment.open() ? segment.withBytes(used) : segment)
+                .toList();
+    }
+
+    @Override
+    public void closeSegment() {
+        OpenSegment.close(running().division());
     }
 
     @Override

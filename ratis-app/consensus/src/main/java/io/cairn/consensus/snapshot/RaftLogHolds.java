@@ -2,7 +2,7 @@ package io.cairn.consensus.snapshot;
 
 import java.util.List;
 
-/** The peers that need Raft log entries which a snapshot already covers. Thread-safe. */
+/** The peers and archives that need Raft log entries which a snapshot already covers. Thread-safe. */
 @FunctionalInterface
 public interface RaftLogHolds {
 
@@ -10,9 +10,14 @@ public interface RaftLogHolds {
      * One peer's need for the entries after an index.
      *
      * @param index the last entry that the peer does not need
+     * @param holder "transfer" or "archive"
      * @param reason a description for operators
      */
-    record Hold(long index, String reason) {}
+    record Hold(long index, String holder, String reason) {
+        public Hold(long index, String reason) {
+            this(index, "transfer", reason);
+        }
+    }
 
     /** The active holds; at most one per peer. */
     List<Hold> holds();

@@ -21,7 +21,7 @@ record RaftLogReasons(long covered, long reported, List<RaftLogHolds.Hold> holds
     SegmentStatus explain(Segment segment) {
         RaftLogExtent extent = segment.extent();
         if (segment.open()) {
-            return new SegmentStatus(extent, "open", "the active segment, which is preallocated");
+            return new SegmentStatus(extent, "open", "the segment that is being written");
         }
         if (extent.lastIndex() > covered) {
             return new SegmentStatus(
@@ -34,7 +34,7 @@ record RaftLogReasons(long covered, long reported, List<RaftLogHolds.Hold> holds
         return holder(extent)
                 .map(hold -> new SegmentStatus(
                         extent,
-                        "transfer",
+                        hold.holder(),
                         hold.reason() + "; retained until it has caught up or the Raft log reaches "
                                 + holdLimitBytes / MIB + " MiB"))
                 .orElse(

@@ -4,13 +4,16 @@ import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.ratis.storage.PurgeableRaftLog;
+import io.cairn.consensus.snapshot.RaftLogHolds.Hold;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -18,7 +21,13 @@ import org.slf4j.LoggerFactory;
 
 /** Serves requests for a snapshot outside the schedule, and reports on the snapshots and the Raft log. */
 record SnapshotAdmin(
-        LocalState state, PurgeableRaftLog raftLog, SnapshotSchedule schedule, Snapshotter snapshotter, Clock clock)
+        LocalState state,
+        PurgeableRaftLog raftLog,
+        SnapshotSchedule schedule,
+        Snapshotter snapshotter,
+        ArchiveHolds holds,
+        Cluster cluster,
+        Clock clock)
         implements SnapshotControl {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotAdmin.class);
 
@@ -28,9 +37,75 @@ record SnapshotAdmin(
     /** Replacing a snapshot reads the whole store. */
     private static final Duration REPLACE_TIMEOUT = Duration.ofMinutes(30);
 
+    /** How long a truncation waits for its entry, and then for those who need the Raft log. Both usually take less than a second. */
+    static final Duration WAIT_MAX = Duration.ofSeconds(3);
+
+    private static final Duration WAIT_POLL_INTERVAL = Duration.ofMillis(20);
+
+    /** What a truncation needs of the other peers. Never blocks. */
+    interface Cluster {
+        /** Proposes an entry that changes nothing, and completes when this peer has applied it. */
+        CompletableFuture<?> tick();
+
+        /** Whether no follower that responds to this peer lacks the entry. */
+        boolean isReplicated(long index);
+    }
+
     @Override
     public CompletableFuture<SnapshotResult> create() {
-        return snapshotter.submit(this::snapshotAndPurge);
+        return snapshotter.submit(() -> purge(raftLog.extent(), take()));
+    }
+
+    @Override
+    public CompletableFuture<SnapshotResult> truncate() {
+        return snapshotter
+                .submit(this::closeSegment)
+                .thenCompose(before -> tick().thenCompose(ticked -> snapshotter.submit(this::take))
+                        .thenCompose(taken -> whenUnneeded(
+                                        taken.snapshot().lastIncluded().index(), clock.nanoTime() + WAIT_MAX.toNanos())
+                                .thenCompose(unneeded -> snapshotter.submit(() -> explained(purge(before, taken))))));
+    }
+
+    private RaftLogExtent closeSegment() throws IOException {
+        if (state.applied().index() == 0) {
+            throw new UnavailableException(UnavailableException.Reason.NOT_READY);
+        }
+        RaftLogExtent before = raftLog.extent();
+        raftLog.closeSegment();
+        return before;
+    }
+
+    /** The last entry is never purged, so a new one must follow the closed segment. The snapshot is taken in any case. */
+    private CompletableFuture<?> tick() {
+        return CompletableFuture.anyOf(cluster.tick().handle((applied, failure) -> true), snapshotter.delay(WAIT_MAX));
+    }
+
+    private CompletableFuture<Void> whenUnneeded(long index, long deadlineNanos) {
+        boolean unneeded = cluster.isReplicated(index) && holdBefore(index).isEmpty();
+        return unneeded || clock.nanoTime() - deadlineNanos >= 0
+                ? CompletableFuture.completedFuture(null)
+                : snapshotter.delay(WAIT_POLL_INTERVAL).thenCompose(polled -> whenUnneeded(index, deadlineNanos));
+    }
+
+    private Optional<Hold> holdBefore(long index) {
+        return holds.holds().stream().filter(hold -> hold.index() < index).min(Comparator.comparingLong(Hold::index));
+    }
+
+    private SnapshotResult explained(SnapshotResult result) {
+        if (result.after().firstIndex() == 0
+                || result.after().firstIndex() > result.before().lastIndex()) {
+            return result;
+        }
+        String heldBy = holdBefore(result.snapshot().lastIncluded().index())
+                .map(Hold::reason)
+                .orElse("the last segment stays until the cluster commits another entry");
+        return new SnapshotResult(
+                result.snapshot(), result.tookMicros(), result.gaps(), result.before(), result.after(), heldBy);
+    }
+
+    @Override
+    public void retainForArchive(long schedule, long index) {
+        holds.read(schedule, index);
     }
 
     @Override
@@ -46,22 +121,20 @@ record SnapshotAdmin(
         return taken;
     }
 
-    private SnapshotResult snapshotAndPurge() throws IOException {
-        RaftLogExtent before = raftLog.extent();
-        Snapshotter.Taken taken = take();
+    private SnapshotResult purge(RaftLogExtent before, Snapshotter.Taken taken) throws IOException {
         schedule.raftLogMeasured(raftLog.files().bytes());
         EntryId target = schedule.forcedPurgeTarget();
         if (target != null) {
             try {
                 snapshotter.purge(target);
-                awaitDeletion(target.index());
+                awaitDeletion(Math.min(target.index(), raftLog.lastIndex() - 1));
             } catch (IOException e) {
                 // The snapshot is what was requested, and the response shows that the Raft log is unchanged.
                 LOG.warn("{}", e.getMessage());
             }
         }
         return new SnapshotResult(
-                metadata(taken.snapshot()), taken.tookMicros(), taken.gaps(), before, raftLog.extent());
+                metadata(taken.snapshot()), taken.tookMicros(), taken.gaps(), before, raftLog.extent(), "");
     }
 
     /**
@@ -112,9 +185,7 @@ record SnapshotAdmin(
         RaftLogReasons reasons = schedule.reasons(
                 state.snapshots().newestIndex(), state.progress().reported().index());
         try {
-            return raftLog.files().segments(raftLog.lastIndex()).stream()
-                    .map(reasons::explain)
-                    .toList();
+            return raftLog.segments().stream().map(reasons::explain).toList();
         } catch (IOException e) {
             throw new UnavailableException(UnavailableException.Reason.NOT_READY);
         }

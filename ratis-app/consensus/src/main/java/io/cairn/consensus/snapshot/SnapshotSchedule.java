@@ -63,6 +63,9 @@ public final class SnapshotSchedule {
     private long indexAtLastPoll;
     private long idlePolls;
 
+    /** The snapshot up to which a purge was requested. */
+    private long requestedIndex;
+
     /** @param start the last entry of the snapshot that this peer started from */
     public SnapshotSchedule(SnapshotPolicy policy, EntryId start, Turns turns, RaftLogHolds holds, Clock clock) {
         this.policy = policy;
@@ -125,13 +128,18 @@ public final class SnapshotSchedule {
      * that was briefly down can catch up from the Raft log.
      */
     public @Nullable EntryId purgeTarget(ApplyPoint applied) {
-        return newestPurgeable(snapshot -> policy.isUrgent(raftLogBytes)
+        return newestPurgeable(snapshot -> snapshot.index() <= requestedIndex
+                || policy.isUrgent(raftLogBytes)
                 || applied.bytes() - snapshot.bytes() >= policy.retainBytes()
                 || applied.index() - snapshot.index() >= policy.retainEntries());
     }
 
-    /** Like {@link #purgeTarget}, at an operator's request: retains nothing for lagging followers, but honours holds. */
+    /**
+     * Like {@link #purgeTarget}, on request: retains nothing for lagging followers, but honours holds. What they hold is
+     * purged as soon as they end.
+     */
     public @Nullable EntryId forcedPurgeTarget() {
+        requestedIndex = last.index();
         return newestPurgeable(snapshot -> true);
     }
 

@@ -277,6 +277,13 @@ final class Snapshotter implements SnapshotService.Listener {
                 : CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.STOPPED));
     }
 
+    /** Completes on the scheduler after a delay; never, if this peer stops before. */
+    CompletableFuture<Void> delay(Duration delay) {
+        CompletableFuture<Void> passed = new CompletableFuture<>();
+        scheduler.schedule(delay, () -> passed.complete(null));
+        return passed;
+    }
+
     /** Like {@link #submit}, but logs a failure. Completes with whether the task succeeded. */
     private CompletableFuture<Boolean> run(String failure, Task task) {
         return submit(() -> {

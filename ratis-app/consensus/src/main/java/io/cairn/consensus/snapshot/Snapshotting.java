@@ -5,6 +5,8 @@ import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.FailStop;
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Requester;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.TransferStatus;
 import io.cairn.consensus.disk.TransferSpace;
@@ -12,12 +14,14 @@ import io.cairn.consensus.metrics.ConsensusMetrics;
 import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.protocol.PeerRequest.CallCase;
+import io.cairn.store.command.Command;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.offline.Inspection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
@@ -43,16 +47,18 @@ public final class Snapshotting implements AutoCloseable {
             Path incoming,
             RatisLog raft,
             PeerNetwork network,
+            Proposals proposals,
             ConsensusMetrics metrics,
             FailStop failStop,
             Clock clock) {
         outgoing = new OutgoingTransfers(state.snapshots()::newestIndex, raft::commitOf, raft::leads, clock);
-        TurnService turns = new TurnService(
-                network.ownId(), new TurnCluster(raft, options.electionTimeoutMax()), network.calls(), clock);
-        schedule = new SnapshotSchedule(policy(options), state.progress().lastIncluded(), turns, outgoing, clock);
+        Peers peers = new Peers(network.ownId(), raft, proposals, options.electionTimeoutMax());
+        TurnService turns = new TurnService(network.ownId(), peers, network.calls(), clock);
+        ArchiveHolds holds = new ArchiveHolds(outgoing, clock);
+        schedule = new SnapshotSchedule(policy(options), state.progress().lastIncluded(), turns, holds, clock);
         snapshotter = new Snapshotter(
                 state, raft, schedule, metrics::snapshotTaken, failStop, clock, new ThreadScheduler("snapshotter"));
-        control = new SnapshotAdmin(state, raft, schedule, snapshotter, clock);
+        control = new SnapshotAdmin(state, raft, schedule, snapshotter, holds, peers, clock);
 
         var source = new SnapshotService.Source(
                 options.name(),
@@ -124,7 +130,21 @@ public final class Snapshotting implements AutoCloseable {
     }
 
     /** @param silenceMax how long a follower may be unresponsive before it is no longer waited for */
-    private record TurnCluster(RatisLog raft, Duration silenceMax) implements TurnService.Cluster {
+    private record Peers(long self, RatisLog raft, Proposals proposals, Duration silenceMax)
+            implements TurnService.Cluster, SnapshotAdmin.Cluster {
+        @Override
+        public CompletableFuture<?> tick() {
+            return proposals.propose(new Command.Tick(), Requester.CLUSTER);
+        }
+
+        @Override
+        public boolean isReplicated(long index) {
+            return !leads()
+                    || participants().stream()
+                            .map(Participant::id)
+                            .noneMatch(peer -> peer != self && isResponsive(peer) && raft.commitOf(peer) < index);
+        }
+
         @Override
         public boolean leads() {
             return raft.leads();

@@ -137,7 +137,7 @@ class JoinServiceTest {
     }
 
     private void invite(boolean learner) {
-        apply(new AddMember(PLACE, List.of("http://h:4"), learner, 1), Requester.CLUSTER);
+        apply(new AddMember(PLACE, "", List.of("http://h:4"), learner, 1), Requester.CLUSTER);
     }
 
     @Test

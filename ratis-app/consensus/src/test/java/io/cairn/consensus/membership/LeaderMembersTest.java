@@ -117,7 +117,7 @@ class LeaderMembersTest {
     }
 
     private static MemberChange.Add add(long id, boolean learner) {
-        return new MemberChange.Add(id, List.of("http://h:" + id), learner);
+        return new MemberChange.Add(id, "", List.of("http://h:" + id), learner);
     }
 
     private void assertRejected(Reason reason, MemberChange change) {
@@ -144,9 +144,9 @@ class LeaderMembersTest {
         assertEquals(100, leader.execute(add(NEW, false)));
         assertEquals(List.of(), raft.reconfigured);
         assertTrue(members().contains(new Member(NEW, "", List.of("http://h:44"), List.of(), true)));
-        assertRejected(Reason.ID_EXISTS, new MemberChange.Add(NEW, List.of("http://x:1"), false));
-        assertRejected(Reason.URL_EXISTS, new MemberChange.Add(45, List.of("http://h:44"), false));
-        assertRejected(Reason.URL_EXISTS, new MemberChange.Add(45, List.of("http://h:2"), true));
+        assertRejected(Reason.ID_EXISTS, new MemberChange.Add(NEW, "", List.of("http://x:1"), false));
+        assertRejected(Reason.URL_EXISTS, new MemberChange.Add(45, "", List.of("http://h:44"), false));
+        assertRejected(Reason.URL_EXISTS, new MemberChange.Add(45, "", List.of("http://h:2"), true));
     }
 
     @Test

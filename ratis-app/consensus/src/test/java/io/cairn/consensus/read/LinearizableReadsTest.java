@@ -79,6 +79,20 @@ class LinearizableReadsTest {
         assertEquals(UnavailableException.Reason.NOT_READY, failure(reads.linearizable()));
     }
 
+    @Test
+    void shouldLetReadsJoinARequestThatIsNotSentYet() throws Exception {
+        List<Runnable> starts = new ArrayList<>();
+        starter = starts::add;
+        CompletableFuture<Long> first = reads.linearizable();
+        CompletableFuture<Long> second = reads.linearizable();
+        starts.remove(0).run();
+        CompletableFuture<Long> late = reads.linearizable();
+
+        answer(transport.next(), applied.last());
+
+        assertEquals(List.of(true, true, false), List.of(first.isDone(), second.isDone(), late.isDone()));
+    }
+
     @AfterEach
     void close() {
         reads.close();

@@ -33,7 +33,7 @@ final class Clients {
         // Bursts fill batches and entries, and make the proposer linger.
         for (int left = world.chance(0.1) ? BURST_MAX : 1; left > 0; left--) {
             SimulatedPeer peer = network.peer(world.anyPeer());
-            if (peer != null && world.chance(0.6)) {
+            if (peer != null && !world.chance(world.scenario.reads())) {
                 write(peer);
             } else if (peer != null) {
                 read(peer, world.chance(0.8) ? Duration.ZERO : world.upTo(STALENESS_MICROS_MAX));

@@ -20,6 +20,7 @@ import java.util.stream.LongStream;
  * @param distanceMicros what a message takes at least between peers in different zones
  * @param zones peer n is in zone n modulo this
  * @param chunks the size of a snapshot
+ * @param reads the share of requests that are reads. The leader treats followers without readers differently
  */
 record Scenario(
         int peers,
@@ -32,6 +33,7 @@ record Scenario(
         int distanceMicros,
         int zones,
         int chunks,
+        double reads,
         SnapshotPolicy policy) {
     static final int ELECTION_TIMEOUT_MICROS = 200_000;
 
@@ -65,6 +67,7 @@ record Scenario(
                 oneOf(random, 0, 0, 4000, 20_000),
                 oneOf(random, 2, 5),
                 oneOf(random, 1, 4, 40),
+                oneOf(random, 40, 40, 40, 1) / 100.0,
                 policy);
     }
 

@@ -5,6 +5,7 @@ import io.cairn.common.concurrent.SimulatedTime;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The time, the chance and the record of one run. Everything else in a run follows from them. */
@@ -26,8 +27,12 @@ final class World {
 
     /** @param trace null for none, which is much faster */
     World(long seed, Consumer<String> trace) {
+        this(seed, Scenario::draw, trace);
+    }
+
+    World(long seed, Function<SplittableRandom, Scenario> scenarios, Consumer<String> trace) {
         this.random = new SplittableRandom(seed);
-        this.scenario = Scenario.draw(random);
+        this.scenario = scenarios.apply(random);
         this.trace = trace;
         log(0, scenario::toString);
     }

@@ -1,13 +1,14 @@
 package io.cairn.consensus.snapshot;
 
-import io.cairn.consensus.SnapshotControl.RaftLogExtent;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.consensus.ratis.storage.PurgeableRaftLog;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
+import io.cairn.consensus.ratis.storage.RaftLogFiles.Segment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -30,9 +31,12 @@ record NoRaftLog(Path directory) implements PurgeableRaftLog {
     }
 
     @Override
-    public RaftLogExtent extent() {
-        return new RaftLogExtent(0, 0, 0);
+    public List<Segment> segments() throws IOException {
+        return files().segments(lastIndex());
     }
+
+    @Override
+    public void closeSegment() {}
 
     @Override
     public CompletableFuture<?> purge(Duration timeout) {

@@ -11,6 +11,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,9 +66,12 @@ final class RaftLogOnDisk implements PurgeableRaftLog {
     }
 
     @Override
-    public RaftLogExtent extent() throws IOException {
-        return files().extent(lastIndex);
+    public List<Segment> segments() throws IOException {
+        return files().segments(lastIndex());
     }
+
+    @Override
+    public void closeSegment() {}
 
     @Override
     public CompletableFuture<?> purge(Duration timeout) {

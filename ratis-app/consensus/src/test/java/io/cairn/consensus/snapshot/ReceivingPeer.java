@@ -44,7 +44,7 @@ final class ReceivingPeer implements AutoCloseable {
                 new SnapshotSchedule(policy, entries.progress().lastIncluded(), new AlwaysMine(), List::of, time);
         snapshotter =
                 new Snapshotter(state, raftLog, schedule, micros -> {}, failStop, time, new InlineScheduler(time));
-        control = new SnapshotAdmin(state, raftLog, schedule, snapshotter, time);
+        control = new SnapshotAdmin(state, raftLog, schedule, snapshotter, null, null, time);
     }
 
     SnapshotFetcher fetcher(SnapshotFetcher.Receiver self, PeerCalls.Transport transport, Scheduler scheduler) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.consensus.SnapshotControl.SnapshotResult;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.ratis.RatisLog;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -57,6 +59,25 @@ class SnapshotterTest {
     private List<RaftLogHolds.Hold> holds = List.of();
     private final List<Long> maxDelays = new ArrayList<>();
     private final AlwaysMine turns = new AlwaysMine();
+    private final ArchiveHolds archive = new ArchiveHolds(() -> holds, time);
+    private boolean hasMajority = true;
+    private long replicated = Long.MAX_VALUE;
+
+    private final class Others implements SnapshotAdmin.Cluster {
+        @Override
+        public CompletableFuture<?> tick() {
+            if (!hasMajority) {
+                return new CompletableFuture<>();
+            }
+            entries.put();
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public boolean isReplicated(long index) {
+            return index <= replicated;
+        }
+    }
 
     @BeforeEach
     void open() throws IOException {
@@ -75,7 +96,7 @@ class SnapshotterTest {
     private void start(long everyBytes, long everyEntries, Duration every) {
         SnapshotPolicy policy =
                 new SnapshotPolicy(LOG_MAX, RatisLog.SEGMENT_BYTES, Long.MAX_VALUE, everyBytes, everyEntries, every);
-        schedule = new SnapshotSchedule(policy, entries.progress().lastIncluded(), turns, () -> holds, time);
+        schedule = new SnapshotSchedule(policy, entries.progress().lastIncluded(), turns, archive, time);
         LocalState state = new LocalState(entries.store(), entries.progress(), snapshots, this::clusterId, null, null);
         snapshotter = new Snapshotter(
                 state,
@@ -85,7 +106,7 @@ class SnapshotterTest {
                 (what, cause) -> stops.add(what),
                 time,
                 new InlineScheduler(time));
-        admin = new SnapshotAdmin(state, raftLog, schedule, snapshotter, time);
+        admin = new SnapshotAdmin(state, raftLog, schedule, snapshotter, archive, new Others(), time);
         snapshotter.start();
     }
 
@@ -314,6 +335,60 @@ class SnapshotterTest {
         holds = List.of();
         assertAfterAWhile(
                 "purged without the hold", () -> entries.progress().reported().index() > held);
+    }
+
+    /** Begins a truncation of a Raft log with one segment. */
+    private CompletableFuture<SnapshotResult> truncate() throws IOException {
+        raftLog.addFile(1, entries.last());
+        raftLog.addFile(entries.last() + 1, entries.last() + 1);
+        entries.put();
+        start(NEVER, NEVER, NOT_TODAY);
+        return admin.truncate();
+    }
+
+    @Test
+    void shouldNotTruncateWhatAResponsiveFollowerIsAboutToGet() throws Exception {
+        replicated = entries.last();
+        CompletableFuture<SnapshotResult> truncated = truncate();
+        time.advance(SnapshotAdmin.WAIT_MAX.dividedBy(2));
+        assertEquals(1, firstIndex());
+
+        replicated = entries.last();
+        time.advance(SnapshotSchedule.POLL_INTERVAL);
+
+        assertEquals("", truncated.getNow(null).heldBy());
+    }
+
+    @Test
+    void shouldTruncateForAContinuousBackupOnlyWhatItHasRead() throws Exception {
+        archive.read(7, 0);
+        CompletableFuture<SnapshotResult> truncated = truncate();
+        time.advance(SnapshotAdmin.WAIT_MAX.plus(SnapshotSchedule.POLL_INTERVAL));
+        assertEquals(
+                "a continuous backup has read only up to entry 0",
+                truncated.getNow(null).heldBy());
+        assertEquals("archive", admin.explainRaftLog().get(0).heldBy());
+
+        archive.read(7, entries.last());
+
+        assertAfterAWhile("the purge follows by itself", () -> firstIndex() != 1);
+    }
+
+    @Test
+    void shouldNotHoldTheLogForABackupThatHasStopped() throws Exception {
+        archive.read(7, 0);
+        truncate();
+        time.advance(ArchiveHolds.IDLE_MAX);
+        assertAfterAWhile("it is purged", () -> firstIndex() != 1);
+    }
+
+    @Test
+    void shouldTakeTheSnapshotOfATruncationWithoutAMajority() throws Exception {
+        hasMajority = false;
+        CompletableFuture<SnapshotResult> truncated = truncate();
+        time.advance(SnapshotAdmin.WAIT_MAX.plus(SnapshotSchedule.POLL_INTERVAL));
+        assertEquals(
+                entries.last(), truncated.getNow(null).snapshot().lastIncluded().index());
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.cairn.api.admin.RaftLogExtent;
 import io.cairn.api.admin.RaftLogPart;
 import io.cairn.api.admin.Snapshot;
 import io.cairn.api.admin.Standing;
+import io.cairn.api.admin.Startup;
 import io.cairn.api.admin.Transfer;
 import io.cairn.api.admin.UserDataSize;
 import io.cairn.api.admin.VersionSet;
@@ -60,6 +61,14 @@ public final class AdminMessages {
                 .build();
     }
 
+    static Startup startup(io.cairn.consensus.Startup startup) {
+        return Startup.newBuilder()
+                .setSnapshotIndex(startup.snapshotIndex())
+                .setReplayedEntries(startup.replayedEntries())
+                .setTookMs(startup.took().toMillis())
+                .build();
+    }
+
     public static Transfer transfer(TransferStatus transfer) {
         return Transfer.newBuilder()
                 .setSending(transfer.sending())
@@ -82,6 +91,7 @@ public final class AdminMessages {
                 .addAllApplyGaps(gaps(created.gaps()))
                 .setRaftLogBefore(extent(created.before()))
                 .setRaftLogAfter(extent(created.after()))
+                .setHeldBy(created.heldBy())
                 .build();
     }
 

@@ -124,7 +124,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     @Override
     public void createSnapshot(CreateSnapshotRequest request, StreamObserver<CreateSnapshotResponse> call) {
         replies.later(
-                snapshots.create().orTimeout(SNAPSHOT_DEADLINE_SECONDS, TimeUnit.SECONDS),
+                snapshots.truncate().orTimeout(SNAPSHOT_DEADLINE_SECONDS, TimeUnit.SECONDS),
                 call,
                 AdminMessages::created);
     }
@@ -184,6 +184,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         Caller caller = Caller.ofCall();
         replies.respond(context.reads().linearizable(), replies.reader(), call, view -> {
             caller.check(view, RequiredPermission.ADMIN);
+            if (request.getSchedule() != 0 && request.getClusterId() == peer.clusterId()) {
+                snapshots.retainForArchive(request.getSchedule(), request.getFirstIndex() - 1);
+            }
             return entries.read(request, view);
         });
     }

@@ -8,6 +8,7 @@ import io.cairn.consensus.ReplicaStatus;
 import io.cairn.consensus.SnapshotControl.SnapshotMetadata;
 import io.cairn.consensus.bootstrap.RepairEvidence;
 import io.cairn.server.rpc.PeerInfo;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -58,6 +59,7 @@ public record ReplicaInfo(Replica replica, ConsensusOptions options, BooleanSupp
                 .recentTime()
                 .ifPresent(
                         time -> response.setRepairAgeMs(Math.max(0, System.currentTimeMillis() - time.toEpochMilli())));
+        Optional.ofNullable(status.startup()).map(AdminMessages::startup).ifPresent(response::setStartup);
         return response.setName(options.name())
                 .setId(memberId())
                 .setClusterId(clusterId())

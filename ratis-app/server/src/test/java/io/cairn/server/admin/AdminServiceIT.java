@@ -166,8 +166,8 @@ class AdminServiceIT {
         SnapshotControl.RaftLogExtent after = new SnapshotControl.RaftLogExtent(81, 100, 200);
         SnapshotControl.SnapshotMetadata taken = new SnapshotControl.SnapshotMetadata(new EntryId(7, 99), 42, 777, 5);
         ApplyGaps gaps = new ApplyGaps(List.of(3L, 2L, 0L, 0L, 0L, 0L, 0L, 0L, 0L, 0L, 0L, 1L), 2_000_012);
-        server.peer.created =
-                CompletableFuture.completedFuture(new SnapshotControl.SnapshotResult(taken, 1234, gaps, before, after));
+        server.peer.created = CompletableFuture.completedFuture(
+                new SnapshotControl.SnapshotResult(taken, 1234, gaps, before, after, ""));
         CreateSnapshotResponse response = server.admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance());
         assertEquals(
                 Snapshot.newBuilder()

@@ -343,6 +343,14 @@ public final class FakePeer
     }
 
     @Override
+    public CompletableFuture<SnapshotResult> truncate() {
+        return created;
+    }
+
+    @Override
+    public void retainForArchive(long schedule, long index) {}
+
+    @Override
     public CompletableFuture<SnapshotMetadata> createWithoutPurge() {
         return created.thenApply(SnapshotResult::snapshot);
     }

@@ -24,7 +24,7 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
     void add(String name, boolean learner) throws IOException {
         Refused.unless(cluster.peer(name).isEmpty(), "it exists");
         long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        change(new MemberChange.Add(id, List.of(cluster.url(name)), learner));
+        change(new MemberChange.Add(id, "", List.of(cluster.url(name)), learner));
         ExploredPeer peer = cluster.create(name);
         cluster.start(peer);
         monitor.await(name + " joins", () -> hasJoined(peer) || !cluster.hasLiveMajority());

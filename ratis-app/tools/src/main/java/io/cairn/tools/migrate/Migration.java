@@ -136,9 +136,12 @@ public record Migration(BothClusters clusters, Duration quiet, Duration holdLeas
         }
     }
 
+    /** The revision also shows a changed password, which the API does not return. */
     private boolean usersChanged() throws InterruptedException {
         long old = usersRevision(clusters.source());
-        return old != NOT_REPORTED && old != usersRevision(clusters.target());
+        return old != NOT_REPORTED && old != usersRevision(clusters.target())
+                || !UsersAndRoles.of(clusters.source(), clusters.retry())
+                        .equals(UsersAndRoles.of(clusters.target(), clusters.retry()));
     }
 
     private long usersRevision(CairnClient cluster) throws InterruptedException {

@@ -15,6 +15,11 @@ import java.util.List;
 public final class ClusterMetadataCodec {
     private static final Alarm.Type[] ALARMS = Alarm.Type.values();
 
+    /** The flags of an invitation. */
+    private static final int LEARNER = 1;
+
+    private static final int NAMED = 2;
+
     private ClusterMetadataCodec() {}
 
     public static byte[] encode(ClusterMetadata clusterMetadata) {
@@ -30,9 +35,7 @@ public final class ClusterMetadataCodec {
         }
         out.writeVarint(clusterMetadata.invitations().size());
         for (Invitation invitation : clusterMetadata.invitations()) {
-            out.writeFixed64(invitation.id());
-            out.writeTexts(invitation.peerUrls());
-            out.writeByte(invitation.learner() ? 1 : 0).writeFixed64(invitation.claim());
+            write(out, invitation);
         }
         out.writeVarint(clusterMetadata.alarms().size());
         for (Alarm alarm : clusterMetadata.alarms()) {
@@ -62,12 +65,29 @@ public final class ClusterMetadataCodec {
         Configuration configuration = new Configuration(readParticipants(in), readParticipants(in));
         List<Member> members = in.readList(
                 () -> new Member(in.readFixed64(), in.readText(), in.readTexts(), in.readTexts(), in.readByte() == 1));
-        List<Invitation> invitations = in.readList(
-                () -> new Invitation(in.readFixed64(), in.readTexts(), in.readByte() == 1, in.readFixed64()));
+        List<Invitation> invitations = in.readList(() -> readInvitation(in));
         List<Alarm> alarms =
                 in.readList(() -> new Alarm(in.readFixed64(), alarmType(in.readByte()), in.readByte() == 1));
         List<BackupStatus> backups = in.readList(() -> BackupStatus.read(in));
         return new ClusterMetadata(configuration, members, invitations, alarms, backups, readChecks(in));
+    }
+
+    private static void write(ByteWriter out, Invitation invitation) {
+        out.writeFixed64(invitation.id());
+        out.writeTexts(invitation.peerUrls());
+        out.writeByte((invitation.learner() ? LEARNER : 0) | (invitation.name().isEmpty() ? 0 : NAMED));
+        out.writeFixed64(invitation.claim());
+        if (!invitation.name().isEmpty()) {
+            out.writeText(invitation.name());
+        }
+    }
+
+    private static Invitation readInvitation(ByteReader in) {
+        long id = in.readFixed64();
+        List<String> peerUrls = in.readTexts();
+        int flags = in.readByte();
+        long claim = in.readFixed64();
+        return new Invitation(id, (flags & NAMED) == 0 ? "" : in.readText(), peerUrls, (flags & LEARNER) != 0, claim);
     }
 
     private static CheckStatus readChecks(ByteReader in) {

@@ -125,7 +125,7 @@ public record ClusterRules(ClusterMetadata clusterMetadata, Outcome outcome) {
     private static ClusterMetadata change(ClusterMetadata before, ClusterCommand command) {
         List<Invitation> invitations = new ArrayList<>(before.invitations());
         if (command instanceof AddMember add) {
-            invitations.add(new Invitation(add.id(), add.peerUrls(), add.learner(), 0));
+            invitations.add(new Invitation(add.id(), add.name(), add.peerUrls(), add.learner(), 0));
         } else if (command instanceof ClaimMember claim) {
             invitations.replaceAll(i -> i.id() == claim.id() ? i.claimedBy(claim.claim()) : i);
         } else if (command instanceof RemoveMember remove) {

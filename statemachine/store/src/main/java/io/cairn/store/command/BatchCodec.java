@@ -103,7 +103,7 @@ public final class BatchCodec {
                     + sizeOf(member.clientUrls());
         }
         if (command instanceof AddMember add) {
-            return COMMAND_OVERHEAD + sizeOf(add.peerUrls());
+            return COMMAND_OVERHEAD + sizeOf(add.peerUrls()) + sizeOf(List.of(add.name()));
         }
         if (command instanceof UpdateMember update) {
             return COMMAND_OVERHEAD + sizeOf(update.peerUrls());

@@ -14,13 +14,14 @@ import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.CheckStatus;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The encoding of cluster commands within a batch.
  *
  * <pre>
- * add     = 30 id:fixed64 count peerUrl* flags:byte learnersMax:varint    flags: 1 learner
+ * add     = 30 id:fixed64 count peerUrl* flags:byte learnersMax:varint name?   flags: 1 learner, 2 has a name
  * claim   = 31 id:fixed64 claim:fixed64
  * remove  = 32 id:fixed64
  * update  = 33 id:fixed64 count peerUrl*
@@ -37,9 +38,7 @@ final class ClusterCodec {
 
     static void write(ByteWriter out, ClusterCommand command) {
         if (command instanceof AddMember add) {
-            out.writeByte(Tag.ADD_MEMBER).writeFixed64(add.id());
-            out.writeTexts(add.peerUrls());
-            out.writeByte(add.learner() ? Tag.LEARNER : 0).writeVarint(add.learnersMax());
+            write(out, add);
         } else if (command instanceof ClaimMember claim) {
             out.writeByte(Tag.CLAIM_MEMBER).writeFixed64(claim.id()).writeFixed64(claim.claim());
         } else if (command instanceof RemoveMember remove) {
@@ -64,9 +63,7 @@ final class ClusterCodec {
     /** Returns null if the tag is not a cluster command. */
     static @Nullable ClusterCommand read(int tag, ByteReader in) throws UnknownCommandException {
         return switch (tag) {
-            case Tag.ADD_MEMBER ->
-                new AddMember(
-                        in.readFixed64(), in.readTexts(), Tag.readFlags(in, Tag.LEARNER) != 0, (int) in.readVarint());
+            case Tag.ADD_MEMBER -> addMember(in);
             case Tag.CLAIM_MEMBER -> new ClaimMember(in.readFixed64(), in.readFixed64());
             case Tag.REMOVE_MEMBER -> new RemoveMember(in.readFixed64());
             case Tag.UPDATE_MEMBER -> new UpdateMember(in.readFixed64(), in.readTexts());
@@ -76,6 +73,25 @@ final class ClusterCodec {
             case Tag.REPORT_CHECK -> new ReportCheck(in.readVarint(), CheckStatus.Report.read(in));
             default -> null;
         };
+    }
+
+    private static void write(ByteWriter out, AddMember add) {
+        out.writeByte(Tag.ADD_MEMBER).writeFixed64(add.id());
+        out.writeTexts(add.peerUrls());
+        out.writeByte((add.learner() ? Tag.LEARNER : 0) | (add.name().isEmpty() ? 0 : Tag.NAMED));
+        out.writeVarint(add.learnersMax());
+        if (!add.name().isEmpty()) {
+            out.writeText(add.name());
+        }
+    }
+
+    private static AddMember addMember(ByteReader in) throws UnknownCommandException {
+        long id = in.readFixed64();
+        List<String> peerUrls = in.readTexts();
+        int flags = Tag.readFlags(in, Tag.LEARNER | Tag.NAMED);
+        int learnersMax = (int) in.readVarint();
+        String name = (flags & Tag.NAMED) == 0 ? "" : in.readText();
+        return new AddMember(id, name, peerUrls, (flags & Tag.LEARNER) != 0, learnersMax);
     }
 
     private static SetAlarm setAlarm(ByteReader in) throws UnknownCommandException {

@@ -11,9 +11,11 @@ public sealed interface ClusterCommand extends Command {
      * Invites a peer. Rejected if the id or a URL is in use, or if the learner limit is reached.
      *
      * @param id the new member's id, never 0
+     * @param name what the operator calls the new member; may be empty
      * @param learnersMax maximum number of learners, including this one
      */
-    record AddMember(long id, List<String> peerUrls, boolean learner, int learnersMax) implements ClusterCommand {
+    record AddMember(long id, String name, List<String> peerUrls, boolean learner, int learnersMax)
+            implements ClusterCommand {
         public AddMember {
             peerUrls = List.copyOf(peerUrls);
         }

@@ -78,6 +78,7 @@ final class Tag {
     static final int COUNT_ONLY = 1 << 1;
 
     static final int LEARNER = 1;
+    static final int NAMED = 2;
 
     static final int ACTIVE = 1;
     static final int AUTOMATIC = 1 << 1;

@@ -7,19 +7,20 @@ import java.util.List;
  * that claimed it, and removed with the member.
  *
  * @param id the id that the peer will have, never 0
+ * @param name what the operator called it; may be empty. The peer publishes its own name when it joins
  * @param learner whether it was added as a learner, which does not vote until promoted
  * @param claim random id of the data directory that claimed the slot; 0 if unclaimed
  */
-public record Invitation(long id, List<String> peerUrls, boolean learner, long claim) {
+public record Invitation(long id, String name, List<String> peerUrls, boolean learner, long claim) {
     public Invitation {
         peerUrls = List.copyOf(peerUrls);
     }
 
     public Invitation claimedBy(long directory) {
-        return new Invitation(id, peerUrls, learner, directory);
+        return new Invitation(id, name, peerUrls, learner, directory);
     }
 
     public Invitation at(List<String> urls) {
-        return new Invitation(id, urls, learner, claim);
+        return new Invitation(id, name, urls, learner, claim);
     }
 }

@@ -73,7 +73,7 @@ class AlarmRulesTest {
         assertEquals(null, refusal(new Compact(2)));
         assertEquals(Reason.NO_SPACE, refusal(new LeaseGrant(5, 60)));
         assertEquals(Reason.LEASE_NOT_FOUND, refusal(new LeaseRevoke(5)));
-        assertEquals(null, refusal(new AddMember(9, List.of("http://x:1"), false, 1)));
+        assertEquals(null, refusal(new AddMember(9, "", List.of("http://x:1"), false, 1)));
         assertEquals(revision + 2, fixture.applyOne(READ_ONLY).revision(), "two deletes");
     }
 

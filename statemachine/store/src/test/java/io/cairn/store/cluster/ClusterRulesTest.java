@@ -83,12 +83,12 @@ class ClusterRulesTest {
     }
 
     private static AddMember add(long id, boolean learner, String... urls) {
-        return new AddMember(id, List.of(urls), learner, 1);
+        return new AddMember(id, "", List.of(urls), learner, 1);
     }
 
     @Test
     void shouldListInvitedMembersAndKeepTheInvitationAfterTheJoin() {
-        accept(new AddMember(NEW, URLS, false, 1));
+        accept(new AddMember(NEW, "n4", URLS, false, 1));
         assertEquals(new Member(NEW, "", URLS, List.of(), true), member(NEW));
         accept(new ClaimMember(NEW, 5));
         configure(OLD, new Participant(NEW, "b:2380", false));
@@ -96,7 +96,7 @@ class ClusterRulesTest {
         configure(OLD, new Participant(NEW, "b:2380", true));
         fixture.applyOne(new PublishMember(NEW, "n2", List.of("http://b:2380"), List.of("http://c:1")));
         assertEquals(new Member(NEW, "n2", List.of("http://b:2380"), List.of("http://c:1"), true), member(NEW));
-        assertEquals(List.of(new Invitation(NEW, URLS, false, 5)), invitations());
+        assertEquals(List.of(new Invitation(NEW, "n4", URLS, false, 5)), invitations());
         configure(OLD);
         assertEquals(List.of(), invitations(), "ends with the membership");
     }
@@ -109,7 +109,7 @@ class ClusterRulesTest {
         refuse(Reason.PEER_URL_EXISTS, add(7, false, "http://x:1", "http://b:2380"));
         refuse(Reason.PEER_URL_EXISTS, add(7, false, "http://host161:2380"));
         refuse(Reason.TOO_MANY_LEARNERS, add(7, true, "http://x:1"));
-        accept(new AddMember(7, List.of("http://x:1"), true, 2));
+        accept(new AddMember(7, "", List.of("http://x:1"), true, 2));
         accept(add(8, false, "http://y:1"));
     }
 

@@ -19,6 +19,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.Timestamp;
@@ -33,7 +34,8 @@ public final class RatisInternals {
     static final String VERSION = "3.3.0";
 
     private static final String IMPL = "org.apache.ratis.server.impl.";
-    private static final String SEGMENTED_LOG = "org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog";
+    private static final String SEGMENTED = "org.apache.ratis.server.raftlog.segmented.";
+    private static final String SEGMENTED_LOG = SEGMENTED + "SegmentedRaftLog";
 
     /** One class each of ratis-server, ratis-server-api and ratis-common; a program's build may mix their versions. */
     private static final List<String> ONE_CLASS_PER_JAR =
@@ -57,36 +59,51 @@ public final class RatisInternals {
     private final Field awaitForSignal;
     private final Field serverExecutor;
     private final Field cacheEviction;
+    private final Field segmentCache;
+    private final Field logWorker;
+    private final Method getOpenSegment;
+    private final Method rollOpenSegment;
+    private final Method closeLogSegment;
+    private final Method hasEntries;
+    private final Method getTotalFileSize;
 
     RatisInternals(ClassLoader loader) throws StartRefusedException {
         try {
             for (String name : ONE_CLASS_PER_JAR) {
                 requireVersion(loader, name);
             }
-            changeToCandidate = method(loader, "RaftServerImpl", "changeToCandidate", boolean.class);
-            getRole = method(loader, "RaftServerImpl", "getRole");
-            getFollowerState = method(loader, "RoleInfo", "getFollowerState");
+            changeToCandidate = method(loader, IMPL + "RaftServerImpl", "changeToCandidate", boolean.class);
+            getRole = method(loader, IMPL + "RaftServerImpl", "getRole");
+            getFollowerState = method(loader, IMPL + "RoleInfo", "getFollowerState");
             transitionRole =
-                    method(loader, "RoleInfo", "transitionRole", loader.loadClass(RaftPeerRole.class.getName()));
-            startAsPeer = method(loader, "RaftServerImpl", "startAsPeer", transitionRole.getParameterTypes());
+                    method(loader, IMPL + "RoleInfo", "transitionRole", loader.loadClass(RaftPeerRole.class.getName()));
+            startAsPeer = method(loader, IMPL + "RaftServerImpl", "startAsPeer", transitionRole.getParameterTypes());
             changeToFollower = method(
                     loader,
-                    "RaftServerImpl",
+                    IMPL + "RaftServerImpl",
                     "changeToFollowerAndPersistMetadata",
                     long.class,
                     boolean.class,
                     Object.class);
-            grantVote = method(loader, "ServerState", "grantVote", loader.loadClass(RaftPeerId.class.getName()));
-            removeConfigurations = method(loader, "ServerState", "truncate", long.class);
-            addConfiguration =
-                    method(loader, "ServerState", "setRaftConf", loader.loadClass(RaftConfiguration.class.getName()));
+            grantVote = method(loader, IMPL + "ServerState", "grantVote", loader.loadClass(RaftPeerId.class.getName()));
+            removeConfigurations = method(loader, IMPL + "ServerState", "truncate", long.class);
+            addConfiguration = method(
+                    loader, IMPL + "ServerState", "setRaftConf", loader.loadClass(RaftConfiguration.class.getName()));
             lastRpcTime = field(loader, IMPL + "FollowerState", "lastRpcTime");
-            catchUp = method(loader, "FollowerInfoImpl", "catchUp");
-            getState = method(loader, "RaftServerImpl", "getState");
-            getStateMachineUpdater = method(loader, "ServerState", "getStateMachineUpdater");
+            catchUp = method(loader, IMPL + "FollowerInfoImpl", "catchUp");
+            getState = method(loader, IMPL + "RaftServerImpl", "getState");
+            getStateMachineUpdater = method(loader, IMPL + "ServerState", "getStateMachineUpdater");
             awaitForSignal = field(loader, IMPL + "StateMachineUpdater", "awaitForSignal");
             serverExecutor = field(loader, IMPL + "RaftServerImpl", "serverExecutor");
             cacheEviction = field(loader, SEGMENTED_LOG, "cacheEviction");
+            segmentCache = field(loader, SEGMENTED_LOG, "cache");
+            logWorker = field(loader, SEGMENTED_LOG, "fileLogWorker");
+            getOpenSegment = method(loader, SEGMENTED_LOG + "Cache", "getOpenSegment");
+            rollOpenSegment = method(loader, SEGMENTED_LOG + "Cache", "rollOpenSegment", boolean.class);
+            closeLogSegment =
+                    method(loader, SEGMENTED_LOG + "Worker", "closeLogSegment", getOpenSegment.getReturnType());
+            hasEntries = method(loader, SEGMENTED + "LogSegment", "hasEntries");
+            getTotalFileSize = method(loader, SEGMENTED + "LogSegment", "getTotalFileSize");
         } catch (IOException | ReflectiveOperationException | RuntimeException | LinkageError e) {
             throw new StartRefusedException(
                     "Cairn needs an unmodified Apache Ratis " + VERSION + " on the class path: " + e, e);
@@ -134,7 +151,7 @@ public final class RatisInternals {
 
     private static Method method(ClassLoader loader, String owner, String name, Class<?>... parameters)
             throws ReflectiveOperationException {
-        Method method = loader.loadClass(IMPL + owner).getDeclaredMethod(name, parameters);
+        Method method = loader.loadClass(owner).getDeclaredMethod(name, parameters);
         method.setAccessible(true);
         return method;
     }
@@ -166,11 +183,7 @@ public final class RatisInternals {
 
     /** When a {@link #followerThread} last heard from its leader. */
     Timestamp lastContact(Thread followerThread) {
-        try {
-            return (Timestamp) lastRpcTime.get(followerThread);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
+        return (Timestamp) read(lastRpcTime, followerThread);
     }
 
     /** Switches between follower and listener, which differ in nothing but the role. */
@@ -228,8 +241,27 @@ public final class RatisInternals {
 
     /** The thread that evicts segments from the log's cache. */
     AwaitToRun cacheEviction(Division division) {
+        return (AwaitToRun) read(cacheEviction, division.getRaftLog());
+    }
+
+    /** Call under the log's write lock. */
+    void closeOpenSegment(RaftLog raftLog) {
+        Object cache = read(segmentCache, raftLog);
+        Object segment = call(getOpenSegment, cache);
+        if (segment != null && (boolean) call(hasEntries, segment)) {
+            call(rollOpenSegment, cache, false);
+            call(closeLogSegment, read(logWorker, raftLog), segment);
+        }
+    }
+
+    long openSegmentBytes(RaftLog raftLog) {
+        Object segment = call(getOpenSegment, read(segmentCache, raftLog));
+        return segment == null ? 0 : (long) call(getTotalFileSize, segment);
+    }
+
+    private static Object read(Field field, Object target) {
         try {
-            return (AwaitToRun) cacheEviction.get(division.getRaftLog());
+            return field.get(target);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }

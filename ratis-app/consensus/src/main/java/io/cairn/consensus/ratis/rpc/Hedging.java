@@ -38,7 +38,8 @@ record Hedging(ToLongFunction<RaftPeerId> matchIndex) {
         int acknowledged = 0;
         for (RaftPeer voter : voters) {
             RaftPeerId id = voter.getId();
-            if (id.equals(leader.getId()) || !id.equals(follower) && matchIndex.applyAsLong(id) >= index) {
+            if (id.equals(leader.getMemberId().getPeerId())
+                    || !id.equals(follower) && matchIndex.applyAsLong(id) >= index) {
                 acknowledged++;
             }
         }

@@ -77,7 +77,7 @@ public final class Replicator extends LogAppenderBase {
     /** The highest index that a client of the follower is waiting for. */
     private final AtomicLong awaited = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
 
-    /** Until when the follower counts as having readers. A new leader assumes that it has. */
+    /** Until when the follower counts as having readers. */
     private volatile long readersUntilNanos;
 
     /** The highest commit index sent. */
@@ -105,7 +105,7 @@ public final class Replicator extends LogAppenderBase {
         this.progress = new FollowerProgress(this, this::commitLimit);
         this.shared = shared;
         this.id = RaftIds.id(follower.getId());
-        this.readersUntilNanos = shared.clock().nanoTime() + READERS_TIMEOUT.toNanos();
+        this.readersUntilNanos = shared.clock().nanoTime();
     }
 
     /** Ratis gives each appender a thread, and interrupts it to stop. */

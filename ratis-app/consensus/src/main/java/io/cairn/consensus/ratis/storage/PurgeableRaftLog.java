@@ -1,8 +1,10 @@
 package io.cairn.consensus.ratis.storage;
 
 import io.cairn.consensus.SnapshotControl.RaftLogExtent;
+import io.cairn.consensus.ratis.storage.RaftLogFiles.Segment;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The log's disk usage and purging. Thread-safe. */
@@ -12,8 +14,16 @@ public interface PurgeableRaftLog {
 
     RaftLogFiles files();
 
-    /** The log on disk. */
-    RaftLogExtent extent() throws IOException;
+    /** The log's segments, oldest first, with the size of their entries. */
+    List<Segment> segments() throws IOException;
+
+    /** The whole log, with the size of its entries. */
+    default RaftLogExtent extent() throws IOException {
+        return RaftLogFiles.extent(segments(), lastIndex());
+    }
+
+    /** Makes the next entry begin a new segment, so that all earlier ones can be purged. */
+    void closeSegment();
 
     /** Makes Ratis query the reported position and purge the log up to it. Completes when the purge has started. */
     CompletableFuture<?> purge(Duration timeout);

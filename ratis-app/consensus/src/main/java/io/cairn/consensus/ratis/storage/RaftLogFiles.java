@@ -39,7 +39,11 @@ public record RaftLogFiles(Path directory) {
      * @param extent indices and bytes on disk, preallocation included; an open file ends at the log's end
      * @param open still being written
      */
-    public record Segment(RaftLogExtent extent, boolean open) {}
+    public record Segment(RaftLogExtent extent, boolean open) {
+        public Segment withBytes(long bytes) {
+            return new Segment(new RaftLogExtent(extent.firstIndex(), extent.lastIndex(), bytes), open);
+        }
+    }
 
     /** Oldest first. Skips files deleted by a concurrent purge. */
     public List<Segment> segments(long lastIndex) throws IOException {
@@ -78,7 +82,10 @@ public record RaftLogFiles(Path directory) {
 
     /** The whole log as one extent; first index 0 when there is none. */
     public RaftLogExtent extent(long lastIndex) throws IOException {
-        List<Segment> segments = segments(lastIndex);
+        return extent(segments(lastIndex), lastIndex);
+    }
+
+    static RaftLogExtent extent(List<Segment> segments, long lastIndex) {
         long bytes = segments.stream().mapToLong(s -> s.extent().bytes()).sum();
         long first = segments.isEmpty() ? 0 : segments.get(0).extent().firstIndex();
         return new RaftLogExtent(first, lastIndex, bytes);

@@ -19,6 +19,7 @@ import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.store.View;
+import io.cairn.store.model.Invitation;
 import io.grpc.stub.StreamObserver;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -57,7 +58,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         if (rejectIfInvalid(request, urls, call)) {
             return;
         }
-        MemberChange.Add add = new MemberChange.Add(newId(), urls, request.getIsLearner());
+        MemberChange.Add add = new MemberChange.Add(newId(), request.getName(), urls, request.getIsLearner());
         replies.later(
                 members.change(add),
                 call,
@@ -65,9 +66,11 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .setHeader(context.header(0))
                         .setMember(Member.newBuilder()
                                 .setID(add.id())
+                                .setAddedName(add.name())
                                 .addAllPeerURLs(urls)
                                 .setIsLearner(add.learner()))
-                        .addAllMembers(all(cluster.members()).toList())
+                        .addAllMembers(
+                                all(cluster.members(), cluster.invitations()).toList())
                         .build());
     }
 
@@ -92,7 +95,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 call,
                 cluster -> MemberRemoveResponse.newBuilder()
                         .setHeader(context.header(0))
-                        .addAllMembers(all(cluster.members())
+                        .addAllMembers(all(cluster.members(), cluster.invitations())
                                 .filter(m -> m.getID() != id)
                                 .toList())
                         .build());
@@ -109,7 +112,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 call,
                 cluster -> MemberUpdateResponse.newBuilder()
                         .setHeader(context.header(0))
-                        .addAllMembers(all(cluster.members()).toList())
+                        .addAllMembers(
+                                all(cluster.members(), cluster.invitations()).toList())
                         .build());
     }
 
@@ -121,23 +125,32 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 call,
                 cluster -> MemberPromoteResponse.newBuilder()
                         .setHeader(context.header(0))
-                        .addAllMembers(all(cluster.members()).toList())
+                        .addAllMembers(
+                                all(cluster.members(), cluster.invitations()).toList())
                         .build());
     }
 
     private MemberListResponse list(View view) {
         return MemberListResponse.newBuilder()
                 .setHeader(context.header(0))
-                .addAllMembers(all(view.members()).toList())
+                .addAllMembers(all(view.members(), view.invitations()).toList())
                 .build();
     }
 
-    private static Stream<Member> all(List<io.cairn.store.model.Member> members) {
-        return members.stream().map(ClusterService::member);
+    private static Stream<Member> all(List<io.cairn.store.model.Member> members, List<Invitation> invitations) {
+        return members.stream().map(member -> member(member, invitations));
     }
 
-    private static Member member(io.cairn.store.model.Member member) {
+    /** etcd's clients take an empty name to mean that the peer has never started. */
+    private static Member member(io.cairn.store.model.Member member, List<Invitation> invitations) {
+        String addedName = invitations.stream()
+                .filter(invitation ->
+                        invitation.id() == member.id() && member.name().isEmpty())
+                .map(Invitation::name)
+                .findFirst()
+                .orElse("");
         return Member.newBuilder()
+                .setAddedName(addedName)
                 .setID(member.id())
                 .setName(member.name())
                 .addAllPeerURLs(member.peerUrls())

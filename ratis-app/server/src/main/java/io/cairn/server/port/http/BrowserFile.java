@@ -20,7 +20,15 @@ final class BrowserFile implements HttpHandler {
     private static final String SCRIPT = "text/javascript; charset=utf-8";
 
     private static final List<String> SCRIPTS = List.of(
-            "page.js", "cluster.js", "judgement.js", "trends.js", "keys.js", "logs.js", "api.js", "elements.js");
+            "page.js",
+            "cluster.js",
+            "judgement.js",
+            "trends.js",
+            "raftlogs.js",
+            "keys.js",
+            "logs.js",
+            "api.js",
+            "elements.js");
 
     /** The content types of the other files, by name; the empty name is the index page. */
     private static final Map<String, String> TYPES =

@@ -46,7 +46,7 @@ class ClusterServiceIT {
                         .build());
         MemberChange.Add requested = (MemberChange.Add) peer.changes.poll();
         assertTrue(requested.id() != 0);
-        assertEquals(new MemberChange.Add(requested.id(), List.of("http://a:2", "http://b:2"), true), requested);
+        assertEquals(new MemberChange.Add(requested.id(), "", List.of("http://a:2", "http://b:2"), true), requested);
         assertEquals(0, added.getHeader().getRevision());
         assertEquals(FakePeer.MEMBER, added.getHeader().getMemberId());
         assertEquals(requested.id(), added.getMember().getID());

@@ -2,6 +2,7 @@
 
 import { byId, bytes, duration, element, fill, number, plural, say, span } from "./elements.js";
 import { findings, leaderOf, nameOf, verdict, without } from "./judgement.js";
+import { showRaftLogs } from "./raftlogs.js";
 import { Trend } from "./trends.js";
 
 const ASK_EVERY_MS = 1000;
@@ -59,6 +60,7 @@ function show(cluster) {
   fill(byId("findings"), findings(cluster), "li", say);
   showFigures(members, members.find((member) => member.id === cluster.asked_id));
   fill(byId("peers"), members, "tr", (row, member) => showPeer(row, member, members));
+  showRaftLogs(members);
   showTransfers(members);
   document.title = `${headline} – Cairn`;
 }

@@ -1,0 +1,48 @@
+package io.cairn.consensus.snapshot;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.store.timer.Hold;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Adds the holds of continuous backups to those of transfers. A backup that reads the Raft log from this peer holds
+ * what it has not read yet. Thread-safe.
+ */
+final class ArchiveHolds implements RaftLogHolds {
+    /** A schedule reads twice a second, so after this long it has stopped or moved to another peer. */
+    static final Duration IDLE_MAX = Duration.ofSeconds(10);
+
+    private record Read(long index, long nanos) {}
+
+    private final RaftLogHolds transfers;
+    private final Clock clock;
+    private final Map<Long, Read> bySchedule = new ConcurrentHashMap<>();
+
+    ArchiveHolds(RaftLogHolds transfers, Clock clock) {
+        this.transfers = transfers;
+        this.clock = clock;
+    }
+
+    void read(long schedule, long index) {
+        bySchedule.put(schedule, new Read(index, clock.nanoTime()));
+    }
+
+    @Override
+    public List<Hold> holds() {
+        long now = clock.nanoTime();
+        bySchedule.values().removeIf(read -> now - read.nanos() >= IDLE_MAX.toNanos());
+        Stream<Hold> archives = bySchedule.values().stream()
+                .map(read -> new Hold(
+                        read.index(), "archive", "a continuous backup has read only up to entry " + read.index()));
+        return Stream.concat(transfers.holds().stream(), archives).toList();
+    }
+
+    @Override
+    public long outrunNeedMillis() {
+        return transfers.outrunNeedMillis();
+    }
+}

@@ -1,0 +1,52 @@
+// Each peer's Raft log as a bar. All bars have the same scale, so a peer that lags has a shorter one.
+
+import { byId, element, fill, number, say } from "./elements.js";
+import { nameOf } from "./judgement.js";
+
+/** How much of a bar stands for the entries that every peer has purged, however many they are. */
+const PURGED_SHARE = 0.15;
+
+const LABELS = { purged: "purged", snapshot: "in the snapshot", applied: "applied", committed: "committed", appended: "not yet committed", transfer: "being received" };
+
+export function showRaftLogs(members) {
+  const logs = members.filter((member) => member.overview).map((member) => ({ name: nameOf(member), parts: partsOf(member.overview.status) }));
+  const end = Math.max(1, ...logs.flatMap(({ parts }) => parts.map((part) => part.last)));
+  const kept = Math.min(...logs.map(({ parts }) => parts[0].last));
+  const start = Math.max(0, kept - (Math.max(1, end - kept) * PURGED_SHARE) / (1 - PURGED_SHARE));
+  fill(byId("raft-logs"), logs, "li", (item, log) => showRaftLog(item, log, (index) => Math.max(0, index - start) / (end - start)));
+}
+
+/** The parts in order, each with the entry before it and its last entry. */
+function partsOf(status) {
+  const index = Number(status.index);
+  const incoming = status.transfers.find((transfer) => !transfer.sending);
+  const ends = {
+    purged: Number(status.raft_log_start_index) === 0 ? index : status.raft_log_start_index - 1,
+    snapshot: Math.min(index, status.snapshot_index),
+    applied: Math.min(index, status.applied),
+    committed: Math.min(index, status.commit),
+    appended: index,
+    transfer: Number(incoming?.index ?? 0),
+  };
+  let last = 0;
+  return Object.entries(ends).map(([kind, end]) => {
+    const before = last;
+    last = Math.max(last, end);
+    return { kind, before, last, done: kind === "transfer" && incoming ? incoming.bytes / Math.max(1, incoming.total_bytes) : 1 };
+  });
+}
+
+/** place maps an index to its place on the bar, 0 to 1. */
+function showRaftLog(item, { name, parts }, place) {
+  if (!item.firstElementChild) {
+    item.append(element("b"), element("div", { className: "bar" }, ...parts.map(({ kind }) => element("span", { className: kind }))), element("small"));
+  }
+  const [label, bar, text] = item.children;
+  say(label, name);
+  parts.forEach(({ before, last, done }, i) => {
+    bar.children[i].style.setProperty("width", `${100 * (place(last) - place(before))}%`);
+    bar.children[i].style.setProperty("--part", `${Math.round(100 * done)}%`);
+  });
+  const shown = parts.filter(({ before, last }) => last > before);
+  say(text, shown.map(({ kind, last }) => `${LABELS[kind]} up to ${number(last)}`).join(", ") || "empty");
+}
