@@ -486,7 +486,7 @@
           <artifactId>maven-assembly-plugin</artifactId>
           <version>3.8.0</version>
         </plugin>
-        <!-- cairn-client and cairn-embedded carry their libraries under other names: see docs/decisions.md. -->
+        <!-- cairn-client and cairn-embedded carry their libraries under other names: see docs/internals/decisions.md. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>

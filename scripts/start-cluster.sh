@@ -252,7 +252,7 @@ Add a user with fewer permissions, and a certificate without a user name for cli
   scripts/cairn user add alice && scripts/cairn user grant-role alice app
   scripts/cairn cert client app --dir=$dir/tls
   scripts/cairn --cert=$dir/tls/app.pem --key=$dir/tls/app.key --user=alice put /app/greeting hello
-More: docs/security.md
+More: docs/guides/security.md
   scripts/stop-cluster.sh
 TEXT
   [[ ! -e $TLS/root.password ]] || say "The password of root is in $dir/tls/root.password."

@@ -81,20 +81,20 @@ build() {
 }
 
 # The static checks have the lowest priority, so they use the core that is idle while tests wait.
-tour_and_lint() {
-  script_tests readme
-  nice -n 19 "$DEV/lint.sh"
-}
+lint() { nice -n 19 "$DEV/lint.sh"; }
 
 push() {
   section "unit and integration tests"
-  start_beside tour_and_lint
+  start_beside lint
   # Only the goals that test: another build would replace the archive that the tour unpacks.
   maven_tests surefire:test failsafe:integration-test failsafe:verify -DexcludedGroups=slow \
     --projects '!ratis-app/testing/conformance'
   slowest_classes
-  section "the README's tour and the static checks, which ran beside the tests"
+  section "the static checks, which ran beside the tests"
   await_beside
+  # By itself, since members refuse a change while one of them is slow to respond.
+  section "the README's tour"
+  script_tests readme
 }
 
 # slow_tests MODULES [TAGS]: in the syntax of mvn --projects, and of JUnit's tag expressions.
@@ -110,7 +110,7 @@ part_scripts() {
   start_beside script_tests secure disk host-names logs state-machines
   # Not in a network of its own: Maven may have to download what the projects need.
   "$DEV/test/embedded.sh" --installed
-  script_tests cluster page
+  script_tests cluster page tutorial
   await_beside
 }
 

@@ -11,7 +11,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is unreachable."
-          runbook: docs/operations.md#cairnpeerdown
+          runbook: docs/reference/alerts.md#cairnpeerdown
 
       - alert: CairnNoLeader
         expr: etcd_server_has_leader == 0 and cairn_ready
@@ -19,7 +19,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no leader."
-          runbook: docs/operations.md#cairnnoleader
+          runbook: docs/reference/alerts.md#cairnnoleader
 
       - alert: CairnNoFailureTolerated
         expr: max by (namespace, job) (cairn_tolerated_failures) == 0 and count by (namespace, job) (cairn_ready) > 1
@@ -27,7 +27,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Writes to {{ $labels.job }} stop when one more peer fails."
-          runbook: docs/operations.md#cairnnofailuretolerated
+          runbook: docs/reference/alerts.md#cairnnofailuretolerated
 
       - alert: CairnPeerLagging
         expr: max without (rule) (cairn_finding{rule="lagging"}) == 1
@@ -35,7 +35,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is far behind the leader."
-          runbook: docs/operations.md#cairnpeerlagging
+          runbook: docs/reference/alerts.md#cairnpeerlagging
 
       - alert: CairnRaftLogAlmostFull
         expr: max without (rule) (cairn_finding{rule="raft_log_almost_full"}) == 1
@@ -43,7 +43,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The Raft log of {{ $labels.instance }} is close to its size limit."
-          runbook: docs/operations.md#cairnraftlogalmostfull
+          runbook: docs/reference/alerts.md#cairnraftlogalmostfull
 
       - alert: CairnSnapshotOverdue
         expr: (cairn_snapshot_age_seconds > 7200 or cairn_snapshot_age_seconds < 0) and delta(etcd_debugging_mvcc_current_revision[2h]) > 0
@@ -51,7 +51,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has changes, but no recent snapshot."
-          runbook: docs/operations.md#cairnsnapshotoverdue
+          runbook: docs/reference/alerts.md#cairnsnapshotoverdue
 
       - alert: CairnDiskLow
         expr: max without (rule) (cairn_finding{rule="disk_low"}) == 1
@@ -59,7 +59,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} is filling up."
-          runbook: docs/operations.md#cairndisklow
+          runbook: docs/reference/alerts.md#cairndisklow
 
       - alert: CairnClockSkewed
         expr: max without (rule) (cairn_finding{rule="clock_skewed"}) == 1
@@ -68,7 +68,7 @@ groups:
           severity: warning
         annotations:
           summary: "The clock of {{ $labels.instance }} differs from the cluster's time."
-          runbook: docs/operations.md#cairnclockskewed
+          runbook: docs/reference/alerts.md#cairnclockskewed
 
       - alert: CairnQuotaAlmostUsed
         expr: max without (rule) (cairn_finding{rule="quota_almost_used"}) == 1
@@ -76,7 +76,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The store of {{ $labels.instance }} is close to its quota."
-          runbook: docs/operations.md#cairnquotaalmostused
+          runbook: docs/reference/alerts.md#cairnquotaalmostused
 
       - alert: CairnBackupOverdue
         expr: min by (namespace, job) (cairn_finding{rule="backup_overdue"}) == 1
@@ -84,7 +84,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Two backups of {{ $labels.job }} were missed."
-          runbook: docs/operations.md#cairnbackupoverdue
+          runbook: docs/reference/alerts.md#cairnbackupoverdue
 
       - alert: CairnArchiveBehind
         expr: min by (namespace, job) (cairn_finding{rule="archive_behind"}) == 1
@@ -92,7 +92,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The archive of {{ $labels.job }} is more than a minute behind."
-          runbook: docs/operations.md#cairnarchivebehind
+          runbook: docs/reference/alerts.md#cairnarchivebehind
 
       - alert: CairnPeerRepaired
         expr: max without (rule) (cairn_finding{rule="repaired"}) == 1
@@ -100,7 +100,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has repaired damaged data; check its disk and memory."
-          runbook: docs/operations.md#cairnpeerrepaired
+          runbook: docs/reference/alerts.md#cairnpeerrepaired
 
       - alert: CairnMachineSuspended
         expr: min by (namespace, job) (cairn_finding{rule="machine_suspended"}) == 1
@@ -108,7 +108,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The state machine of {{ $labels.job }} is not running."
-          runbook: docs/operations.md#cairnmachinesuspended
+          runbook: docs/reference/alerts.md#cairnmachinesuspended
 
       - alert: CairnMachineStalled
         expr: max without (rule) (cairn_finding{rule="machine_stalled"}) == 1
@@ -116,7 +116,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} applies nothing, because its state machine has stalled."
-          runbook: docs/operations.md#cairnmachinestalled
+          runbook: docs/reference/alerts.md#cairnmachinestalled
 
       - alert: CairnMachineNondeterministic
         expr: max without (rule) (cairn_finding{rule="machine_nondeterministic"}) == 1
@@ -124,7 +124,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The state machine gave different results on {{ $labels.instance }} and another member."
-          runbook: docs/operations.md#cairnmachinenondeterministic
+          runbook: docs/reference/alerts.md#cairnmachinenondeterministic
 
       - alert: CairnTimerDropped
         expr: min by (namespace, job) (cairn_finding{rule="timer_dropped"}) == 1
@@ -132,7 +132,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A timer of the state machine of {{ $labels.job }} failed and will not run again."
-          runbook: docs/operations.md#cairntimerdropped
+          runbook: docs/reference/alerts.md#cairntimerdropped
 
       - alert: CairnTimeStandsStill
         expr: min by (namespace, job) (cairn_finding{rule="time_stands_still"}) == 1
@@ -140,7 +140,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The time of {{ $labels.job }} stands still, so timers and retention by age wait."
-          runbook: docs/operations.md#cairntimestandsstill
+          runbook: docs/reference/alerts.md#cairntimestandsstill
 
       - alert: CairnOverdueHeld
         expr: min by (namespace, job) (cairn_finding{rule="overdue_held"}) == 1
@@ -148,7 +148,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }} has held back overdue records or timers since it was restored."
-          runbook: docs/operations.md#cairnoverdueheld
+          runbook: docs/reference/alerts.md#cairnoverdueheld
 
       - alert: CairnCursorNeedsReset
         expr: min by (namespace, job, cursor) (cairn_cursor_needs_reset) == 1
@@ -156,7 +156,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The cursor {{ $labels.cursor }} of {{ $labels.job }} has missed records."
-          runbook: docs/operations.md#cairncursorneedsreset
+          runbook: docs/reference/alerts.md#cairncursorneedsreset
 
       - alert: CairnStoreDamaged
         expr: max without (rule) (cairn_finding{rule="damaged"}) == 1
@@ -164,7 +164,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has damaged data, and no other member to repair it from."
-          runbook: docs/operations.md#cairnstoredamaged
+          runbook: docs/reference/alerts.md#cairnstoredamaged
 
       - alert: CairnCheckOverdue
         expr: min by (namespace, job) (cairn_finding{rule="check_overdue"}) == 1
@@ -172,7 +172,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The data of {{ $labels.job }} has not been checked completely for two intervals."
-          runbook: docs/operations.md#cairncheckoverdue
+          runbook: docs/reference/alerts.md#cairncheckoverdue
 
       - alert: CairnDataDisputed
         expr: max by (namespace, job) (cairn_corrupt_alarm) > 0
@@ -180,7 +180,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Peers of {{ $labels.job }} have different data, so writes are refused."
-          runbook: docs/operations.md#cairndatadisputed
+          runbook: docs/reference/alerts.md#cairndatadisputed
 
       - alert: CairnCertificateExpiring
         expr: max without (rule) (cairn_finding{rule="certificate_expiring"}) == 1
@@ -188,4 +188,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A certificate of {{ $labels.instance }} is due for renewal."
-          runbook: docs/operations.md#cairncertificateexpiring
+          runbook: docs/reference/alerts.md#cairncertificateexpiring

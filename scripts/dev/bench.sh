@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures speed beside other systems: bench.sh [--short] [--with=COMMIT | --only=COMMIT] [GROUP...]
-# Prints the tables of docs/benchmarks.md on standard output, and every turn on standard error. Each group starts its own clusters.
+# Prints the tables of docs/internals/benchmarks.md on standard output, and every turn on standard error. Each group starts its own clusters.
 #   logs       appends, and the time until a follower has a record, beside Kafka and NATS JetStream
 #   bytes      what a peer writes for each byte in the fifth GiB of 16 logs, and reading a long log
 #   embedded   commands of an embedded cluster, beside SOFAJRaft and Aeron Cluster

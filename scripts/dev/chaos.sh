@@ -13,7 +13,7 @@
 #   --rate R                    a run below R operations per second before the fault is inconclusive (default 300)
 #   --system etcd               test a three-member etcd from CAIRN_ETCD_BIN instead, to show what the checks detect
 #   --restarts N                instead, N rounds of routine restarts of Cairn and the etcd in CAIRN_ETCD_BIN in turn;
-#                               reports how long clients wait, as in the table in docs/reliability.md
+#                               reports how long clients wait, as in the table in docs/internals/reliability.md
 # CHAOS_BUILD=DIR takes the peers from another built checkout, such as one of an older version.
 # A failed run leaves its data, logs, history and a timeline in data/chaos/, and prints the command to repeat it.
 set -euo pipefail

@@ -10,7 +10,7 @@
 #   --seed S        for the order and the drawn scenarios; it does not decide the timing
 #   --parallel P    scenarios at a time (default: two per core)
 #   FILE...         these scenarios
-# A scenario that fails is printed, and saved with its log in data/explorer/. See docs/explorer.md.
+# A scenario that fails is printed, and saved with its log in data/explorer/. See docs/internals/explorer.md.
 set -euo pipefail
 # shellcheck source=../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

@@ -7,7 +7,7 @@ readonly PEER_CLASS=io.cairn.server.PeerMain CLI_CLASS=io.cairn.cli.Cairn
 # shellcheck source=memory.sh
 source "${BASH_SOURCE[0]%/*}/memory.sh"
 
-# docs/benchmarks.md lists what else was tried.
+# docs/internals/benchmarks.md lists what else was tried.
 # G1 frees old log entries without a full collection. The heap grows under load, so that large entries die young.
 # An entry of up to 2 MiB needs no region of its own, which only a marking cycle would free.
 # A peer has no classes to unload, and looking for them makes each of the frequent marking cycles pause for 15 ms instead of 1.
@@ -43,7 +43,7 @@ quiet_jvm_flags() {
   ((JAVA_MAJOR < 24)) || QUIET_FLAGS=(--sun-misc-unsafe-memory-access=allow)
 }
 
-# Sets PEER_FLAGS: the same, and permission for the native library of RocksDB and for one write to a final field (docs/ratis.md).
+# Sets PEER_FLAGS: the same, and permission for the native library of RocksDB and for two writes to final fields (docs/internals/ratis.md).
 peer_jvm_flags() {
   quiet_jvm_flags
   PEER_FLAGS=("${QUIET_FLAGS[@]}")

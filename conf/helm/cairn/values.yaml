@@ -1,4 +1,4 @@
-# Peers. An odd number: 3 survive the loss of one, 5 of two. See docs/operations.md before you make it smaller.
+# Peers. An odd number: 3 survive the loss of one, 5 of two. See docs/guides/kubernetes.md before you make it smaller.
 replicas: 3
 
 image:
@@ -15,7 +15,7 @@ image:
 env: []
 
 stateMachine:
-  # A config map with the key machine.jar; see docs/state-machines.md. After the pods have got a new jar, run cairn machine reload.
+  # A config map with the key machine.jar; see docs/guides/state-machines.md. After the pods have got a new jar, run cairn machine reload.
   configMap: ""
 
 storage:
@@ -27,7 +27,7 @@ storage:
   claimPrefix: data
 
 # Where the data of a new release comes from; by default it starts empty. Only helm install acts on this. Keep it set afterwards:
-# it also stops pods without data from bootstrapping an empty cluster. See "Restoring, importing and recovering" in docs/operations.md.
+# it also stops pods without data from bootstrapping an empty cluster. See "Restoring, importing and recovering" in docs/guides/kubernetes.md.
 bootstrap:
   # restore (a backup), import (a snapshot of etcd) or recover (what is left of a cluster that lost its majority).
   method: ""

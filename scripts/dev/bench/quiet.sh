@@ -4,7 +4,7 @@
 #   --systems  of cairn,etcd; default: both
 #   --short    measure each flood for 8 s instead of 20, and warm up less
 # Starts three members of each system in turn, and sends both clients to the leader. Prints every figure, then the table of
-# docs/reliability.md. Takes about 6 minutes. Stop your local cluster first: the peers use its ports.
+# docs/internals/reliability.md. Takes about 6 minutes. Stop your local cluster first: the peers use its ports.
 set -euo pipefail
 export LC_ALL=C
 # shellcheck source=../../lib/common.sh

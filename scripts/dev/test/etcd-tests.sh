@@ -2,7 +2,7 @@
 # Runs etcd's own tests against Cairn: etcd-tests.sh [PATTERN]
 # These are the generic cluster tests in tests/common of the etcd release. Each starts a cluster with etcd's flags and
 # gets Cairn instead. PATTERN selects tests as for `go test -run`; a full run takes half an hour. Lists the failures at
-# the end; docs/etcd-differences.md explains them. Needs Go.
+# the end; docs/reference/etcd-differences.md explains them. Needs Go.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"

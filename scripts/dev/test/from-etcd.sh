@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows "Moving from etcd, and back" of docs/operations.md with each release of etcd: the one in CAIRN_ETCD_BIN, and those
+# Follows "Moving from etcd, and back" of docs/guides/from-etcd.md with each release of etcd: the one in CAIRN_ETCD_BIN, and those
 # of older-etcd.sh in OLDER_ETCD. Needs the ports of n1.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh

@@ -37,8 +37,8 @@ done
 step "every alert has a runbook and a test"
 alerts=$(grep -oP '(?<=- alert: )\w+' "$ALERTS")
 for alert in $alerts; do
-  grep -qx "### $alert" "$CAIRN_HOME/docs/operations.md" || die "$alert has no runbook in docs/operations.md"
-  grep -q "runbook: docs/operations.md#${alert,,}\$" "$TESTS" || die "no test fires $alert"
+  grep -qx "## $alert" "$CAIRN_HOME/docs/reference/alerts.md" || die "$alert has no runbook in docs/reference/alerts.md"
+  grep -q "runbook: docs/reference/alerts.md#${alert,,}\$" "$TESTS" || die "no test fires $alert"
 done
 
 promtool=${PROMETHEUS_BIN:+$PROMETHEUS_BIN/promtool}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Moves the data of an unreleased build to this one, as docs/operations.md#data-of-unreleased-builds says.
+# Moves the data of an unreleased build to this one, as docs/guides/upgrade.md#data-of-unreleased-builds says.
 # Needs the ports of n1, and the git history.
 #   OLD_BUILD  a built checkout of that build; by default one is built in target/
 set -euo pipefail

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Breaks a cluster with users in the ways that docs/operations.md describes, and follows the advice of the peers and of
+# Breaks a cluster with users in the ways that docs/guides/troubleshoot.md describes, and follows the advice of the peers and of
 # cairn doctor word for word. Needs root, for private mounts, and the ports 2379 to 2381 on loopback addresses.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests a cluster with TLS, client certificates and users, as described in docs/security.md. Needs the ports of n1 to
+# Tests a cluster with TLS, client certificates and users, as described in docs/guides/security.md. Needs the ports of n1 to
 # n3. Also tests etcdctl if it is in CAIRN_ETCD_BIN or PATH.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh

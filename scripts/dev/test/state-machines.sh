@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs docs/state-machines.md with real peers: state-machines.sh [bank | timers | changes | stalls | differences]...
+# Runs docs/guides/state-machines.md with real peers: state-machines.sh [bank | timers | changes | stalls | differences]...
 # By default all of these, each on a cluster of its own. Needs the ports of n1 to n3.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
@@ -7,7 +7,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 
-readonly DOCS=$CAIRN_HOME/docs/state-machines.md
+readonly DOCS=$CAIRN_HOME/docs/guides/state-machines.md
 readonly ONLY_N1=n1=http://127.0.0.1:2380
 # The timer of the job queue in the docs.
 readonly JOB_SECONDS=30
@@ -85,7 +85,7 @@ bank() {
   for command in "${commands[@]}"; do
     printf '$ %s\n%s\n' "$command" "$(timeout 60 bash -c "$command" 2>&1 </dev/null)"
   done >"$work/actual"
-  diff -u "$work/expected" "$work/actual" || die "docs/state-machines.md shows other output"
+  diff -u "$work/expected" "$work/actual" || die "docs/guides/state-machines.md shows other output"
   stop-cluster.sh n3 --purge >/dev/null
   start-cluster.sh n3 >/dev/null
   expect "a wiped peer" '"balance":4' cairn --endpoints=127.0.0.1:32379 query --consistency=s '{"account": "bo"}'

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Rolls a cluster from this build to one of the next cluster version, back, and forwards again, while a client writes; then
-# finalizes. The next build is a copy of this one with upgrade/ClusterVersion.java. Follows docs/operations.md#upgrades.
+# finalizes. The next build is a copy of this one with upgrade/ClusterVersion.java. Follows docs/guides/upgrade.md.
 # Needs the ports 2379 to 2381 on loopback addresses, and a built checkout.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh

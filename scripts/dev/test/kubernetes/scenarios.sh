@@ -7,10 +7,10 @@ readonly SCENARIOS=(upgrade lose_leader lose_claim lose_pods scale secure drill 
 # For pods to become ready, on a busy machine and after a back-off.
 readonly PATIENCE=5m
 
-# documented TEXT [OLD NEW]: runs the command of docs/operations.md that contains TEXT, as it is written or with one replacement.
+# documented TEXT [OLD NEW]: runs the command of docs/guides/kubernetes.md that contains TEXT, as it is written or with one replacement.
 documented() {
   local command
-  command=$(grep -E '^ *(helm|kubectl) ' "$CAIRN_HOME/docs/operations.md" | grep -F -- "$1") || die "the docs have no command with $1"
+  command=$(grep -E '^ *(helm|kubectl) ' "$CAIRN_HOME/docs/guides/kubernetes.md" | grep -F -- "$1") || die "the docs have no command with $1"
   [[ $command != *$'\n'* ]] || die "the docs have several commands with $1"
   [[ -z ${2:-} ]] || command=${command/"$2"/$3}
   timeout "$PATIENCE" bash -euc "$command" >output 2>&1 || die "$command failed: $(<output)"

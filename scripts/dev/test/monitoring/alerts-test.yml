@@ -14,7 +14,7 @@ tests:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
               summary: a is unreachable.
-              runbook: docs/operations.md#cairnpeerdown
+              runbook: docs/reference/alerts.md#cairnpeerdown
 
   - interval: 1m
     input_series:
@@ -30,7 +30,7 @@ tests:
           - exp_labels: {job: bad, instance: a, severity: critical}
             exp_annotations:
               summary: a has no leader.
-              runbook: docs/operations.md#cairnnoleader
+              runbook: docs/reference/alerts.md#cairnnoleader
 
   - interval: 1m
     input_series:
@@ -47,7 +47,7 @@ tests:
           - exp_labels: {job: bad, severity: critical}
             exp_annotations:
               summary: Writes to bad stop when one more peer fails.
-              runbook: docs/operations.md#cairnnofailuretolerated
+              runbook: docs/reference/alerts.md#cairnnofailuretolerated
 
   - interval: 1m
     input_series:
@@ -61,7 +61,7 @@ tests:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
               summary: a is far behind the leader.
-              runbook: docs/operations.md#cairnpeerlagging
+              runbook: docs/reference/alerts.md#cairnpeerlagging
 
   - interval: 1m
     input_series:
@@ -75,7 +75,7 @@ tests:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
               summary: The Raft log of a is close to its size limit.
-              runbook: docs/operations.md#cairnraftlogalmostfull
+              runbook: docs/reference/alerts.md#cairnraftlogalmostfull
 
   - interval: 1m
     input_series:
@@ -91,7 +91,7 @@ tests:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
               summary: a has changes, but no recent snapshot.
-              runbook: docs/operations.md#cairnsnapshotoverdue
+              runbook: docs/reference/alerts.md#cairnsnapshotoverdue
 
   - interval: 1m
     input_series:
@@ -105,7 +105,7 @@ tests:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
               summary: The disk of a is filling up.
-              runbook: docs/operations.md#cairndisklow
+              runbook: docs/reference/alerts.md#cairndisklow
 
   - interval: 1m
     input_series:
@@ -119,7 +119,7 @@ tests:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
               summary: The store of a is close to its quota.
-              runbook: docs/operations.md#cairnquotaalmostused
+              runbook: docs/reference/alerts.md#cairnquotaalmostused
 
   - interval: 1m
     input_series:
@@ -135,7 +135,7 @@ tests:
           - exp_labels: {job: bad, severity: warning}
             exp_annotations:
               summary: Two backups of bad were missed.
-              runbook: docs/operations.md#cairnbackupoverdue
+              runbook: docs/reference/alerts.md#cairnbackupoverdue
 
   - interval: 1m
     input_series:
@@ -151,7 +151,7 @@ tests:
           - exp_labels: {job: bad, severity: warning}
             exp_annotations:
               summary: The archive of bad is more than a minute behind.
-              runbook: docs/operations.md#cairnarchivebehind
+              runbook: docs/reference/alerts.md#cairnarchivebehind
 
   - interval: 1m
     input_series:
@@ -167,7 +167,7 @@ tests:
           - exp_labels: {job: bad, severity: warning}
             exp_annotations:
               summary: The data of bad has not been checked completely for two intervals.
-              runbook: docs/operations.md#cairncheckoverdue
+              runbook: docs/reference/alerts.md#cairncheckoverdue
 
   - interval: 1m
     input_series:
@@ -180,7 +180,7 @@ tests:
           - exp_labels: {job: bad, instance: a, severity: critical}
             exp_annotations:
               summary: a has damaged data, and no other member to repair it from.
-              runbook: docs/operations.md#cairnstoredamaged
+              runbook: docs/reference/alerts.md#cairnstoredamaged
 
   - interval: 1m
     input_series:
@@ -194,7 +194,7 @@ tests:
           - exp_labels: {job: bad, severity: critical}
             exp_annotations:
               summary: Peers of bad have different data, so writes are refused.
-              runbook: docs/operations.md#cairndatadisputed
+              runbook: docs/reference/alerts.md#cairndatadisputed
 
   - interval: 1m
     input_series:
@@ -208,7 +208,7 @@ tests:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
               summary: A certificate of a is due for renewal.
-              runbook: docs/operations.md#cairncertificateexpiring
+              runbook: docs/reference/alerts.md#cairncertificateexpiring
 
   - interval: 1m
     input_series:
@@ -221,7 +221,7 @@ tests:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
               summary: a has repaired damaged data; check its disk and memory.
-              runbook: docs/operations.md#cairnpeerrepaired
+              runbook: docs/reference/alerts.md#cairnpeerrepaired
 
   - interval: 1m
     input_series:
@@ -235,7 +235,7 @@ tests:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
               summary: The clock of a differs from the cluster's time.
-              runbook: docs/operations.md#cairnclockskewed
+              runbook: docs/reference/alerts.md#cairnclockskewed
 
   - interval: 1m
     input_series:
@@ -248,7 +248,7 @@ tests:
           - exp_labels: {job: bad, severity: critical}
             exp_annotations:
               summary: The state machine of bad is not running.
-              runbook: docs/operations.md#cairnmachinesuspended
+              runbook: docs/reference/alerts.md#cairnmachinesuspended
 
   - interval: 1m
     input_series:
@@ -261,7 +261,7 @@ tests:
           - exp_labels: {job: bad, instance: a, severity: critical}
             exp_annotations:
               summary: a applies nothing, because its state machine has stalled.
-              runbook: docs/operations.md#cairnmachinestalled
+              runbook: docs/reference/alerts.md#cairnmachinestalled
 
   - interval: 1m
     input_series:
@@ -274,7 +274,7 @@ tests:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
               summary: The state machine gave different results on a and another member.
-              runbook: docs/operations.md#cairnmachinenondeterministic
+              runbook: docs/reference/alerts.md#cairnmachinenondeterministic
 
   - interval: 1m
     input_series:
@@ -287,7 +287,7 @@ tests:
           - exp_labels: {job: bad, severity: warning}
             exp_annotations:
               summary: A timer of the state machine of bad failed and will not run again.
-              runbook: docs/operations.md#cairntimerdropped
+              runbook: docs/reference/alerts.md#cairntimerdropped
 
   - interval: 1m
     input_series:
@@ -300,7 +300,7 @@ tests:
           - exp_labels: {job: bad, severity: warning}
             exp_annotations:
               summary: The time of bad stands still, so timers and retention by age wait.
-              runbook: docs/operations.md#cairntimestandsstill
+              runbook: docs/reference/alerts.md#cairntimestandsstill
 
   - interval: 1m
     input_series:
@@ -313,7 +313,7 @@ tests:
           - exp_labels: {job: bad, severity: warning}
             exp_annotations:
               summary: bad has held back overdue records or timers since it was restored.
-              runbook: docs/operations.md#cairnoverdueheld
+              runbook: docs/reference/alerts.md#cairnoverdueheld
 
   - interval: 1m
     input_series:
@@ -326,4 +326,4 @@ tests:
           - exp_labels: {cursor: billing, job: bad, severity: warning}
             exp_annotations:
               summary: The cursor billing of bad has missed records.
-              runbook: docs/operations.md#cairncursorneedsreset
+              runbook: docs/reference/alerts.md#cairncursorneedsreset

@@ -1,4 +1,4 @@
-// Makes docs/page.png: picture.mjs PLAYWRIGHT ADDRESS FILE [SECONDS] [dark] [WIDTH], while `scripts/cairn bench put` gives the peers something to do.
+// Makes docs/images/page.png: picture.mjs PLAYWRIGHT ADDRESS FILE [SECONDS] [dark] [WIDTH], while `scripts/cairn bench put` gives the peers something to do.
 
 import { open, says, startChrome } from "./chrome.mjs";
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Commands that etcdctl does not have, against real gRPC servers. Field names are those of docs/cli.md. */
+/** Commands that etcdctl does not have, against real gRPC servers. Field names are those of docs/reference/cli.md. */
 class ClusterCommandsIT {
     private FakeCairn cluster;
 

@@ -3,7 +3,7 @@ package io.cairn.consensus;
 import io.cairn.store.entry.EntryLimit;
 
 /**
- * How a peer's memory is divided. Every local limit on memory is derived here; docs/operations.md has the table.
+ * How a peer's memory is divided. Every local limit on memory is derived here; docs/reference/memory.md has the table.
  *
  * @param limitBytes all the memory that the peer may use
  * @param heapBytes the heap that the peer may use

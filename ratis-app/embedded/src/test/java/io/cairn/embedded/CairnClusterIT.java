@@ -92,9 +92,9 @@ class CairnClusterIT {
     }
 
     @Test
-    void shouldShowTheCounterInTheReadmeAsItIs() throws IOException {
+    void shouldShowTheCounterInTheDocsAsItIs() throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/cairn/embedded/examples/Counter.java"));
-        assertTrue(Files.readString(Path.of("../../README.md"))
+        assertTrue(Files.readString(Path.of("../../docs/guides/embedded.md"))
                 .contains(source.substring(source.indexOf("public final class"))));
     }
 

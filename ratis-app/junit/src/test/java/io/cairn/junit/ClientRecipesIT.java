@@ -40,11 +40,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the examples in docs/client.md. */
+/** Runs the examples in docs/guides/client.md. */
 @CairnTest
 class ClientRecipesIT {
     private static final long TIMEOUT_SECONDS = 120;
-    private static final Path DOCS = Path.of("../../docs/client.md");
+    private static final Path DOCS = Path.of("../../docs/guides/client.md");
     private static final Path THIS = Path.of("src/test/java/io/cairn/junit/ClientRecipesIT.java");
     private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * A file of the archive, as its name describes it; see docs/backup-format.md. Its content is one
+ * A file of the archive, as its name describes it; see docs/reference/backup-format.md. Its content is one
  * {@link CommittedEntries}. Names sort by the last index, so a listing can begin at the file that contains a given
  * entry.
  *

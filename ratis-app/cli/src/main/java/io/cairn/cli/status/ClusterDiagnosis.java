@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The status of all members and the resulting advice for operators. See Troubleshooting in docs/operations.md for
+ * The status of all members and the resulting advice for operators. See docs/guides/troubleshoot.md for
  * details.
  *
  * @param peers all members

@@ -120,6 +120,6 @@ record Connectivity(Map<Peer, Probes> probes) {
                         "is running, but unreachable from " + String.join(", ", failures),
                         "check its --listen-peer-urls, firewalls, and the peers' certificates. If that is"
                                 + " no longer its address, see \"Addresses have changed\" in"
-                                + " docs/operations.md"));
+                                + " docs/guides/troubleshoot.md"));
     }
 }

@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
 
 /** Files of earlier backups in the same directory, which a new backup can link instead of receiving them again. */
 final class ReusableFiles {
-    /** A manifest line with a file's checksum, size and name; see docs/backup-format.md. */
+    /** A manifest line with a file's checksum, size and name; see docs/reference/backup-format.md. */
     private static final Pattern LINE = Pattern.compile("([0-9a-f]{8}) (\\d{1,18}) ([A-Za-z0-9_-][A-Za-z0-9._-]*)");
 
     private static final int BUFFER = 256 << 10;

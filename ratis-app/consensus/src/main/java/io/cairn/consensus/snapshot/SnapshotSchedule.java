@@ -128,8 +128,8 @@ public final class SnapshotSchedule {
      * that was briefly down can catch up from the Raft log.
      */
     public @Nullable EntryId purgeTarget(ApplyPoint applied) {
-        return newestPurgeable(snapshot -> snapshot.index() <= requestedIndex
-                || policy.isUrgent(raftLogBytes)
+        return newestPurgeable(snapshot -> policy.isUrgent(raftLogBytes)
+                || snapshot.index() <= requestedIndex
                 || applied.bytes() - snapshot.bytes() >= policy.retainBytes()
                 || applied.index() - snapshot.index() >= policy.retainEntries());
     }

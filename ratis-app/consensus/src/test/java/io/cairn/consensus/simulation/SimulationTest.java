@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Runs the deterministic simulation; see docs/simulation.md. */
+/** Runs the deterministic simulation; see docs/internals/simulation.md. */
 @ExtendWith(QuietLog.class)
 @Tag("simulation")
 class SimulationTest {

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The budgets for all memory and spool files that the clients of one port can make a peer hold. Ports share no budget,
- * so that the clients of one port cannot use up the memory of another port. docs/operations.md says what happens when
+ * so that the clients of one port cannot use up the memory of another port. docs/reference/memory.md says what happens when
  * each budget is exhausted. Thread-safe.
  */
 public final class PortBudgets {

@@ -71,7 +71,7 @@ public final class ConnectivityWarnings implements AutoCloseable {
         return "this peer's URL is " + reachability.advertisedUrl() + ", but the cluster calls it at " + knownAddress
                 + ". If a member leads, run `cairn member update " + name + " --peer-urls="
                 + reachability.advertisedUrl()
-                + "` against it; otherwise see \"Addresses have changed\" in docs/operations.md";
+                + "` against it; otherwise see \"Addresses have changed\" in docs/guides/troubleshoot.md";
     }
 
     @Override

@@ -225,7 +225,7 @@ final class InstallersTest {
         }
     }
 
-    /** docs/etcd-differences.md lists these. */
+    /** docs/reference/etcd-differences.md lists these. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             k3s --cluster-reset | K3S | force-new-cluster=true | 'cairn recover inspect DATA-DIR'

@@ -115,7 +115,7 @@ final class MemoryScriptIT {
         String row = plans.stream()
                 .map(plan -> String.valueOf(value.applyAsLong(plan)))
                 .collect(Collectors.joining(" | ", "| " + name + " | ", " |"));
-        assertTrue(Files.readString(ROOT.resolve("docs/operations.md")).contains(row), row);
+        assertTrue(Files.readString(ROOT.resolve("docs/reference/memory.md")).contains(row), row);
     }
 
     private static long largestRequestMebibytes(MemoryPlan plan) {

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** conf/peer.properties and docs/operations.md document every setting correctly. */
+/** conf/peer.properties and docs/reference/settings.md document every setting correctly. */
 final class PeerPropertiesTest {
     private static final Path ROOT = Path.of("..", "..");
     private static final Pattern COMMENTED_SETTING = Pattern.compile("#([a-z][a-z-]*)=(.*)");
@@ -59,7 +59,7 @@ final class PeerPropertiesTest {
 
     @Test
     void shouldListEverySettingInTheOperatorsTable() throws IOException {
-        String text = Files.readString(ROOT.resolve("docs/operations.md"));
+        String text = Files.readString(ROOT.resolve("docs/reference/settings.md"));
         Layers defaults = new Layers(Map.of());
         for (Setting setting : Setting.values()) {
             String row = "| `" + setting.flag() + "` | "

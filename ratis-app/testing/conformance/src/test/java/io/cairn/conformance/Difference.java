@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.NavigableSet;
 
 /**
- * Every way in which a Cairn response may differ from that of etcd 3.7.4. Each has a row in docs/etcd-differences.md
+ * Every way in which a Cairn response may differ from that of etcd 3.7.4. Each has a row in docs/reference/etcd-differences.md
  * under its {@link #row name}, and {@code DifferencesTest} keeps the two in sync. The first few are server-specific
  * fields that {@link Normalizer} removes, so their {@link #allows} is always false.
  */

@@ -17,7 +17,7 @@ class DifferencesTest {
 
     @Test
     void shouldDocumentEveryDifference() throws IOException {
-        String page = Files.readString(Checkout.ROOT.resolve("docs/etcd-differences.md"));
+        String page = Files.readString(Checkout.ROOT.resolve("docs/reference/etcd-differences.md"));
         List<String> documented =
                 ROW.matcher(page).results().map(r -> r.group(1)).sorted().toList();
         List<String> allowed =

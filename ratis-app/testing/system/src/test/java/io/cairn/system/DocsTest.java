@@ -33,7 +33,8 @@ class DocsTest {
                     + "|Error|RuntimeException|System|VirtualMachineError|NullPointerException|IllegalStateException|OnRevokedEvent|MetricFilter|FollowerInfoImpl|EventSource");
 
     private static final Pattern LINK = Pattern.compile("\\]\\((?![a-z]+:)([^)\\s]+)\\)");
-    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
+    private static final Pattern COMMIT = Pattern.compile("\\b(?=[0-9]*[a-f])([0-9a-f]{8})\\b");
+private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
     private static final Pattern FENCED = Pattern.compile("(?ms)^```.*?^```");
 
     @Test
@@ -58,7 +59,7 @@ class DocsTest {
         Pattern optional = Pattern.compile("<artifactId>([^<]+)</artifactId>\\s*<optional>true");
         List<String> artifacts = matches(optional, Files.readString(Checkout.ROOT.resolve("ratis-app/tools/pom.xml")));
 
-        assertThat(Checkout.ROOT.resolve("docs/tools.md"))
+        assertThat(Checkout.ROOT.resolve("docs/guides/tools.md"))
                 .content()
                 .contains(artifacts.stream().map(name -> name + "`").toList());
     }
@@ -77,6 +78,27 @@ class DocsTest {
             }
         }
         assertEquals(List.of(), broken);
+    }
+
+    /** A reader has the build that the pages describe; history is in git. */
+    @Test
+    void shouldCiteNoCommits() throws IOException {
+        List<String> cited = new ArrayList<>();
+        for (Path page : pages()) {
+            matches(COMMIT, prose(page)).forEach(commit -> cited.add(page.getFileName() + ": " + commit));
+        }
+        assertEquals(List.of(), cited);
+    }
+
+    @Test
+    void shouldListEveryPageInTheIndex() throws IOException {
+        Path docs = Checkout.ROOT.resolve("docs");
+        Path index = docs.resolve("README.md");
+        assertThat(matches(LINK, prose(index)))
+                .containsAll(pages().stream()
+                        .filter(page -> page.startsWith(docs) && !page.equals(index))
+                        .map(page -> docs.relativize(page).toString())
+                        .toList());
     }
 
     /** As GitHub derives them from the headings. */
@@ -99,7 +121,7 @@ class DocsTest {
     /** All but the changelog, which names what was removed. */
     private static List<Path> pages() throws IOException {
         try (Stream<Path> top = Files.list(Checkout.ROOT);
-                Stream<Path> docs = Files.list(Checkout.ROOT.resolve("docs"))) {
+                Stream<Path> docs = Files.walk(Checkout.ROOT.resolve("docs"))) {
             List<Path> pages = Stream.concat(top, docs)
                     .filter(file -> file.toString().endsWith(".md") && !file.endsWith("CHANGELOG.md"))
                     .toList();

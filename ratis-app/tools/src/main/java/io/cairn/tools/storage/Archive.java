@@ -21,7 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The archive of one cluster's Raft log; see docs/backup-format.md. Files are never changed or merged. They may overlap
+ * The archive of one cluster's Raft log; see docs/reference/backup-format.md. Files are never changed or merged. They may overlap
  * if two archivers ran at once. Files whose names do not follow the archive's format are ignored. Thread-safe.
  */
 public record Archive(long clusterId, BackupStore store) {

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A directory or a bucket that holds the backups and archives of any number of clusters. See docs/backup-format.md.
+ * A directory or a bucket that holds the backups and archives of any number of clusters. See docs/reference/backup-format.md.
  * Only the methods for single files, which take a path below the location, are thread-safe. Every failure is an
  * {@link IOException} with a one-line message for the operator.
  */

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * A text file of a backup: lines of a key, a space and a value, then a line with their checksum. See
- * docs/backup-format.md. Lines with unknown keys are kept, and a key may repeat.
+ * docs/reference/backup-format.md. Lines with unknown keys are kept, and a key may repeat.
  *
  * @param lines the lines, without the checksum line
  */

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The objects of a backup location in a bucket; see docs/backup-format.md. Objects whose keys do not follow that format
+ * The objects of a backup location in a bucket; see docs/reference/backup-format.md. Objects whose keys do not follow that format
  * are ignored. Many stores do not check what they receive, so everything that is written is read back.
  */
 record BucketObjects(S3Address address, Bucket bucket) {

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The restores that led to the cluster of a backup; see docs/backup-format.md.
+ * The restores that led to the cluster of a backup; see docs/reference/backup-format.md.
  *
  * @param restores the restores, newest first; empty if the cluster began without data
  */

@@ -26,7 +26,7 @@ import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every private member of Ratis that Cairn uses; docs/ratis.md says why. All are resolved when the first peer starts,
+ * Every private member of Ratis that Cairn uses; docs/internals/ratis.md says why. All are resolved when the first peer starts,
  * so that an unsupported Ratis is refused then, and does not fail at the first failover. Thread-safe.
  */
 public final class RatisInternals {

@@ -1,4 +1,4 @@
-/** Workarounds for elections and replication in Ratis 3.3.0. docs/ratis.md lists each with its test. */
+/** Workarounds for elections and replication in Ratis 3.3.0. docs/internals/ratis.md lists each with its test. */
 @NullMarked
 package io.cairn.consensus.ratis.repair;
 

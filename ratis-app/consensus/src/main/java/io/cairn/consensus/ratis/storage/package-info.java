@@ -1,6 +1,6 @@
 /**
  * Workarounds for Ratis 3.3.0 storage: missing fsyncs and checksums, and validation of the log before Ratis reads it.
- * docs/ratis.md lists each with its test.
+ * docs/internals/ratis.md lists each with its test.
  */
 @NullMarked
 package io.cairn.consensus.ratis.storage;

@@ -56,7 +56,7 @@ public interface BackupSource {
         void close();
     }
 
-    /** An etcd snapshot file, generated as it is read; see docs/backup-format.md. Not thread-safe. */
+    /** An etcd snapshot file, generated as it is read; see docs/reference/backup-format.md. Not thread-safe. */
     interface Backup extends AutoCloseable {
         /**
          * The total size, a multiple of 512. Reads the whole state, which takes seconds to minutes.

@@ -25,7 +25,7 @@ final class RestartCampaign {
         this.out = out;
     }
 
-    /** Prints the table for docs/reliability.md and returns whether Cairn upheld all guarantees. */
+    /** Prints the table for docs/internals/reliability.md and returns whether Cairn upheld all guarantees. */
     boolean run() throws IOException {
         Map<String, List<LongestPause>> cairn = new LinkedHashMap<>();
         Map<String, List<LongestPause>> etcd = new LinkedHashMap<>();

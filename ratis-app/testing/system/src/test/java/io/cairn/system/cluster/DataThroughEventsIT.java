@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each kind of data through each event, on three real peers: the table in docs/reliability.md. */
+/** Each kind of data through each event, on three real peers: the table in docs/internals/reliability.md. */
 @Tag("slow") // On each push: RestoredLogsTest, CursorRulesTest, UserDataTest, LogServiceIT
 @Tag("storage")
 class DataThroughEventsIT {

@@ -141,7 +141,7 @@ class FullCheckIT {
                 () -> !client.maintenance().alarms().alarms().isEmpty());
         assertEquals(List.of(), List.copyOf(stops));
 
-        // What docs/operations.md advises: the member with the right data leads, and the others are reset.
+        // What docs/reference/alerts.md advises: the member with the right data leads, and the others are reset.
         wipe(1);
         wipe(2);
         assertEquals(

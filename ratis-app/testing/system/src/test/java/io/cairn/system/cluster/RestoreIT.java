@@ -72,7 +72,7 @@ class RestoreIT {
 
     @Test
     void shouldRestoreWithTheProgramOfTheDocs() throws Exception {
-        String page = Files.readString(Checkout.ROOT.resolve("docs/tools.md"));
+        String page = Files.readString(Checkout.ROOT.resolve("docs/guides/tools.md"));
         Path program = Files.writeString(folder.resolve("Restore.java"), page.split("```(java)?\n")[1]);
         Cluster cluster = clusters.of(1, folder);
         PeerProcess peer = cluster.peer(1);
