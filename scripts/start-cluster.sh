@@ -170,7 +170,7 @@ pairs() {
 add_member() {
   local url members
   url=$(peer_url "$1")
-  members=$("$CAIRN_HOME/scripts/cairn" member list 2>/dev/null) \
+  members=$(is_running && "$CAIRN_HOME/scripts/cairn" member list 2>/dev/null) \
     || die "$1 cannot join the cluster in $CAIRN_DATA, which does not respond; start that first: scripts/start-cluster.sh" 2
   if [[ $members != *"$url"* ]]; then
     "$CAIRN_HOME/scripts/cairn" member add "$1" --peer-urls="$url" >/dev/null

@@ -32,6 +32,7 @@ cairn() { env -u CAIRN_ENDPOINTS -u CAIRN_USER -u CAIRN_CACERT -u CAIRN_CERT -u 
 # Ends the script if the cluster refuses, before any data is deleted.
 remove_members() {
   local name members
+  is_running || die "the cluster in $CAIRN_DATA is not running, so no member can be removed" 2
   members=$(cairn member list)
   for name in "${names[@]}"; do
     if [[ $members == *", $name, "* ]]; then

@@ -241,3 +241,12 @@ local_peers() {
     fi
   done
 }
+
+# Whether a peer of this cluster is running. Otherwise, whatever responds on its ports is another cluster.
+is_running() {
+  local name
+  for name in $(local_peers); do
+    ! peer_pid "$name" >/dev/null || return 0
+  done
+  return 1
+}

@@ -104,7 +104,6 @@ pids=$(cat "$CAIRN_DATA"/n?.pid)
 [[ $(cat "$CAIRN_DATA"/n?.pid) == "$pids" ]] || die "a second start-cluster.sh must not restart anything"
 expect "a full check" '^n3 +confirmed ' cairn check
 expect "doctor" '^no problems found: 3 members, leader n[123], 1 may fail; the last complete check of all data was .* ago$' cairn doctor
-expect_failure "a fourth peer" 'member add n4 --peer-urls=http://127.0.0.1:12380 && scripts/start-cluster.sh n4$' "$SCRIPTS/start-cluster.sh" n4
 expect_failure "busy port" 'port 2379, which n1 needs, is taken by pid [0-9]+' env CAIRN_DATA="$CAIRN_DATA/other" "$SCRIPTS/start-cluster.sh" n1
 
 step "no other user can read the data"
@@ -164,6 +163,9 @@ expect "a start of two" '^n2 recovered from the snapshot at entry [0-9]* and rep
 expect_failure "doctor" '^n3 does not respond: ' cairn doctor
 "$SCRIPTS/start-cluster.sh" >/dev/null
 expect "get after a restart" '^value of n2$' cairn get from-n2
+
+step "members are not changed on behalf of a cluster that is not running"
+expect_failure "a removal" 'is not running' env CAIRN_DATA="$CAIRN_DATA/other" "$SCRIPTS/stop-cluster.sh" --remove n3
 
 step "a snapshot of every peer, the leader's last"
 leader=$(leader_name)

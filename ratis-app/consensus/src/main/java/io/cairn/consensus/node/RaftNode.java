@@ -136,7 +136,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
     private RaftNode(Core core, Host host, CloseStack resources) throws IOException {
         this.core = core;
         this.resources = resources;
-        storage = Storage.open(core, this::propose, resources);
+        storage = Storage.open(core, this, resources);
         features = new MemberFeatures(core.id(), core.raft()::configuration, core.calls(), host.machine());
         core.serve(CallCase.FEATURES, features);
 

@@ -98,7 +98,7 @@ record SnapshotAdmin(
         }
         String heldBy = holdBefore(result.snapshot().lastIncluded().index())
                 .map(Hold::reason)
-                .orElse("the last segment stays until the cluster commits another entry");
+                .orElse("the cluster committed no entry after its last segment; repeat this when it has a leader");
         return new SnapshotResult(
                 result.snapshot(), result.tookMicros(), result.gaps(), result.before(), result.after(), heldBy);
     }

@@ -93,6 +93,8 @@ class ReplicatorIT {
         server.start(CLUSTER);
         server.acceptRaftCalls();
         Await.until("it leads", server.raft()::leadsReady);
+        // Otherwise that commit could follow the entry of a test, and confirm it in place of a lost reply.
+        awaitFollowerCommit();
         appends.clear();
     }
 

@@ -38,7 +38,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's Follow call. Its work runs in short turns, one at a time: on the read threads, or on its event loop while it is {@link #tailing}. Nothing is read or
+ * One client's Follow call. Its work runs in short turns on the read threads, one turn at a time, and nothing is read or
  * sent unless the client has consumed what came before. So a client that never reads costs one page.
  */
 final class FollowCall implements StreamObserver<FollowRequest> {
@@ -57,14 +57,10 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     /** Then it serves followers for this long, or until it has sent a page's worth of bytes. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** Far less than a page, so a turn that sent no more than this has reached the end of the log. */
-    private static final int TAILING_BYTES_MAX = 16 << 10;
-
     private final ServiceContext context;
     private final Subscriptions subscriptions;
     private final ServerCallStreamObserver<FollowResponse> call;
     private final Caller caller = Caller.ofCall();
-    private final Executor replier;
 
     /** Holds at most {@link #STEPS_PER_TURN} requests, and two events for each follower. */
     private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
@@ -79,13 +75,9 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     private long announcedSequence;
     private boolean ended;
 
-    /** Whether the call has one follower, which has caught up and got little in the last turn. */
-    private volatile boolean tailing;
-
     FollowCall(ServiceContext context, Subscriptions subscriptions, StreamObserver<FollowResponse> call) {
         this.context = context;
         this.subscriptions = subscriptions;
-        this.replier = context.replies().replier();
         this.call = (ServerCallStreamObserver<FollowResponse>) call;
     }
 
@@ -120,9 +112,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
 
     private void scheduleTurn() {
         try {
-            // The next few records are in memory, and cost less to read than a thread switch.
-            Executor executor = tailing ? replier : context.replies().lane(Lane.SMALL, caller.client());
-            executor.execute(this::turn);
+            context.replies().lane(Lane.SMALL, caller.client()).execute(this::turn);
         } catch (RejectedExecutionException overloaded) {
             // This may be the apply thread, in the middle of waking subscriptions.
             AFTER_INTERVAL.execute(() -> fail(overloaded));
@@ -154,9 +144,6 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         long began = System.nanoTime();
         while (bytes < RecordPage.BYTES_MAX && System.nanoTime() - began < TURN_NANOS && canServe()) {
             bytes += serve(due.iterator().next());
-        }
-        if (bytes > 0 || followers.size() != 1) {
-            tailing = followers.size() == 1 && due.isEmpty() && bytes <= TAILING_BYTES_MAX;
         }
         if (!ended && handled > 0 && call.isReady()) {
             call.request(handled);

@@ -34,7 +34,7 @@ class DocsTest {
 
     private static final Pattern LINK = Pattern.compile("\\]\\((?![a-z]+:)([^)\\s]+)\\)");
     private static final Pattern COMMIT = Pattern.compile("\\b(?=[0-9]*[a-f])([0-9a-f]{8})\\b");
-private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
+    private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
     private static final Pattern FENCED = Pattern.compile("(?ms)^```.*?^```");
 
     @Test

@@ -64,11 +64,12 @@ final class FollowerProgress {
 
     /** The highest commit index that the follower could accept once it has the entries before {@code next}. Thread-safe. */
     long commit(long next) {
-        return Math.min(limited(Math.max(raftLog.getLastCommittedIndex(), offered)), next - 1);
+        return Math.min(Math.max(limitedCommit(), offered), next - 1);
     }
 
-    private long limited(long commit) {
-        return Math.min(commit, commitLimit.getAsLong());
+    /** An early commit is never limited: a follower that has used one confirms its entries only by accepting it again. */
+    private long limitedCommit() {
+        return Math.min(raftLog.getLastCommittedIndex(), commitLimit.getAsLong());
     }
 
     /** Lets the follower commit as much as is safe before the leader does. */
@@ -140,12 +141,12 @@ final class FollowerProgress {
                 .setServerRequest(nextHeader())
                 .setInitializing(appender.getLeaderState().isFollowerBootstrapping(follower))
                 .addAllEntries(entries);
-        long commit = limited(raftLog.getLastCommittedIndex());
+        long commit = limitedCommit();
         TermIndex previous = appender.getPrevious(next);
         if (previous != null) {
             // The follower may commit only as far as this request verifies its log.
             request.setPreviousLog(previous.toProto())
-                    .setLeaderCommit(Math.min(Math.max(commit, limited(early)), previous.getIndex() + entries.size()));
+                    .setLeaderCommit(Math.min(Math.max(commit, early), previous.getIndex() + entries.size()));
         }
         if (request.getLeaderCommit() < commit) {
             // Shows the follower how far it lags.
