@@ -13,6 +13,7 @@ import io.cairn.consensus.ratis.repair.CandidateOrder;
 import io.cairn.consensus.ratis.repair.DeadLeader;
 import io.cairn.consensus.ratis.repair.ElectionTimer;
 import io.cairn.consensus.ratis.repair.EntryPause;
+import io.cairn.consensus.ratis.repair.FailedApplyThread;
 import io.cairn.consensus.ratis.repair.GrantedVotes;
 import io.cairn.consensus.ratis.repair.InstallRequests;
 import io.cairn.consensus.ratis.repair.QuorumWatchdog;
@@ -29,6 +30,7 @@ import io.cairn.consensus.ratis.storage.TermDurability;
 import io.cairn.consensus.transport.PeerHandler;
 import io.cairn.store.model.Configuration;
 import io.cairn.tls.endpoint.TlsEndpoint;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -262,9 +264,8 @@ public final class RatisServer implements AutoCloseable {
 
     private void removeGroup(Division division) throws IOException {
         machine(division).closing();
-        stopRepairs();
-        await(server.groupManagementAsync(GroupManagementRequest.newRemove(
-                ClientId.randomId(), server.getId(), 1, division.getMemberId().getGroupId(), false, false)));
+        closeLog(() -> await(server.groupManagementAsync(GroupManagementRequest.newRemove(
+                ClientId.randomId(), server.getId(), 1, division.getMemberId().getGroupId(), false, false))));
         // Ratis closes without taking its monitor, so wait for a heartbeat that may still be writing a new term under
         // that monitor.
         synchronized (division) {
@@ -272,13 +273,20 @@ public final class RatisServer implements AutoCloseable {
         }
     }
 
-    private void stopRepairs() {
+    /** Stops the repairs, and lets Ratis close the division. */
+    private void closeLog(Closeable ratis) throws IOException {
         Opened last = opened;
         opened = null;
-        if (last != null) {
-            last.timers().close();
-            last.running().closed().complete(null);
-            CacheEviction.stop(last.running().division());
+        if (last == null) {
+            ratis.close();
+            return;
+        }
+        last.timers().close();
+        last.running().closed().complete(null);
+        CacheEviction.stop(last.running().division());
+        Scheduler watch = FailedApplyThread.watch(last.running().division());
+        try (watch) {
+            ratis.close();
         }
     }
 
@@ -317,9 +325,8 @@ public final class RatisServer implements AutoCloseable {
     @Override
     public synchronized void close() throws IOException {
         closed = true;
-        stopRepairs();
         try {
-            server.close();
+            closeLog(server);
         } finally {
             traffic.close();
         }

@@ -180,7 +180,7 @@ class RatisLogIT {
             for (; delivered.failures.isEmpty() && appended < BLOCKED; appended++) {
                 server.raft()
                         .append(server.raft().term(), new Entry(0, List.of(batch(2 + appended))), new byte[1 << 20]);
-                // Ratis can never be closed if its apply thread meets the failed log just as the closing begins.
+
                 int submitted = appended + 1;
                 Await.until(
                         "it is applied, or fails",

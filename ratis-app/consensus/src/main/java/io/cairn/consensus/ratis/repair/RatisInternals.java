@@ -57,6 +57,8 @@ public final class RatisInternals {
     private final Method getState;
     private final Method getStateMachineUpdater;
     private final Field awaitForSignal;
+    private final Field applyState;
+    private final Method stopAndJoin;
     private final Field serverExecutor;
     private final Field cacheEviction;
     private final Field segmentCache;
@@ -94,6 +96,8 @@ public final class RatisInternals {
             getState = method(loader, IMPL + "RaftServerImpl", "getState");
             getStateMachineUpdater = method(loader, IMPL + "ServerState", "getStateMachineUpdater");
             awaitForSignal = field(loader, IMPL + "StateMachineUpdater", "awaitForSignal");
+            applyState = field(loader, IMPL + "StateMachineUpdater", "state");
+            stopAndJoin = method(loader, IMPL + "StateMachineUpdater", "stopAndJoin");
             serverExecutor = field(loader, IMPL + "RaftServerImpl", "serverExecutor");
             cacheEviction = field(loader, SEGMENTED_LOG, "cacheEviction");
             segmentCache = field(loader, SEGMENTED_LOG, "cache");
@@ -227,7 +231,20 @@ public final class RatisInternals {
      * @throws IllegalAccessException if the JVM denies writes to final fields (JEP 500)
      */
     void setApplySignal(Division division, AwaitForSignal signal) throws IllegalAccessException {
-        awaitForSignal.set(call(getStateMachineUpdater, call(getState, division)), signal);
+        awaitForSignal.set(updater(division), signal);
+    }
+
+    boolean hasApplyFailed(Division division) {
+        return ((Enum<?>) read(applyState, updater(division))).name().equals("EXCEPTION");
+    }
+
+    /** Ends an apply thread that has failed, and closes the state machine. */
+    void stopFailedApply(Division division) {
+        call(stopAndJoin, updater(division));
+    }
+
+    private Object updater(Division division) {
+        return call(getStateMachineUpdater, call(getState, division));
     }
 
     /**
