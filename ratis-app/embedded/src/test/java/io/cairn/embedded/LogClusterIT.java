@@ -250,6 +250,22 @@ class LogClusterIT {
     }
 
     @Test
+    void shouldKeepThePagesThatArriveWhileTheCallerIsBusy() throws InterruptedException {
+        try (CairnClient reader = patient(cluster.endpoints()).build();
+                Follower follower = reader.log("busy").follow(Start.OLDEST)) {
+            Await.until("the follower is accepted", follower::isConnected);
+            List<String> records =
+                    IntStream.range(0, 40).mapToObj(i -> i + "x".repeat(1000)).toList();
+
+            records.forEach(reader.log("busy")::append);
+
+            for (String record : records) {
+                assertEquals(record, next(follower));
+            }
+        }
+    }
+
+    @Test
     void shouldNotMistakeAWrongEndpointForAQuietLog() {
         try (CairnClient lost = CairnClient.builder(List.of("127.0.0.1:" + Ports.free()))
                         .requestTimeout(Duration.ofMillis(300))

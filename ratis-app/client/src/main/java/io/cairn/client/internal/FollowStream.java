@@ -14,6 +14,7 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -127,7 +128,11 @@ public final class FollowStream implements AutoCloseable {
         /** Asks for what comes after the records that were received. */
         private ReadRequest request;
 
-        private List<StoredRecord> page = List.of();
+        /** The records that were received and not yet taken. */
+        private List<StoredRecord> page = new ArrayList<>();
+
+        /** Whether the peer sends no more records until these are acknowledged. */
+        private boolean unacknowledged;
 
         /** The cluster that has accepted this follower; 0 until one has. */
         private long clusterId;
@@ -160,7 +165,7 @@ public final class FollowStream implements AutoCloseable {
                     throw Errors.rethrown(failure);
                 }
                 List<StoredRecord> taken = page;
-                page = List.of();
+                page = new ArrayList<>();
                 if (!taken.isEmpty() && failure == null && call != null) {
                     askForMore(call);
                 }
@@ -171,10 +176,11 @@ public final class FollowStream implements AutoCloseable {
         }
 
         private void askForMore(Call current) {
-            if (current.equals(created)) {
-                current.send(FollowRequest.newBuilder().setId(id).setAcknowledge(true));
-            } else {
+            if (!current.equals(created)) {
                 create(current);
+            } else if (unacknowledged) {
+                unacknowledged = false;
+                current.send(FollowRequest.newBuilder().setId(id).setAcknowledge(true));
             }
         }
 
@@ -182,7 +188,9 @@ public final class FollowStream implements AutoCloseable {
         private void create(Call current) {
             if (page.isEmpty()) {
                 created = current;
-                current.send(FollowRequest.newBuilder().setId(id).setCreate(request));
+                unacknowledged = false;
+                current.send(
+                        FollowRequest.newBuilder().setId(id).setCreate(request).setWindowed(true));
             }
         }
 
@@ -193,7 +201,8 @@ public final class FollowStream implements AutoCloseable {
             }
             clusterId = response.getClusterId();
             advance(response.getAfter(), response.getChecked());
-            page = response.getRecordsList();
+            page.addAll(response.getRecordsList());
+            unacknowledged |= response.getRecordsCount() > 0 && !response.getContinues();
             changed.signalAll();
         }
 
@@ -247,7 +256,7 @@ public final class FollowStream implements AutoCloseable {
 
         public void close() {
             locked(() -> {
-                page = List.of();
+                page.clear();
                 failure = null;
                 end(new CairnException(Kind.CANCELLED, Applied.NO, "the follower is closed", null));
             });

@@ -77,6 +77,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
 
     FollowCall(ServiceContext context, Subscriptions subscriptions, StreamObserver<FollowResponse> call) {
         this.context = context;
+
         this.subscriptions = subscriptions;
         this.call = (ServerCallStreamObserver<FollowResponse>) call;
     }
@@ -145,6 +146,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         while (bytes < RecordPage.BYTES_MAX && System.nanoTime() - began < TURN_NANOS && canServe()) {
             bytes += serve(due.iterator().next());
         }
+
         if (!ended && handled > 0 && call.isReady()) {
             call.request(handled);
             handled = 0;
@@ -162,7 +164,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
             if (follower != null) {
                 throw EtcdError.DUPLICATE_FOLLOWER.exception();
             }
-            create(request.getId(), request.getCreate());
+            create(request.getId(), request.getWindowed(), request.getCreate());
             return;
         }
         handled++;
@@ -175,7 +177,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     }
 
     /** The request counts as handled once the follower has begun, which bounds the reads that a client has waiting. */
-    private void create(long id, ReadRequest request) {
+    private void create(long id, boolean windowed, ReadRequest request) {
         EtcdError invalid = LogRequests.check(request);
         LogSelector logs = invalid == null ? LogRequests.selector(request) : null;
         Subscriptions.Subscription subscription =
@@ -185,7 +187,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
             reject(id, (invalid != null ? invalid : EtcdError.TOO_MANY_FOLLOWERS).exception());
             return;
         }
-        FollowerState follower = new FollowerState(id, logs, subscription);
+        FollowerState follower = new FollowerState(id, windowed, logs, subscription);
         followers.put(id, follower);
         ReadStart start = LogRequests.start(request);
         Lane lane = logs.isPrefix() && start instanceof ReadStart.Last ? Lane.SCAN : Lane.SMALL;

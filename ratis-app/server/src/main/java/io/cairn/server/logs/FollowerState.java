@@ -21,7 +21,11 @@ final class FollowerState {
     /** The follower that acknowledges nothing, and whose failure ends its call. */
     static final long SOLE = 0;
 
+    /** So much may follow an acknowledgement without another. One for each small page would cost as much as the page. */
+    static final int WINDOW_BYTES = 16 << 10;
+
     private final long id;
+    private final boolean windowed;
     private final LogSelector logs;
     private final Subscriptions.Subscription subscription;
 
@@ -31,9 +35,11 @@ final class FollowerState {
     private boolean announced;
     private boolean atEnd;
     private boolean unacknowledged;
+    private long bytesInWindow;
 
-    FollowerState(long id, LogSelector logs, Subscriptions.Subscription subscription) {
+    FollowerState(long id, boolean windowed, LogSelector logs, Subscriptions.Subscription subscription) {
         this.id = id;
+        this.windowed = windowed;
         this.logs = logs;
         this.subscription = subscription;
     }
@@ -47,6 +53,7 @@ final class FollowerState {
     }
 
     void acknowledge() {
+        bytesInWindow = 0;
         unacknowledged = false;
     }
 
@@ -73,15 +80,18 @@ final class FollowerState {
             atEnd = reached.after() >= reader.end();
         }
         bookmark = reached;
+        bytesInWindow += out.finish().size();
+        boolean continues = windowed && bytesInWindow < WINDOW_BYTES;
         out.merge(FollowResponse.newBuilder()
                 .setId(id)
+                .setContinues(continues)
                 .setAfter(reached.after())
                 .setChecked(reached.checked())
                 .setClusterId(context.peer().clusterId())
                 .build());
         boolean isNews = !announced || !page.isEmpty();
         announced = true;
-        unacknowledged = id != SOLE && !page.isEmpty();
+        unacknowledged = id != SOLE && !page.isEmpty() && !continues;
         return isNews;
     }
 

@@ -162,6 +162,11 @@ public final class Replies {
         result.complete(value);
     }
 
+    /** Responds with a lookup of one key: at once if the view is there, and otherwise on the {@link #replier}. */
+    public <R> void lookUp(CompletableFuture<View> future, StreamObserver<R> call, Function<View, R> response) {
+        respond(future, future.isDone() ? Runnable::run : replier(), call, response);
+    }
+
     /** Responds on the executor, from the view that the future yields. */
     public <R> void respond(
             CompletableFuture<View> future, Executor executor, StreamObserver<R> call, Function<View, R> response) {

@@ -34,6 +34,7 @@ public final class Database {
     private final List<ColumnFamilyHandle> handles;
     private final References references = new References();
     private final RangeCache ranges;
+    private final KeyCache keys = new KeyCache();
     private final PastCounts pastCounts = new PastCounts();
     private final AtomicReference<ScanHints> collected = new AtomicReference<>(ScanHints.UNKNOWN);
     private volatile @Nullable Runnable afterClose;
@@ -109,6 +110,10 @@ public final class Database {
 
     RangeCache ranges() {
         return ranges;
+    }
+
+    KeyCache keys() {
+        return keys;
     }
 
     /** Flushes the memtables and waits for completion. Closing also flushes, but does not report failures. */

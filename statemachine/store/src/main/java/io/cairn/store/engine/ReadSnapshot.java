@@ -14,15 +14,20 @@ public final class ReadSnapshot {
     private final ScanHintsCache hints;
     private final ScanHintsCache.Chain chain;
     private final DeletedRuns deletedRuns;
+    private final RecentRows recent;
     private final References references = new References();
 
     /** Retains its own reference to the database, which must be open. */
     public ReadSnapshot(Database database) {
-        this(database, new ScanHintsCache(), null, new DeletedRuns());
+        this(database, new ScanHintsCache(), null, new DeletedRuns(), RecentRows.NONE);
     }
 
     private ReadSnapshot(
-            Database database, ScanHintsCache hints, ScanHintsCache.@Nullable Chain chain, DeletedRuns deletedRuns) {
+            Database database,
+            ScanHintsCache hints,
+            ScanHintsCache.@Nullable Chain chain,
+            DeletedRuns deletedRuns,
+            RecentRows recent) {
         if (!database.retain()) {
             throw new IllegalStateException("the database is closed");
         }
@@ -32,6 +37,7 @@ public final class ReadSnapshot {
         this.hints = hints;
         this.chain = chain == null ? new ScanHintsCache.Chain(hints) : chain;
         this.deletedRuns = deletedRuns;
+        this.recent = recent;
     }
 
     /**
@@ -41,7 +47,8 @@ public final class ReadSnapshot {
      */
     public ReadSnapshot next(@Nullable Overlay entry) {
         RowChanges changes = new RowChanges(entry);
-        ReadSnapshot next = new ReadSnapshot(database, new ScanHintsCache(), chain, deletedRuns);
+        RecentRows written = entry == null ? RecentRows.NONE : RecentRows.of(entry);
+        ReadSnapshot next = new ReadSnapshot(database, new ScanHintsCache(), chain, deletedRuns, written);
         chain.append(changes, next.hints, next);
         deletedRuns.follow(changes, next);
         return next;
@@ -49,6 +56,10 @@ public final class ReadSnapshot {
 
     ScanHints hints() {
         return hints.get();
+    }
+
+    RecentRows recent() {
+        return recent;
     }
 
     /** Adds to the scan hints of this snapshot and of the newest snapshot. */

@@ -11,6 +11,7 @@ import io.cairn.store.row.RowKeys;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -53,13 +54,18 @@ public final class Rows implements State {
 
     @Override
     public @Nullable KeyValue get(Bytes key, long at) {
-        if (at >= revision) {
-            byte[] row = read(Family.LATEST, key.unsafeArray());
-            return row == null ? null : LatestRow.keyValue(row, this::history);
+        KeyValue newest = snapshot == null ? stored(key) : database.keys().get(key, revision, () -> stored(key));
+        if (at >= revision || newest != null && newest.modRevision() <= at) {
+            return newest;
         }
         try (PastCursor cursor = new PastCursor(this, KeyRange.single(key), at)) {
             return cursor.next() ? cursor.keyValue() : null;
         }
+    }
+
+    private @Nullable KeyValue stored(Bytes key) {
+        byte[] row = read(Family.LATEST, key.unsafeArray());
+        return row == null ? null : LatestRow.keyValue(row, this::history);
     }
 
     @Override
@@ -216,7 +222,10 @@ public final class Rows implements State {
     private record StoredTable(Rows rows, Function<Bytes, Family> family) implements RowTable {
         @Override
         public byte @Nullable [] row(Bytes key) {
-            return rows.read(family.apply(key), key.unsafeArray());
+            Family of = family.apply(key);
+            Optional<byte[]> written =
+                    rows.snapshot == null ? null : rows.snapshot.recent().in(of).get(key);
+            return written == null ? rows.read(of, key.unsafeArray()) : written.orElse(null);
         }
 
         @Override

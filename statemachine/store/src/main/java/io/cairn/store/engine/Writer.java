@@ -45,6 +45,7 @@ public final class Writer implements AutoCloseable {
             database.rocks().write(options, batch);
             if (state != null) {
                 database.ranges().apply(state.newest(), state.revision());
+                database.keys().apply(state.newest(), state.revision());
             }
             if (batch.getDataSize() > KEPT_BATCH_BYTES_MAX) {
                 batch.close();

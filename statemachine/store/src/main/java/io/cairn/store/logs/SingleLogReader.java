@@ -6,6 +6,7 @@ import io.cairn.store.model.Bookmark;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.row.RowTable;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Reads one log. The cost does not depend on other logs. */
 final class SingleLogReader extends LogReader {
@@ -71,13 +72,30 @@ final class SingleLogReader extends LogReader {
 
     @Override
     long visit(long after, Predicate<LogRecord> visitor) {
-        position = positionAfter(after);
         stoppedAfter = end();
-        table.scan(Chunk.range(log.id(), position, log.next()), (key, row) -> visit(Chunk.decode(row), visitor));
+        Chunk last = onlyChunkAfter(after);
+        if (last != null) {
+            position = last.positionAfter(after);
+            visit(last, visitor);
+        } else {
+            position = positionAfter(after);
+            table.scan(Chunk.range(log.id(), position, log.next()), (key, row) -> visit(Chunk.decode(row), visitor));
+        }
         if (stoppedAfter == end() && position < log.next()) {
             throw Chunk.missing(log.name(), position);
         }
         return stoppedAfter;
+    }
+
+    /** Spares a reader that keeps up two scans. Returns null unless the last chunk has all records after the sequence number, and some. */
+    private @Nullable Chunk onlyChunkAfter(long after) {
+        long behind = log.lastSequence() - after;
+        if (behind <= 0 || behind > Chunk.RECORDS_MAX || log.first() == log.next()) {
+            return null;
+        }
+        byte[] row = table.row(Chunk.key(log.id(), log.next() - 1));
+        Chunk last = row == null ? null : Chunk.decode(row);
+        return last != null && last.previous() <= after ? last : null;
     }
 
     private boolean visit(Chunk chunk, Predicate<LogRecord> visitor) {

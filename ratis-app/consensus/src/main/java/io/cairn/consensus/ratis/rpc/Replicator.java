@@ -5,6 +5,7 @@ import io.cairn.consensus.raft.Pipelining;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.EntryPause;
 import io.cairn.consensus.ratis.repair.StagedListener;
+import io.cairn.store.command.Entry;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
@@ -13,7 +14,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -47,18 +47,6 @@ public final class Replicator extends LogAppenderBase {
     /** The pause after a request that made no progress; short compared to an election. */
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
-    /** If no client of the follower is waiting, the next entry gets this long to carry the commit index for free. */
-    private static final Duration COMMIT_DELAY = Duration.ofMillis(3);
-
-    /**
-     * A follower without readers hears of commits only this often. It then applies several entries in a row, which
-     * costs a fraction of waking for each.
-     */
-    private static final Duration UNREAD_COMMIT_INTERVAL = Duration.ofMillis(20);
-
-    /** A peer whose clients watch keys or follow a log asks for a read index every two seconds. */
-    private static final Duration READERS_TIMEOUT = Duration.ofSeconds(5);
-
     /** Ratis does not report the end of the leader's own fsync, which an early commit has to wait for. */
     private static final Duration FLUSH_POLL_INTERVAL = Duration.ofNanos(500_000);
 
@@ -74,11 +62,7 @@ public final class Replicator extends LogAppenderBase {
     private final AppendWindow window = new AppendWindow();
     private final RoundTrip roundTrip = new RoundTrip();
 
-    /** The highest index that a client of the follower is waiting for. */
-    private final AtomicLong awaited = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
-
-    /** Until when the follower counts as having readers. */
-    private volatile long readersUntilNanos;
+    private final CommitTiming timing;
 
     /** The highest commit index sent. */
     private volatile long sentCommit = RaftLog.INVALID_LOG_INDEX;
@@ -102,10 +86,10 @@ public final class Replicator extends LogAppenderBase {
     Replicator(Division division, LeaderState leader, FollowerInfo follower, FollowerLink link, Shared shared) {
         super(division, leader, follower);
         this.link = link;
-        this.progress = new FollowerProgress(this, this::commitLimit);
+        this.timing = new CommitTiming(shared.clock());
+        this.progress = new FollowerProgress(this, timing::limit);
         this.shared = shared;
         this.id = RaftIds.id(follower.getId());
-        this.readersUntilNanos = shared.clock().nanoTime();
     }
 
     /** Ratis gives each appender a thread, and interrupts it to stop. */
@@ -128,25 +112,22 @@ public final class Replicator extends LogAppenderBase {
         return stopped;
     }
 
-    /** Sends the commit index without delay once it reaches this index. Thread-safe. */
-    void expedite(long index) {
-        awaited.accumulateAndGet(index, Math::max);
+    /** Sends the commit index without delay once it covers this entry, if clients of the follower may be waiting for it. Thread-safe. */
+    void appended(Entry entry, long index) {
+        if (entry.isAwaitedAt(id, timing.hasReaders())) {
+            expedite(index);
+        }
+    }
+
+    private void expedite(long index) {
+        timing.expedite(index);
         notifyLogAppender();
     }
 
-    /** Like {@link #expedite}, for a read. Thread-safe. */
+    /** Sends the commit index without delay once it reaches an index that a read waits for. Thread-safe. */
     void expediteRead(long index) {
-        readersUntilNanos = shared.clock().nanoTime() + READERS_TIMEOUT.toNanos();
-        expedite(index);
-    }
-
-    /** Whether clients of the follower have read lately, or may be waiting for changes. Thread-safe. */
-    boolean hasReaders() {
-        return shared.clock().nanoTime() - readersUntilNanos < 0;
-    }
-
-    private long commitLimit() {
-        return hasReaders() ? Long.MAX_VALUE : awaited.get();
+        timing.read(index);
+        notifyLogAppender();
     }
 
     /** In nanoseconds, or {@link #UNKNOWN}. Thread-safe. */
@@ -176,7 +157,7 @@ public final class Replicator extends LogAppenderBase {
     }
 
     private boolean isHedged() {
-        return hedged && awaited.get() < nextToSend();
+        return hedged && timing.awaited() < nextToSend();
     }
 
     private boolean isStreaming() {
@@ -193,17 +174,18 @@ public final class Replicator extends LogAppenderBase {
 
     private boolean isCommitDue() {
         long next = isStreaming() ? nextToSend() : getFollower().getNextIndex();
-        return sentCommit < awaited.get() && sentCommit < progress.commit(next);
+        return sentCommit < timing.awaited() && sentCommit < progress.commit(next);
     }
 
     /** Whether a client of the follower waits for an entry that the follower has acknowledged. */
     private boolean awaitsWhatItHas() {
-        return sentCommit < awaited.get() && awaited.get() <= getFollower().getMatchIndex();
+        return sentCommit < timing.awaited()
+                && timing.awaited() <= getFollower().getMatchIndex();
     }
 
     /** Whether a client of the follower waits for an entry that it could commit early. */
     private boolean isWaitingForFlush() {
-        return isStreaming() && sentCommit < Math.min(awaited.get(), nextToSend() - 1) && commitsEarly();
+        return isStreaming() && sentCommit < Math.min(timing.awaited(), nextToSend() - 1) && commitsEarly();
     }
 
     /** Sends two heartbeats per election timeout, and more to a follower that is down, to find it soon after its return. */
@@ -211,7 +193,7 @@ public final class Replicator extends LogAppenderBase {
         long period = getServer().properties().minRpcTimeoutMs() / 2;
         link.schedule(Duration.ofMillis(reachable ? period : Math.min(period, RETRY_AFTER.toMillis())), this::tick);
         getLeaderState().checkHealth(getFollower());
-        awaited.accumulateAndGet(getRaftLog().getLastCommittedIndex(), Math::max);
+        timing.expedite(getRaftLog().getLastCommittedIndex());
         sendHeartbeat();
     }
 
@@ -236,6 +218,7 @@ public final class Replicator extends LogAppenderBase {
         if (isCommitDue()) {
             sendCommit();
         }
+
         if (isWaitingForFlush()) {
             flushPoll.cancel(false);
             flushPoll = link.schedule(FLUSH_POLL_INTERVAL, this::advance);
@@ -263,7 +246,7 @@ public final class Replicator extends LogAppenderBase {
                 // Ratis notifies this replicator again once it has adopted that configuration.
                 return;
             }
-            if (hasReaders()) {
+            if (timing.hasReaders()) {
                 delayedCommit.cancel(false);
             }
             sendInOrder(request, next);
@@ -310,7 +293,9 @@ public final class Replicator extends LogAppenderBase {
     /** Call before the match index rises, so that of two followers only the later one finds itself unneeded. */
     private void hedgeAfter(AppendEntriesRequestProto request) {
         hedgeEnd.cancel(false);
-        hedged = !hasReaders() && !isDistant() && shared.hedging().delaysAfter(request, getServer(), getFollowerId());
+        hedged = !timing.hasReaders()
+                && !isDistant()
+                && shared.hedging().delaysAfter(request, getServer(), getFollowerId());
         if (hedged) {
             hedgeEnd = link.schedule(Hedging.DELAY, this::endHedge);
         }
@@ -338,8 +323,8 @@ public final class Replicator extends LogAppenderBase {
 
     private void scheduleCommit() {
         if (delayedCommit.isDone()) {
-            Duration delay = hasReaders() ? COMMIT_DELAY : UNREAD_COMMIT_INTERVAL;
-            delayedCommit = link.schedule(delay, () -> expedite(getFollower().getMatchIndex()));
+            delayedCommit =
+                    link.schedule(timing.delay(), () -> expedite(getFollower().getMatchIndex()));
         }
     }
 

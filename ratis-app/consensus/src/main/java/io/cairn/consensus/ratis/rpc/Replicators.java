@@ -49,11 +49,7 @@ public final class Replicators {
 
     /** Notifies the followers whose clients may be waiting for an entry as soon as it is committed. */
     public void appended(Entry entry, long index) {
-        byFollower.forEach((follower, replicator) -> {
-            if (entry.isAwaitedAt(follower, replicator.hasReaders())) {
-                replicator.expedite(index - 1);
-            }
-        });
+        byFollower.values().forEach(replicator -> replicator.appended(entry, index - 1));
     }
 
     /** Notifies a follower as soon as an index is committed that a read of its own waits for. */

@@ -17,7 +17,6 @@ import io.cairn.server.logs.LogAudit;
 import io.cairn.server.metrics.KvCounts;
 import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.EtcdError;
-import io.cairn.server.rpc.MaxStaleness;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.space.PhysicalCompaction;
@@ -31,6 +30,7 @@ import io.cairn.store.command.RequiredPermission;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +40,9 @@ import java.util.function.Function;
 public final class KvService extends KVGrpc.KVImplBase {
     /** Deleting the rows of a huge compaction takes minutes; a client that waits longer has its own deadline. */
     private static final long PHYSICAL_WAIT_MINUTES = 10;
+
+    /** A version that was current so few revisions ago is likely in memory. Older ones may take several reads of the disk. */
+    private static final long RECENT_REVISIONS = 1000;
 
     private final ServiceContext context;
     private final PhysicalCompaction compaction;
@@ -68,17 +71,24 @@ public final class KvService extends KVGrpc.KVImplBase {
         }
         Range range = KvRequests.range(request);
         Caller caller = Caller.ofCall();
-        Function<View, RangeResponse> response = view -> range(caller, range, view);
-        boolean lookup = range.range().isSingle() && range.revision() <= 0;
-        if (!lookup || MaxStaleness.ofCall() != null) {
-            replies.encode(context.view(request.getSerializable(), range.revision()), call, (view, attempt, out) -> {
+        CompletableFuture<View> ready = context.view(request.getSerializable(), range.revision());
+        if (isLookup(range)) {
+            replies.lookUp(ready, call, view -> range(caller, range, view));
+        } else {
+            replies.encode(ready, call, (view, attempt, out) -> {
                 caller.check(view, new RequiredPermission.Execute(range));
                 counts.add(new RangeEncoder(view, attempt, context).range(range, out));
             });
-        } else if (request.getSerializable()) {
-            replies.respond(context.reads().local(), call, response);
-        } else {
-            replies.respond(context.reads().linearizable(), replies.replier(), call, response);
+        }
+    }
+
+    /** Whether the read is so cheap that it need not take its turn on a read thread. */
+    private boolean isLookup(Range range) {
+        if (!range.range().isSingle() || range.revision() <= 0) {
+            return range.range().isSingle();
+        }
+        try (View view = context.reads().local()) {
+            return range.revision() > view.revision() - RECENT_REVISIONS;
         }
     }
 
@@ -140,15 +150,28 @@ public final class KvService extends KVGrpc.KVImplBase {
         }
         Txn txn = KvRequests.txn(request);
         if (readOnly) {
-            boolean serializable = TxnValidation.isSerializable(request);
-            Caller caller = Caller.ofCall();
-            replies.encode(
-                    context.view(serializable, TxnValidation.highestRevision(request)), call, (view, attempt, out) -> {
-                        caller.check(view, new RequiredPermission.Execute(txn));
-                        counts.add(new RangeEncoder(view, attempt, context).txn(txn, out));
-                    });
+            read(request, txn, call);
         } else {
             replies.write(LogAudit.of(txn, Caller.ofCall().propose(context.proposals(), txn)), call, responses::txn);
+        }
+    }
+
+    private void read(TxnRequest request, Txn txn, StreamObserver<TxnResponse> call) {
+        Caller caller = Caller.ofCall();
+        CompletableFuture<View> ready =
+                context.view(TxnValidation.isSerializable(request), TxnValidation.highestRevision(request));
+        if (TxnValidation.isOneRange(request) && isLookup((Range) txn.success().get(0))) {
+            replies.lookUp(ready, call, view -> {
+                caller.check(view, new RequiredPermission.Execute(txn));
+                Outcome found =
+                        Replies.accepted(view.range((Range) txn.success().get(0)));
+                return responses.txn(counted(new Outcome.Txn(view.revision(), true, List.of(found))));
+            });
+        } else {
+            replies.encode(ready, call, (view, attempt, out) -> {
+                caller.check(view, new RequiredPermission.Execute(txn));
+                counts.add(new RangeEncoder(view, attempt, context).txn(txn, out));
+            });
         }
     }
 

@@ -27,6 +27,11 @@ final class TxnValidation {
         return onlyRanges(request.getSuccessList()) && onlyRanges(request.getFailureList());
     }
 
+    /** Whether a read-only transaction has one range and nothing else, as those of etcd's STM do. */
+    static boolean isOneRange(TxnRequest request) {
+        return request.getCompareCount() == 0 && request.getFailureCount() == 0 && request.getSuccessCount() == 1;
+    }
+
     /** Whether a read-only transaction may be served from local state: true if every range is serializable. */
     static boolean isSerializable(TxnRequest request) {
         return onlySerializable(request.getSuccessList()) && onlySerializable(request.getFailureList());

@@ -1,0 +1,52 @@
+package io.cairn.store.engine;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.row.Family;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The rows of the meta and user data families that the last entry wrote, if they are few. The next entry usually reads the same session
+ * and the same log's head, and followers of a log read the record that was just appended. Immutable.
+ */
+final class RecentRows {
+    static final RecentRows NONE = new RecentRows(Map.of(), Map.of());
+
+    /** Each view may hold a set of its own, outside any budget. The lookups of a larger entry are a small part of its cost. */
+    static final int BYTES_MAX = 4 << 10;
+
+    /** The heap for a row without its bytes. */
+    private static final int ROW_BYTES = 128;
+
+    private final Map<Bytes, Optional<byte[]>> meta;
+    private final Map<Bytes, Optional<byte[]>> userData;
+
+    private RecentRows(Map<Bytes, Optional<byte[]>> meta, Map<Bytes, Optional<byte[]>> userData) {
+        this.meta = meta;
+        this.userData = userData;
+    }
+
+    /** @param entry changes that are complete, and written */
+    static RecentRows of(Overlay entry) {
+        Map<Bytes, Optional<byte[]>> meta = entry.meta().changes();
+        Map<Bytes, Optional<byte[]>> userData = entry.userData().changes();
+        boolean discards = !entry.meta().discarded().isEmpty()
+                || !entry.userData().discarded().isEmpty();
+        return discards || bytes(meta) + bytes(userData) > BYTES_MAX ? NONE : new RecentRows(meta, userData);
+    }
+
+    private static long bytes(Map<Bytes, Optional<byte[]>> rows) {
+        long bytes = 0;
+        for (Map.Entry<Bytes, Optional<byte[]>> row : rows.entrySet()) {
+            bytes += ROW_BYTES
+                    + row.getKey().length()
+                    + row.getValue().map(value -> value.length).orElse(0);
+        }
+        return bytes;
+    }
+
+    /** The changes of a family's table. An empty value marks a deleted row. */
+    Map<Bytes, Optional<byte[]>> in(Family family) {
+        return family == Family.META ? meta : userData;
+    }
+}
