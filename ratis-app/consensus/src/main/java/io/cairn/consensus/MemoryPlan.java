@@ -1,6 +1,7 @@
 package io.cairn.consensus;
 
 import io.cairn.store.entry.EntryLimit;
+import java.util.stream.Stream;
 
 /**
  * How a peer's memory is divided. Every local limit on memory is derived here; docs/reference/memory.md has the table.
@@ -44,6 +45,39 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
     /** The heap used by one watch, excluding its keys. */
     private static final int WATCH_BYTES = 512;
 
+    /** The heap used by one follower of a log, with a long name. */
+    private static final int FOLLOWER_BYTES = 768;
+
+    /** The heap that no budget covers: the peer's own objects, small caches, what its threads are working on, and garbage. */
+    private static final long UNBUDGETED_BYTES = 22 * MIB;
+
+    /** The budgets that divide the heap among them, apart from that for applying an entry. All may be exhausted at once. */
+    private enum Share {
+        REQUESTS(7),
+        RESPONSES(4),
+        CONNECTIONS(5),
+        // Each queue must hold the largest request.
+        PROPOSALS(5),
+        BATCHES(5),
+        LOG_INDEX(4),
+        LOG_SEGMENTS(6),
+        LEASES(3),
+        WATCHES(3),
+        WATCH_KEYS(1),
+        WATCH_WINDOW(1),
+        FOLLOWERS(4),
+        RANGE_CACHE(2);
+
+        private static final int TOTAL_WEIGHT =
+                Stream.of(values()).mapToInt(share -> share.weight).sum();
+
+        private final int weight;
+
+        Share(int weight) {
+            this.weight = weight;
+        }
+    }
+
     /** The plan for this limit, with less heap if this JVM has less. */
     public static MemoryPlan of(long limitBytes) {
         return new MemoryPlan(
@@ -69,9 +103,15 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
         return 2 * heapBytes + JVM_BYTES;
     }
 
+    /** A heap that was set below that of the smallest limit still gives half of itself to the shares. */
+    private long bytes(Share share) {
+        long shared = Math.max(heapBytes / 2, heapBytes - entryBytes() - UNBUDGETED_BYTES);
+        return shared / Share.TOTAL_WEIGHT * share.weight;
+    }
+
     /** The budget for requests that were received, fully or in part, and have no response yet. */
     public long requestBytes() {
-        return heapBytes / 8;
+        return bytes(Share.REQUESTS);
     }
 
     /**
@@ -79,12 +119,12 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
      * spooled to disk.
      */
     public long responseBytes() {
-        return heapBytes / 8;
+        return bytes(Share.RESPONSES);
     }
 
     /** The heap budget for the state of open connections and calls. */
     public long connectionBytes() {
-        return heapBytes / 8;
+        return bytes(Share.CONNECTIONS);
     }
 
     /**
@@ -97,42 +137,39 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
 
     /** The budget for commands that wait for this peer's proposer. They are copies of requests. */
     public long proposalBytes() {
-        return heapBytes / 8;
+        return bytes(Share.PROPOSALS);
     }
 
     /** The budget for the batches of all peers that wait to be appended to the leader's Raft log. */
     public long batchBytes() {
-        return heapBytes / 8;
+        return bytes(Share.BATCHES);
     }
 
     /** The maximum number of entries that the Raft log should hold, however small they are. */
     public long logEntries() {
-        return heapBytes / 8 / LOG_INDEX_ENTRY_BYTES;
+        return bytes(Share.LOG_INDEX) / LOG_INDEX_ENTRY_BYTES;
     }
 
-    /**
-     * The size of a Raft log segment. Ratis keeps a few segments on the heap, where small entries take four times their
-     * size.
-     */
+    /** The size of a Raft log segment. Ratis keeps three on the heap.  */
     public long raftLogSegmentBytes() {
-        return Long.highestOneBit(heapBytes / 40);
+        return Long.highestOneBit(bytes(Share.LOG_SEGMENTS) / 3);
     }
 
     /** The maximum number of leases in the cluster. */
     public long leases() {
-        return heapBytes / 8 / LEASE_BYTES;
+        return bytes(Share.LEASES) / LEASE_BYTES;
     }
 
     /** The maximum number of watches across all clients. */
     public long watches() {
-        return heapBytes / 8 / WATCH_BYTES;
+        return bytes(Share.WATCHES) / WATCH_BYTES;
     }
 
     /**
      * The budget for the keys of all watches. They need their own budget, since one key may be as long as a request.
      */
     public long watchKeyBytes() {
-        return heapBytes / 32;
+        return bytes(Share.WATCH_KEYS);
     }
 
     /**
@@ -140,7 +177,12 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
      * three times this size.
      */
     public long watchWindowBytes() {
-        return heapBytes / 120;
+        return bytes(Share.WATCH_WINDOW) / 3;
+    }
+
+    /** The maximum number of followers of logs across all clients. */
+    public long followers() {
+        return bytes(Share.FOLLOWERS) / FOLLOWER_BYTES;
     }
 
     /**
@@ -153,6 +195,6 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
 
     /** The budget for the store's cache of ranges that were read. */
     public long rangeCacheBytes() {
-        return heapBytes / 8;
+        return bytes(Share.RANGE_CACHE);
     }
 }

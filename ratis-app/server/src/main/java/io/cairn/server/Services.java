@@ -80,7 +80,7 @@ final class Services {
     private final BackupSource backups;
     private final AdminService admin;
     private final GrpcServices grpc;
-    private final Subscriptions subscriptions = new Subscriptions();
+    private final Subscriptions subscriptions;
     private final CursorLags cursorLags = new CursorLags();
 
     /** @param resources the stack that receives everything that has to be closed */
@@ -93,6 +93,7 @@ final class Services {
         Traces traces = options.tracing() == null ? null : resources.push(new Traces(options.tracing()));
         KvCounts counts = new KvCounts(host.metrics());
         replicated.consensus().register(new Observer(counts, traces));
+        subscriptions = new Subscriptions(host.consensus().memory());
         replicated.store().listenToLogs(subscriptions);
         budgets = PortBudgets.ofClientPort(host.consensus().memory(), SpoolDisk.of(host.consensus()));
         Failures failures = new Failures(backend.checks()::requestFailed);

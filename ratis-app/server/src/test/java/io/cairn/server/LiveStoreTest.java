@@ -17,6 +17,6 @@ final class LiveStoreTest {
     void shouldKeepTheRangeCacheWithinAHeapThatIsSmallerThanTheLimitAllows() {
         MemoryPlan smallHeap = new MemoryPlan(16_384 * MIB, 256 * MIB);
 
-        assertThat(LiveStore.options(smallHeap).rangeCacheBytes()).isEqualTo(32 * MIB);
+        assertThat(LiveStore.options(smallHeap).rangeCacheBytes()).isEqualTo(smallHeap.rangeCacheBytes());
     }
 }

@@ -1,5 +1,6 @@
 package io.cairn.server.logs;
 
+import io.cairn.consensus.MemoryPlan;
 import io.cairn.store.logs.LogListener;
 import io.cairn.store.model.LogSelector;
 import java.util.HashMap;
@@ -12,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells followers when their logs have changed. A waiting follower holds neither a thread nor a view. Thread-safe. */
 public final class Subscriptions implements LogListener {
-    /** Each follower takes less than a kilobyte, so all of them fit the smallest heap. */
-    static final int COUNT_MAX = 16_384;
+    private final long countMax;
 
     private final Map<LogSelector, Set<Subscription>> subscribed = new HashMap<>();
 
@@ -24,6 +24,10 @@ public final class Subscriptions implements LogListener {
 
     /** The sequence number up to which all subscriptions were told of their changes. */
     private long sequence;
+
+    public Subscriptions(MemoryPlan memory) {
+        this.countMax = memory.followers();
+    }
 
     /** One follower's interest in its logs. It begins as changed. */
     public final class Subscription implements AutoCloseable {
@@ -79,7 +83,7 @@ public final class Subscriptions implements LogListener {
      * @param wake runs on the apply thread, and must not block
      */
     public synchronized @Nullable Subscription add(LogSelector logs, Runnable wake) {
-        if (count == COUNT_MAX) {
+        if (count == countMax) {
             return null;
         }
         Subscription subscription = new Subscription(logs, wake);

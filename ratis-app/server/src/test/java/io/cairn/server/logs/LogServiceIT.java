@@ -3,6 +3,7 @@ package io.cairn.server.logs;
 import static io.cairn.server.rpc.TestServer.error;
 import static io.cairn.server.rpc.TestServer.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
@@ -42,6 +43,7 @@ import io.cairn.api.log.ReadResponse;
 import io.cairn.api.log.RetainRequest;
 import io.cairn.api.log.TrimRequest;
 import io.cairn.common.Bytes;
+import io.cairn.consensus.MemoryPlan;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.server.budget.TestBudgets;
 import io.cairn.server.rpc.Audit;
@@ -79,6 +81,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -395,6 +398,31 @@ class LogServiceIT {
     }
 
     @Test
+    void shouldPushSmallPagesWithoutAcknowledgmentsUntilTheWindowIsFull() {
+        Following following = new Following(new Metadata());
+        following.call.onNext(FollowRequest.newBuilder()
+                .setId(7)
+                .setCreate(from(1))
+                .setWindowed(true)
+                .build());
+        following.next();
+        String half = "x".repeat(FollowerState.WINDOW_BYTES / 2);
+
+        append("l", half);
+        assertTrue(following.next().getContinues());
+        append("l", half);
+        assertFalse(following.next().getContinues());
+        append("l", "c");
+        append("l", "d");
+        following.call.onNext(
+                FollowRequest.newBuilder().setId(7).setAcknowledge(true).build());
+
+        FollowResponse resumed = following.next();
+        assertEquals(List.of("3c", "4d"), texts(resumed));
+        assertTrue(resumed.getContinues());
+    }
+
+    @Test
     void shouldCatchUpBeforeItDeniesAPosition() {
         run.server.peer.barrier = new CompletableFuture<>();
         Following following = new Following(new Metadata()).create(1, from(2));
@@ -433,7 +461,7 @@ class LogServiceIT {
     @Test
     void shouldRefuseOnlyTheFollowerThatIsOneTooMany() {
         Following following = followEmpty(1, new Metadata());
-        IntStream.range(1, Subscriptions.COUNT_MAX)
+        LongStream.range(1, MemoryPlan.DEFAULT.followers())
                 .forEach(i -> run.server.subscriptions.add(LogSelector.log("other"), () -> {}));
 
         assertEquals(

@@ -87,7 +87,7 @@ public final class TestServer implements AutoCloseable {
     public final Queue<Throwable> stops = new ConcurrentLinkedQueue<>();
     public final ManagedChannel channel;
     public final WatchPump pump;
-    public final Subscriptions subscriptions = new Subscriptions();
+    public final Subscriptions subscriptions = new Subscriptions(MemoryPlan.DEFAULT);
     private final Workers workers = new Workers();
     private final Passwords passwords = new Passwords(4);
     public final MaintenanceService maintenanceService;

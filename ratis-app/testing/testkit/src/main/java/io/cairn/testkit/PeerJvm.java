@@ -24,11 +24,11 @@ public final class PeerJvm {
     private static final Path TARGET = Path.of("target").toAbsolutePath();
 
     /**
-     * Peers live for seconds: a small heap, no optimizing compiler, and no garbage collection triggered by class
+     * Peers live for seconds: just enough heap for the default memory limit, no optimizing compiler, and no garbage collection triggered by class
      * metadata.
      */
     private static final List<String> JVM_FLAGS =
-            List.of("-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=96m");
+            List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=96m");
 
     /** As in the start scripts: suppresses stderr warnings about RocksDB's native library and Unsafe in Ratis. */
     private static final List<String> QUIET = Runtime.version().feature() < 24

@@ -310,7 +310,7 @@ class WatchDispatcherTest {
 
     @Test
     void shouldRejectWatchesBeyondTheMemoryPlan() {
-        MemoryPlan tiny = new MemoryPlan(MemoryPlan.LIMIT_MIN, 16 << 10);
+        MemoryPlan tiny = new MemoryPlan(MemoryPlan.LIMIT_MIN, 64 << 10);
         dispatcher = new WatchDispatcher(live::view, new ProgressTimer(Duration.ofHours(1), time), tiny);
         dispatcher.open(stream);
 

@@ -50,7 +50,7 @@ public final class PeerClient implements AutoCloseable {
     private volatile boolean ofEtcd;
 
     /** @param tls null for plaintext */
-    PeerClient(ServerAddress address, @Nullable SslContext tls) {
+    public PeerClient(ServerAddress address, @Nullable SslContext tls) {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address.host(), address.clientPort());
         // Callbacks only record results, so they can run on the I/O thread.
         channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls))

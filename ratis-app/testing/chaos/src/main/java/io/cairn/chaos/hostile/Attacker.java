@@ -3,6 +3,7 @@ package io.cairn.chaos.hostile;
 import io.cairn.chaos.cluster.PeerClient;
 import io.cairn.chaos.cluster.PeerUnderTest;
 import io.cairn.testkit.Await;
+import io.cairn.testkit.ServerAddress;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -34,8 +35,13 @@ public final class Attacker implements AutoCloseable {
     private volatile boolean closed;
 
     public Attacker(PeerUnderTest victim) {
-        this.client = victim.connectAsOtherUser();
-        this.idle = new IdleConnections(victim.address());
+        this(victim.connectAsOtherUser(), victim.address());
+    }
+
+    /** Takes ownership of the client. */
+    public Attacker(PeerClient client, ServerAddress victim) {
+        this.client = client;
+        this.idle = new IdleConnections(victim);
     }
 
     /** Returns once the attack is under way. */

@@ -3,7 +3,7 @@ package io.cairn.chaos.hostile;
 import com.google.protobuf.ByteString;
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.api.etcd.RangeRequest;
-import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.chaos.cluster.PeerClient;
 import io.cairn.testkit.Await;
 import java.time.Duration;
 
@@ -19,13 +19,12 @@ public final class LargeKeys {
 
     private LargeKeys() {}
 
-    public static void write(PeerUnderTest peer) {
+    public static void write(PeerClient peer) {
         for (int i = 0; i < COUNT; i++) {
             PutRequest put =
                     PutRequest.newBuilder().setKey(key(i)).setValue(VALUE).build();
             Await.until(
-                    peer.name() + " accepts a large key",
-                    () -> peer.client().kv(TIMEOUT).put(put).hasHeader());
+                    "a large key is accepted", () -> peer.kv(TIMEOUT).put(put).hasHeader());
         }
     }
 

@@ -108,7 +108,7 @@ final class Run {
             log.accept("started");
         }
         if (plan.faults().get(0).isHostileClient()) {
-            return StoreReset.wipe(cluster.peers(), LargeKeys::write);
+            return StoreReset.wipe(cluster.peers(), peer -> LargeKeys.write(peer.client()));
         }
         return used ? StoreReset.wipe(cluster.peers(), peer -> {}) : new Recorder();
     }
