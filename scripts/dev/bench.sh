@@ -15,7 +15,7 @@
 # --with adds a build of another commit to the systems that take turns, and --only compares with nothing else.
 # Each group takes a few minutes. --short only shows that everything runs. Exits with 1 if a turn or a group failed.
 # Needs curl, Maven and Go, which builds etcd, its load generator, Toxiproxy and NATS. Stop your local cluster first: the peers use its ports.
-# Other benchmarks, each with its own --help: bench.sh quiet | recovery | secure | archiving | zookeeper
+# Other benchmarks, each with its own --help: bench.sh quiet | recovery | history | large | soak | secure | archiving | zookeeper
 set -euo pipefail
 export LC_ALL=C
 # shellcheck source=../lib/common.sh
@@ -23,7 +23,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
 readonly BENCH=$CAIRN_HOME/scripts/dev/bench
 case ${1:-} in
-  quiet | recovery | secure | archiving | zookeeper) exec "$BENCH/$1.sh" "${@:2}" ;;
+  quiet | recovery | history | large | soak | secure | archiving | zookeeper) exec "$BENCH/$1.sh" "${@:2}" ;;
 esac
 
 # shellcheck source=bench/clusters.sh
@@ -38,8 +38,10 @@ source "$BENCH/loads.sh"
 source "$BENCH/drivers.sh"
 
 # A * marks the rows of etcd's own load generator. The number after `generate` is the least number of requests in a turn.
+# The groups with a single client vary most, and have more rounds.
 
 group_logs() {
+  local rounds=$((2 * rounds - 1))
   each start_log_server
   each append 256 4096 "$warm_seconds"
   each append 256 64 "$warm_seconds"
@@ -126,7 +128,7 @@ group_age() {
 }
 
 group_small() {
-  local stm=(stm --clients=32 --keys=1000 --keys-per-txn=2 --isolation=s)
+  local rounds=$((2 * rounds - 1)) stm=(stm --clients=32 --keys=1000 --keys-per-txn=2 --isolation=s)
   each start_cluster
   warm put --clients=64
   # Code that runs once for each log entry hardly warms while entries hold many puts.

@@ -10,23 +10,15 @@ export LC_ALL=C
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 
-# Use the checkout's disk: /tmp may be in memory, where fsync is free.
-readonly DIR=$CAIRN_HOME/data/bench
-export CAIRN_DATA=$DIR/cairn
+# shellcheck source=restarts.sh
+source "$CAIRN_HOME/scripts/dev/bench/restarts.sh"
+
 # The history and latest state of 10 million keys exceed the default quota.
 export CAIRN_QUOTA_BACKEND_BYTES=32GiB
-# shellcheck source=../../lib/ports.sh
-source "$CAIRN_HOME/scripts/lib/ports.sh"
-# shellcheck source=../../lib/peers.sh
-source "$CAIRN_HOME/scripts/lib/peers.sh"
 # shellcheck source=etcd.sh
 source "$CAIRN_HOME/scripts/dev/bench/etcd.sh"
-# shellcheck source=figures.sh
-source "$CAIRN_HOME/scripts/dev/bench/figures.sh"
 
-readonly PEERS=127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379
 readonly KEY_BYTES=14 VALUE_BYTES=256
-readonly BACK_SECONDS=1800
 # A client that has just started falls behind its rate, and its backlog would count as the cluster's latency.
 readonly CLIENT_WARMUP_SECONDS=8
 keys=(10k 1M 10M)
@@ -52,16 +44,12 @@ number_of() { say "${1/%k/000}" | sed 's/M$/000000/'; }
 
 clean_up() {
   stop_load
-  "$CAIRN_HOME/scripts/stop-cluster.sh" --purge >/dev/null || warn "could not stop every peer; see $CAIRN_DATA"
+  purge || warn "could not stop every peer; see $CAIRN_DATA"
   stop_etcd
   rm -rf "$DIR"
 }
 
-now_ms() { say $((${EPOCHREALTIME/./} / 1000)); }
-
 highest() { tr ' ' '\n' <<<"$*" | sort -n | tail -n 1; }
-
-cairn() { "$CAIRN_HOME/scripts/cairn" --command-timeout=60s "$@"; }
 
 # fill ENDPOINTS
 fill() {
@@ -75,16 +63,6 @@ warm() {
   cairn --endpoints="$PEERS" bench put --clients=32 --key-space="$count" --val-size="$VALUE_BYTES" --duration="${warm_seconds}s" >/dev/null
 }
 
-# wait_ok PORT PATH SINCE_MS: prints the milliseconds until the path returns 200.
-wait_ok() {
-  local deadline=$((SECONDS + BACK_SECONDS))
-  until http_ok "$1" "$2"; do
-    ((SECONDS < deadline)) || die "port $1 is not ready after $BACK_SECONDS s; see $DIR"
-    sleep 0.02
-  done
-  say $(($(now_ms) - $3))
-}
-
 # copy FILES: prints the milliseconds taken by a plain copy, including the sync to disk.
 copy() {
   local since
@@ -96,12 +74,8 @@ copy() {
   rm -rf "$DIR/copy"
 }
 
-megabytes() { du -sb "$1" | awk '{ printf "%.1f", $1 / 1e6 }'; }
-
 # data_rate MS: key-value throughput in MB/s.
 data_rate() { awk -v n="$count" -v b=$((KEY_BYTES + VALUE_BYTES)) -v ms="$1" 'BEGIN { printf "%.1f", n * b / 1000 / (ms > 0 ? ms : 1) }'; }
-
-in_seconds() { awk -v ms="$1" 'BEGIN { printf "%.2f", ms / 1000 }'; }
 
 # ---- Cairn ----
 
@@ -155,25 +129,6 @@ gaps() {
     END { print before ? "" : "none" }'
 }
 
-# page PORT PATH
-page() {
-  exec 9<>"/dev/tcp/127.0.0.1/$1"
-  printf 'GET %s HTTP/1.0\r\nHost: localhost\r\nConnection: close\r\n\r\n' "$2" >&9
-  cat <&9
-  exec 9>&-
-}
-
-# kill_peer NAME: kills it without a clean shutdown.
-kill_peer() {
-  local pid deadline=$((SECONDS + 30))
-  pid=$(<"$CAIRN_DATA/$1.pid")
-  kill -KILL "$pid"
-  while belongs_to_peer "$pid" "$1" || peer_pid "$1" >/dev/null; do
-    ((SECONDS < deadline)) || die "$1 (pid $pid) does not end"
-    sleep 0.02
-  done
-}
-
 # logged_ms NAME TEXT: when the peer last logged TEXT.
 logged_ms() { date +%s%3N -d "$(grep -F "$2" "$CAIRN_DATA/$1.log" | tail -n 1 | cut -d' ' -f1)"; }
 
@@ -182,19 +137,10 @@ fetch_ms() {
   say $(($(logged_ms "$1" 'fetched and verified the snapshot') - $(logged_ms "$1" 'reused from local snapshots')))
 }
 
-# back NAME: starts it and prints the milliseconds until it is ready.
-back() {
-  local since
-  since=$(now_ms)
-  start_peer "$1" --initial-cluster="$(<"$INITIAL_CLUSTER")"
-  await_process "$1"
-  wait_ok "$(http_port "$1")" /readyz "$since"
-}
-
 measure_cairn() {
   local name leader times=() returns=() copies=() snapshots files
   system=cairn
-  "$CAIRN_HOME/scripts/start-cluster.sh" 3 >"$DIR/start.out" || die "no cluster: $(cat "$DIR/start.out")"
+  start_peers
   fill "$PEERS"
   warm
   leader=$(cairn --endpoints="$PEERS" leader)
@@ -202,8 +148,7 @@ measure_cairn() {
   snapshots_under_load
   say "cairn: gaps between applies on $leader while snapshots were taken: $(gaps true)"
   say "cairn: gaps between applies on $leader at other times: $(gaps false)"
-  name=n1
-  [[ $leader != n1 ]] || name=n2
+  name=$(follower)
   for ((round = 1; round <= rounds; round++)); do
     kill_peer "$name"
     times+=("$(back "$name")")
@@ -213,8 +158,7 @@ measure_cairn() {
   snapshots=("$CAIRN_DATA/$leader"/snapshots/*/files)
   files=${snapshots[-1]}
   for ((round = 1; round <= rounds; round++)); do
-    kill_peer "$name"
-    rm -rf "${CAIRN_DATA:?}/$name"
+    wipe_peer "$name"
     returns+=("$(back "$name")")
     say "cairn: $name was back after ${returns[-1]} ms, of which it fetched $(page "$(http_port "$name")" /metrics \
       | awk '$1 == "cairn_transfer_fetched_bytes_total" { printf "%.1f", $2 / 1e6 }') MB of a snapshot for $(fetch_ms "$name") ms"
@@ -222,7 +166,7 @@ measure_cairn() {
   done
   say "cairn: copy of the newest snapshot of $leader, $(megabytes "$files") MB, ms: ${copies[*]}"
   finish_row "$(median "${times[@]}")" "$(median "${returns[@]}")" "$(megabytes "$files")" "$(median "${copies[@]}")"
-  "$CAIRN_HOME/scripts/stop-cluster.sh" --purge >/dev/null
+  purge
 }
 
 # finish_row RESTART_MS RETURN_MS FILES_MB COPY_MS
@@ -276,9 +220,8 @@ measure_etcd() {
   rm -rf "$dir"
 }
 
-[[ -z $(local_peers) ]] || die "there are peers in $CAIRN_DATA; an earlier run was killed? scripts/stop-cluster.sh --purge with CAIRN_DATA=$CAIRN_DATA"
+require_no_peers
 rows=()
-mkdir -p "$DIR"
 trap clean_up EXIT
 for word in "${keys[@]}"; do
   count=$(number_of "$word")

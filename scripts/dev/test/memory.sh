@@ -6,17 +6,12 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+# shellcheck source=../lib/cgroup.sh
+source "$CAIRN_HOME/scripts/dev/lib/cgroup.sh"
 
 readonly NAMES=(n1 n2 n3) LIMIT_MIB=256 LOAD_SECONDS=${LOAD_SECONDS:-15}
 unset CAIRN_ENDPOINTS CAIRN_MEMORY_LIMIT
 
-if [[ -d /sys/fs/cgroup/memory ]]; then
-  parent=/sys/fs/cgroup/memory$(sed -n 's/^[0-9]*:memory://p' /proc/self/cgroup) limit_file=memory.limit_in_bytes
-else
-  # In version 2, a cgroup that has processes cannot limit its children, unless it is the root.
-  parent=/sys/fs/cgroup limit_file=memory.max
-fi
-groups=$parent/cairn-test-$$
 directory=$(mktemp -d)
 declare -A pids=()
 
@@ -30,7 +25,7 @@ clean_up() {
   for name in "${!pids[@]}"; do
     stop "$name"
   done
-  rmdir "$groups"-* 2>/dev/null || true
+  remove_cgroups
   rm -rf "$directory"
 }
 trap clean_up EXIT
@@ -41,9 +36,7 @@ peer() {
   for name in "${NAMES[@]}"; do
     cluster+=("$name=$url:$(peer_port "$name")")
   done
-  mkdir -p "$groups-$1"
-  say $(($2 << 20)) >"$groups-$1/$limit_file"
-  say "$BASHPID" >"$groups-$1/cgroup.procs"
+  limit_memory "$1" "$2" "$BASHPID"
   CAIRN_LOG_FILE=$directory/$1.log exec "$CAIRN_HOME/scripts/start-peer.sh" --name="$1" --data-dir="$directory/$1" \
     --listen-client-urls="$url:$(client_port "$1")" --listen-peer-urls="$url:$(peer_port "$1")" \
     --listen-metrics-urls="$url:$(http_port "$1")" --initial-cluster="$(IFS=, && say "${cluster[*]}")"
@@ -70,7 +63,7 @@ cairn() { "$CAIRN_HOME/scripts/cairn" --endpoints="127.0.0.1:$(client_port n1),1
 
 load() { cairn bench put --duration="${LOAD_SECONDS}s" --warmup=0s "$@" >/dev/null; }
 
-if ! mkdir "$groups-n1" 2>/dev/null || [[ ! -w $groups-n1/$limit_file ]]; then
+if ! can_limit_memory; then
   say "skipped: no memory cgroup can be made here"
   exit 0
 fi

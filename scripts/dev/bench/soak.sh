@@ -1,0 +1,163 @@
+#!/usr/bin/env bash
+# Looks for anything that grows with age: bench.sh soak [--minutes=120]
+# Three peers serve logs with retention, a cursor, commands, timers, keys, leases, watches and continuous backups, with a fault every
+# three minutes. n1 is never restarted, so its curves span the whole run. Draws memory, descriptors, threads, disk and p99 in
+# data/soak.svg. Fails if a call fails, if data is lost, or if a figure of the last quarter is well above that of the second.
+# A run of less than an hour has as many faults of each kind as fit, but does not judge growth.
+# Stop your local cluster first: the peers use its ports.
+set -euo pipefail
+export LC_ALL=C
+# shellcheck source=../../lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
+# shellcheck source=restarts.sh
+source "$CAIRN_HOME/scripts/dev/bench/restarts.sh"
+
+readonly SOURCES=$CAIRN_HOME/scripts/dev/bench/soak POINTS=$DIR/points
+readonly FAULTS=(kill_leader pause_peer wipe_follower take_snapshots restart_follower kill_schedule kill_two)
+# Every curve has this many points.
+readonly SAMPLES=120
+# By how much the median of the last quarter may exceed that of the second. Latency follows the machine's other load.
+readonly GROWTH_MAX=1.15 LATENCY_GROWTH_MAX=1.5 LATENCY="p99 of writes, ms"
+# With the default of an hour, the history of the keys would grow for half of the run.
+export CAIRN_AUTO_COMPACTION_RETENTION=5m
+
+minutes=120
+case ${1:-} in
+  '') ;;
+  --minutes=[1-9]*) minutes=${1#*=} ;;
+  -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
+  *) die "unknown argument $1; usage: bench.sh soak [--minutes=N]" 2 ;;
+esac
+readonly RUN_SECONDS=$((minutes * 60))
+readonly FAULT_SECONDS=$((minutes < 60 ? RUN_SECONDS / (${#FAULTS[@]} + 1) : 180))
+load_pid='' schedule_pid='' sampler_pid=''
+
+clean_up() {
+  local code=$?
+  # shellcheck disable=SC2086 # each may be empty
+  kill $load_pid $schedule_pid $sampler_pid 2>/dev/null || true
+  "$CAIRN_HOME/scripts/stop-cluster.sh" >/dev/null || warn "could not stop every peer; see $CAIRN_DATA"
+  if ((code == 0)); then rm -rf "$DIR"; else warn "the files of this run are in $DIR; delete them before the next"; fi
+}
+
+start_schedule() {
+  "$CAIRN_HOME/scripts/cairn" backup schedule "$DIR/backups" --continuous --every=10m >>"$DIR/schedule.out" 2>&1 &
+  schedule_pid=$!
+}
+
+start_load() {
+  "$JAVA_HOME/bin/java" -Xmx256m -Dlogback.configurationFile="$CAIRN_HOME/conf/logback-cli.xml" -cp "$CAIRN_DIST/lib/*" \
+    "$SOURCES/SoakLoad.java" "$PEERS" "$RUN_SECONDS" "$SAMPLES" >"$DIR/latency" 2>"$DIR/load.err" &
+  load_pid=$!
+}
+
+# ---- Faults ----
+
+kill_leader() {
+  [[ $(cairn leader) != n1 ]] || cairn leader transfer n2
+  kill_peer "$(cairn leader)"
+}
+
+pause_peer() {
+  local pid
+  pid=$(peer_pid "n$((RANDOM % 3 + 1))")
+  kill -STOP "$pid"
+  sleep 10
+  kill -CONT "$pid"
+}
+
+wipe_follower() { wipe_peer "$(follower)"; }
+
+take_snapshots() {
+  [[ $(cairn leader) == n1 ]] || cairn leader transfer n1
+  cairn snapshot create
+}
+
+restart_follower() { "$CAIRN_HOME/scripts/stop-cluster.sh" "$(follower)"; }
+
+kill_schedule() {
+  kill -KILL "$schedule_pid"
+  wait "$schedule_pid" 2>/dev/null || true
+  start_schedule
+}
+
+kill_two() {
+  kill_peer n2
+  kill_peer n3
+}
+
+inject_faults() {
+  local number fault began=$SECONDS
+  for ((number = 0; (number + 2) * FAULT_SECONDS <= RUN_SECONDS; number++)); do
+    while ((SECONDS - began < (number + 1) * FAULT_SECONDS)); do
+      kill -0 "$load_pid" 2>/dev/null || die "the load has failed: $(cat "$DIR/load.err")"
+      sleep 1
+    done
+    fault=${FAULTS[number % ${#FAULTS[@]}]}
+    warn "minute $(((SECONDS - began) / 60)): ${fault/_/ }"
+    "$fault" >/dev/null
+    start_peers
+  done
+}
+
+# ---- Figures ----
+
+# sample NAME MINUTE: nothing for a peer that is down.
+sample() {
+  local pid files threads
+  pid=$(peer_pid "$1") || return 0
+  files=("/proc/$pid"/fd/*) threads=("/proc/$pid"/task/*)
+  printf '%s\t%s\t%s\t%s\n' "memory, MB" "$1" "$2" "$(awk '/^VmRSS/ { printf "%d", $2 / 1000 }' "/proc/$pid/status")" \
+    "descriptors" "$1" "$2" "${#files[@]}" "threads" "$1" "$2" "${#threads[@]}" "disk, MB" "$1" "$2" "$(megabytes "$CAIRN_DATA/$1")"
+}
+
+keep_sampling() {
+  local name began=$SECONDS
+  while sleep "$(awk "BEGIN { print $RUN_SECONDS / $SAMPLES }")"; do
+    for name in n1 n2 n3; do
+      sample "$name" "$(awk "BEGIN { printf \"%.1f\", ($SECONDS - $began) / 60 }")" 2>/dev/null || true
+    done
+  done >"$POINTS"
+}
+
+# quarter PANEL NUMBER: the median of n1's curve.
+quarter() {
+  median "$(awk -F'\t' -v panel="$1" -v from="$(($2 - 1))" -v minutes="$minutes" \
+    '$1 == panel && $2 == "n1" && int(4 * $3 / minutes) == from { print $4 }' "$POINTS")"
+}
+
+judge() {
+  local panel early late most grown=()
+  say "| medians of n1 | second quarter | last quarter |"
+  say "|---|--:|--:|"
+  for panel in "memory, MB" descriptors threads "disk, MB" "$LATENCY"; do
+    early=$(quarter "$panel" 2) late=$(quarter "$panel" 4) most=$GROWTH_MAX
+    [[ $panel != "$LATENCY" ]] || most=$LATENCY_GROWTH_MAX
+    say "| $panel | $early | $late |"
+    awk "BEGIN { exit !($late <= $most * $early) }" || grown+=("$panel")
+  done
+  ((minutes < 60 || ${#grown[@]} == 0)) || die "these have grown: ${grown[*]}"
+}
+
+require_no_peers
+trap clean_up EXIT
+export CAIRN_ENDPOINTS=$PEERS
+start_peers --state-machine="$SOURCES/Alarms.java"
+find_java javac
+first_pid=$(peer_pid n1)
+start_schedule
+start_load
+keep_sampling &
+sampler_pid=$!
+inject_faults
+wait "$load_pid" || die "the load has failed: $(cat "$DIR/load.err")"
+kill "$sampler_pid" "$schedule_pid"
+wait "$sampler_pid" "$schedule_pid" || true
+
+tail -n 1 "$DIR/load.err"
+awk -v panel="$LATENCY" '{ print panel "\tn1\t" $1 "\t" $2 }' "$DIR/latency" >>"$POINTS"
+awk -v unit=minutes -f "$CAIRN_HOME/scripts/dev/bench/lines.awk" "$POINTS" >"$CAIRN_HOME/data/soak.svg"
+[[ $(peer_pid n1) == "$first_pid" ]] || die "n1 was restarted by its supervisor"
+cairn check >/dev/null
+cairn backup verify "$DIR/backups" --run-code >/dev/null
+judge
