@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the release artifacts of the commit HEAD, without uncommitted changes and without running tests: release.sh [DIRECTORY]
 # DIRECTORY (by default target/release) must not exist. It receives the tar.gz, the Debian package, the SBOM, the third-party
-# notices, SHA256SUMS, and repository/: the Maven artifacts with their sources and javadoc. Nothing is signed or uploaded.
+# notices, reference.md, SHA256SUMS, and repository/: the Maven artifacts with their sources and javadoc. Nothing is signed or uploaded.
 set -euo pipefail
 # shellcheck source=../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
@@ -24,7 +24,8 @@ mvn -B -q -Dstyle.color=never -Prelease -Dmaven.test.skip -Dspotless.check.skip 
 find repository -name '*-tests.jar*' -delete
 
 mkdir -p "$release"
+scripts/dev/reference.sh >"$release/reference.md"
 mv repository ratis-app/target/{cairn-*.tar.gz,cairn_*.deb,sbom.cdx.json,THIRD-PARTY.txt} "$release"
 cd "$release"
-sha256sum cairn* sbom.cdx.json THIRD-PARTY.txt >SHA256SUMS
+sha256sum cairn* sbom.cdx.json THIRD-PARTY.txt reference.md >SHA256SUMS
 say "$release"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs cairn-client and cairn-embedded on the class paths of real programs: class-paths.sh [--installed] [PROGRAM...]
-# Maven resolves each class path. Prints the table of docs/guides/embedded.md, and checks the sizes. Installs Cairn's artifacts
+# Maven resolves each class path. Prints the table of docs/reference/class-paths.md, and checks the sizes. Installs Cairn's artifacts
 # first, unless given --installed.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
@@ -70,7 +70,7 @@ module() {
 # Leaves each class path in $work/MODULE/path, with one run of Maven.
 resolve() {
   local name modules='<module>../one-platform</module>'
-  pom one-platform "$(sed -n '/^<dependencies>/,/^<\/dependencies>/p' "$CAIRN_HOME/docs/guides/embedded.md")"
+  pom one-platform "$(sed -n '/^<dependencies>/,/^<\/dependencies>/p' "$CAIRN_HOME/docs/reference/class-paths.md")"
   for name in "${programs[@]}"; do
     module "$name" client
     module "$name" embedded
@@ -156,7 +156,7 @@ resolve
 step "the shaded jars are complete, and hold nothing outside io.cairn"
 check_jars
 
-step "a peer for the clients, with the dependencies that docs/guides/embedded.md gives for one platform"
+step "a peer for the clients, with the dependencies that docs/reference/class-paths.md gives for one platform"
 compile one-platform Server
 seconds=0 run one-platform Server "$work/endpoint" "$work/stop" >"$work/server.log" 2>&1 &
 server=$!
@@ -178,7 +178,7 @@ done
 say "$table"
 [[ $table != *FAILS* ]] || die "Cairn does not fit into all programs"
 (($# == 0)) || exit 0
-! grep -vxFf "$CAIRN_HOME/docs/guides/embedded.md" <<<"$table" || die "docs/guides/embedded.md lacks these rows"
+! grep -vxFf "$CAIRN_HOME/docs/reference/class-paths.md" <<<"$table" || die "docs/reference/class-paths.md lacks these rows"
 
 step "the store uses only what the oldest RocksDB has"
 find "$CAIRN_HOME/statemachine/store/src/main/java" -name '*.java' -exec \

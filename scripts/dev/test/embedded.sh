@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Tests Maven projects outside this tree: one with the dependency and the test from docs/guides/embedded.md,
-# and a Spring Boot application based on docs/guides/client.md. Installs Cairn's artifacts for them, unless given --installed.
+# Tests Maven projects outside this tree: one with the dependency and the test from docs/guides/testing.md,
+# and a Spring Boot application based on docs/guides/spring.md. Installs Cairn's artifacts for them, unless given --installed.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
@@ -17,7 +17,7 @@ element() { sed -n "/^<$1>/,/^<\\/$1>/p" "$CAIRN_HOME/$2"; }
 # test_class FILE: extracts the @CairnTest class.
 test_class() { sed -n '/^@CairnTest/,/^}/p' "$CAIRN_HOME/$1"; }
 
-[[ -n $(test_class docs/guides/embedded.md) ]] || die "docs/guides/embedded.md shows no test"
+[[ -n $(test_class docs/guides/testing.md) ]] || die "docs/guides/testing.md shows no test"
 
 if [[ ${1:-} != --installed ]]; then
   step "install Cairn's artifacts"
@@ -44,7 +44,7 @@ cat >"$project/pom.xml" <<XML
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   <dependencies>
-$(element dependency docs/guides/embedded.md)
+$(element dependency docs/guides/testing.md)
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
@@ -68,7 +68,7 @@ XML
 {
   printf 'import static org.junit.jupiter.api.Assertions.assertEquals;\n'
   printf 'import %s;\n' io.cairn.client.CairnClient io.cairn.embedded.CairnCluster io.cairn.junit.CairnTest org.junit.jupiter.api.Test
-  test_class docs/guides/embedded.md
+  test_class docs/guides/testing.md
 } >"$project/src/test/java/GreetingTest.java"
 mvn -B -f "$project/pom.xml" test >"$project/output" 2>&1 || die "its test failed: $(<"$project/output")"
 expect "its test" 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0' cat "$project/output"
@@ -98,9 +98,9 @@ cat >"$project/pom.xml" <<XML
   <groupId>org.example</groupId>
   <artifactId>application</artifactId>
   <version>1</version>
-$(element dependencyManagement docs/guides/client.md)
+$(element dependencyManagement docs/guides/spring.md)
   <dependencies>
-$(element dependency docs/guides/client.md)
+$(element dependency docs/guides/spring.md)
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-junit</artifactId>

@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# Runs the shell sessions of docs/guides/logs.md against a cluster, and compares their output. Needs the ports of n1 to n3.
+# Runs the shell sessions of the guide and the reference of logs against a cluster, and compares their output. Needs the ports of n1 to n3.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
+# shellcheck source=transcript.sh
+source "$CAIRN_HOME/scripts/dev/test/transcript.sh"
 
 work=$(mktemp -d)
 export CAIRN_DATA=$work/data CAIRN_MEMORY_LIMIT=256MiB PATH=$CAIRN_HOME/scripts:$PATH
@@ -16,13 +18,13 @@ clean_up() {
 }
 trap clean_up EXIT
 
-masked() {
+without_ids() {
   sed -E 's/"time_ms":"[0-9]{13}"/"time_ms":TIME/g; s/"cluster_id":"[0-9]+"/"cluster_id":ID/'
 }
 
-awk '/^```/ { block = $0 == "```console"; next } block' "$CAIRN_HOME/docs/guides/logs.md" >"$work/expected"
+console_blocks "$CAIRN_HOME"/docs/{guides,reference}/logs.md >"$work/expected"
 mapfile -t commands < <(sed -n 's/^\$ //p' "$work/expected")
-((${#commands[@]} > 0)) || die "docs/guides/logs.md has no console block"
+((${#commands[@]} > 0)) || die "the pages have no console block"
 
 start-cluster.sh >/dev/null
 for command in "${commands[@]}"; do
@@ -30,5 +32,5 @@ for command in "${commands[@]}"; do
   # Adds the line end that curl's output lacks, and drops the empty line that ends a server-sent event.
   timeout 60 bash -c "$command" 2>&1 </dev/null | awk '!(event && $0 == "") { print } { event = /^data: / }' || true
 done >"$work/actual"
-diff -u <(masked <"$work/expected") <(masked <"$work/actual") || die "docs/guides/logs.md shows other output"
-say "passed: the ${#commands[@]} commands of docs/guides/logs.md"
+diff -u <(without_ids <"$work/expected") <(without_ids <"$work/actual") || die "the pages show other output"
+say "passed: the ${#commands[@]} commands of the pages on logs"

@@ -69,6 +69,10 @@ notices = set(re.findall(r"(?m)^(\S+:\S+:\S+)\n(?:  http.*\n)?  License: \S", (h
 assert notices == libraries, f"only in the notices: {notices - libraries}; without a license: {libraries - notices}"
 PYTHON
 
+step "the reference has the commands and the settings"
+expect "a subcommand" '^Usage: cairn log cursor reset' cat reference.md
+expect "a setting" '--memory-limit' cat reference.md
+
 step "a build from a source archive knows its commit"
 commit=$(git --git-dir="$CAIRN_HOME/.git" rev-parse HEAD)
 expect "the command line" "^cairn version: $version\+${commit:0:10}\$" "$unpacked/scripts/cairn" version

@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
-# Runs docs/guides/state-machines.md with real peers: state-machines.sh [bank | timers | changes | stalls | differences]...
+# Runs the guides on state machines with real peers: state-machines.sh [bank | timers | changes | stalls | differences]...
 # By default all of these, each on a cluster of its own. Needs the ports of n1 to n3.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+# shellcheck source=transcript.sh
+source "$CAIRN_HOME/scripts/dev/test/transcript.sh"
 
 readonly DOCS=$CAIRN_HOME/docs/guides/state-machines.md
 readonly ONLY_N1=n1=http://127.0.0.1:2380
@@ -78,14 +80,8 @@ shows() { { cairn machine status 2>&1 || true; } | grep -qE -- "$1"; }
 none_has_stopped() { ! grep -h 'cairn: stopped' "$CAIRN_DATA"/*.out || die "a peer has stopped"; }
 
 bank() {
-  local command commands
-  awk '/^```/ { block = $0 == "```console"; next } block' "$DOCS" >"$work/expected"
-  mapfile -t commands < <(sed -n 's/^\$ //p' "$work/expected")
   start-cluster.sh --state-machine="$CAIRN_HOME/conf/examples/Bank.java" >/dev/null
-  for command in "${commands[@]}"; do
-    printf '$ %s\n%s\n' "$command" "$(timeout 60 bash -c "$command" 2>&1 </dev/null)"
-  done >"$work/actual"
-  diff -u "$work/expected" "$work/actual" || die "docs/guides/state-machines.md shows other output"
+  run_transcript "$DOCS"
   stop-cluster.sh n3 --purge >/dev/null
   start-cluster.sh n3 >/dev/null
   expect "a wiped peer" '"balance":4' cairn --endpoints=127.0.0.1:32379 query --consistency=s '{"account": "bo"}'

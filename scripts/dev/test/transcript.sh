@@ -1,6 +1,9 @@
 # shellcheck shell=bash
 # Runs the console blocks of a page, and compares their output with the page's. Sourced after common.sh.
 
+# console_blocks PAGE...
+console_blocks() { awk '/^```/ { block = $0 == "```console"; next } block' "$@"; }
+
 # masked: hides what differs from run to run.
 masked() {
   sed -E 's/^n[1-5](: snapshot| recovered)/PEER\1/; s/entry [0-9]+/entry N/; s/[0-9]+ entr(y|ies)/N entries/g; s/[0-9.]+ (k?B\)|ms$)/SIZE/g
@@ -32,7 +35,7 @@ run_command() {
 # run_transcript PAGE: in the current directory.
 run_transcript() {
   local line command='' expected='' differences=0 lines
-  mapfile -t lines < <(awk '/^```/ { block = $0 == "```console"; next } block' "$1")
+  mapfile -t lines < <(console_blocks "$1")
   ((${#lines[@]} > 0)) || die "$1 has no console block"
   for line in "${lines[@]}" '$ '; do
     if [[ $line == '$ '* ]]; then

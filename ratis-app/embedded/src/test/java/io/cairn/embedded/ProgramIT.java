@@ -51,7 +51,7 @@ class ProgramIT {
         }
     }
 
-    /** The test of docs/guides/embedded.md. */
+    /** The test of docs/guides/testing.md. */
     static final class ShortTest {
         public static void main(String[] args) throws InterruptedException {
             try (CairnCluster cluster = CairnCluster.start(3)) {

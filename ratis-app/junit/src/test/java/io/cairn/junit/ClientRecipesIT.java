@@ -40,11 +40,11 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the examples in docs/guides/client.md. */
+/** Runs the examples in docs/guides/client.md and locks.md. */
 @CairnTest
 class ClientRecipesIT {
     private static final long TIMEOUT_SECONDS = 120;
-    private static final Path DOCS = Path.of("../../docs/guides/client.md");
+    private static final Path GUIDES = Path.of("../../docs/guides");
     private static final Path THIS = Path.of("src/test/java/io/cairn/junit/ClientRecipesIT.java");
     private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
@@ -81,7 +81,8 @@ class ClientRecipesIT {
     @Test
     void shouldShowExamplesThatWork() throws IOException {
         String source = withoutSpace(Files.readString(THIS));
-        Matcher example = EXAMPLE.matcher(Files.readString(DOCS));
+        Matcher example = EXAMPLE.matcher(
+                Files.readString(GUIDES.resolve("client.md")) + Files.readString(GUIDES.resolve("locks.md")));
         int found = 0;
         while (example.find()) {
             found++;

@@ -154,7 +154,7 @@ class LogReplicaIT {
             assertEquals(2, saved.loadInto(new Seats()).state().taken());
         }
         String source = Files.readString(Path.of("src/test/java/io/cairn/junit/examples/Seats.java"));
-        assertTrue(Files.readString(Path.of("../../docs/guides/logs.md"))
+        assertTrue(Files.readString(Path.of("../../docs/guides/replica.md"))
                 .contains(source.substring(source.indexOf("public final class"))));
     }
 

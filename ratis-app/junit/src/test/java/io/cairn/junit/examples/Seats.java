@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The example of docs/guides/logs.md. A command is a seat and a passenger. */
+/** The example of docs/guides/replica.md. A command is a seat and a passenger. */
 public final class Seats implements MemoryState {
     private final Map<String, String> passengers = new HashMap<>();
 

@@ -62,8 +62,10 @@ final class PeerPropertiesTest {
         String text = Files.readString(ROOT.resolve("docs/reference/settings.md"));
         Layers defaults = new Layers(Map.of());
         for (Setting setting : Setting.values()) {
-            String row = "| `" + setting.flag() + "` | "
-                    + (setting.allowedInFile() ? "`" + defaults.get(setting).text() + "`" : "none") + " |";
+            String value = defaults.get(setting).text();
+            String meaning = setting.help().replace("|", "\\|").replace("<", "\\<");
+            String row = "| `%s` | %s | %s |"
+                    .formatted(setting.flag(), value.isEmpty() ? "none" : "`" + value + "`", meaning);
             assertTrue(text.contains(row), row);
         }
     }

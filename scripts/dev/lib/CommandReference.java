@@ -1,0 +1,29 @@
+import io.cairn.cli.Cairn;
+import io.cairn.cli.text.Console;
+import java.lang.reflect.Method;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+
+/** Prints what each command of "cairn" prints for --help. One JVM does it all, since there are over a hundred. */
+final class CommandReference {
+    public static void main(String[] args) throws ReflectiveOperationException {
+        Method run = Cairn.class.getDeclaredMethod("run", Console.class, String[].class);
+        run.setAccessible(true);
+        print(run, Cairn.class, "cairn");
+    }
+
+    private static void print(Method run, Class<?> command, String words) throws ReflectiveOperationException {
+        String[] arguments = Stream.of((words + " --help").split(" ")).skip(1).toArray(String[]::new);
+        System.out.println("## " + words + "\n\n```");
+        if (!run.invoke(null, new Console(System.in, System.out, System.err), arguments).equals(0)) {
+            throw new IllegalStateException(words + " has no help");
+        }
+        System.out.println("```\n");
+        for (Class<?> subcommand : command.getAnnotation(Command.class).subcommands()) {
+            Command declared = subcommand.getAnnotation(Command.class);
+            if (!declared.hidden()) {
+                print(run, subcommand, words + " " + declared.name());
+            }
+        }
+    }
+}

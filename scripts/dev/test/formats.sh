@@ -1,0 +1,117 @@
+#!/usr/bin/env bash
+# Starts the data directory and restores the backup of each release in formats/: formats.sh [--save]
+# --save first adds those of this build, which is done once for each release. Needs the ports of n1.
+set -euo pipefail
+# shellcheck source=../../lib/common.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
+# shellcheck source=expect.sh
+source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+
+readonly RELEASES=$CAIRN_HOME/scripts/dev/test/formats MEMBERS=n1=http://127.0.0.1:2380
+export CAIRN_MEMORY_LIMIT=256MiB CAIRN_DISK_RESERVE_BYTES=0
+unset CAIRN_ENDPOINTS CAIRN_CACERT CAIRN_CERT CAIRN_KEY CAIRN_USER
+
+require_build
+work=$(realpath "$(mktemp -d)")
+cd "$work"
+pid='' schedule=''
+
+clean_up() {
+  local code=$?
+  ((code == 0)) || { warn "failed; the last lines of the peer's log:"; tail -n 20 peer.log >&2 || true; }
+  [[ -z $schedule ]] || kill "$schedule" || true
+  crash
+  rm -rf "$work"
+  exit "$code"
+}
+trap clean_up EXIT
+
+cairn() { "$CAIRN_HOME/scripts/cairn" --endpoints=127.0.0.1:2379 --command-timeout=30s --dial-timeout=30s "$@"; }
+
+# start DIRECTORY FLAG...
+start() {
+  "$CAIRN_HOME/scripts/start-peer.sh" --name=n1 --data-dir="$1" --initial-cluster=$MEMBERS --bcrypt-cost=4 "${@:2}" >peer.log 2>&1 &
+  pid=$!
+  eventually grep -q 'serves clients on' peer.log
+}
+
+crash() {
+  [[ -z $pid ]] || { kill -KILL "$pid" && wait "$pid" 2>/dev/null; } || true
+  pid=
+}
+
+# In a snapshot and in the backup. The long record is in a blob file.
+write_first_part() {
+  cairn put color red
+  cairn put leased yes --lease="$(cairn lease grant 2000000000 | cut -d' ' -f2)"
+  cairn log append orders first "$(printf 'long%2000s' '')"
+  cairn log retain orders --records=100
+  cairn log read orders --cursor=billing --limit=1
+  cairn submit 100
+  cairn user add ana:word
+  cairn user add root:secret
+  cairn role add root
+  cairn user grant-role root root
+  cairn auth enable
+}
+
+# Only in the Raft log and in the archive.
+write_second_part() {
+  cairn put color blue
+  cairn log append orders last
+  cairn submit 50
+}
+
+archive_is_current() {
+  [[ $(cairn backup list backups -w json) == *"\"to_revision\":$1"* ]]
+}
+
+save() {
+  local version
+  version=$("$CAIRN_HOME/scripts/start-peer.sh" --version | sed 's/^cairn //; s/+.*//')
+  [[ ! -e $RELEASES/$version.tar.gz ]] || die "the files of $version are saved already"
+  find_java javac
+  "$JAVA_HOME/bin/javac" --release 17 -cp "$CAIRN_DIST/lib/*" -d classes "$RELEASES/Sum.java"
+  "$JAVA_HOME/bin/jar" cf sum.jar -C classes .
+  start data --state-machine=sum.jar
+  eventually quietly cairn submit 0
+  write_first_part >/dev/null
+  local -x CAIRN_USER=root:secret
+  cairn snapshot create >/dev/null
+  "$CAIRN_HOME/scripts/cairn" --endpoints=127.0.0.1:2379 backup schedule backups --continuous >schedule.log 2>&1 &
+  schedule=$!
+  eventually archive_is_current ''
+  write_second_part >/dev/null
+  eventually archive_is_current "$(cairn put end '' -w json | sed 's/.*"revision":\([0-9]*\).*/\1/')"
+  kill "$schedule"
+  wait "$schedule" || true
+  schedule=
+  crash
+  # RocksDB's own log has the paths of this machine.
+  tar --create --gzip --exclude=LOG --owner=0 --group=0 --numeric-owner --file="$RELEASES/$version.tar.gz" data backups
+}
+
+has_all_data() {
+  local -x CAIRN_USER=root:secret
+  expect "a key" '^blue$' cairn get color
+  expect "a leased key" '"lease":"[0-9a-f]+"' cairn get leased -w json
+  expect "a log, from its cursor on" '^long +,last$' eval 'cairn log read orders --cursor=billing | paste -sd ,'
+  expect "the machine" '^151$' cairn submit 1
+  expect "a timer" '^2100-.*later$' cairn machine timers
+  CAIRN_USER=ana:word expect_failure "a user's permissions" 'permission denied' cairn get color
+}
+
+[[ ${1:-} != --save ]] || save
+for release in "$RELEASES"/*.tar.gz; do
+  step "the data directory and the backup of $(basename "$release" .tar.gz)"
+  rm -rf data backups restored
+  tar --extract --file="$release"
+  start data
+  has_all_data
+  crash
+  cairn backup restore backups --run-code --name=n1 --data-dir=restored --initial-cluster=$MEMBERS &>peer.log
+  start restored
+  has_all_data
+  crash
+done
+say "passed: the formats of all releases"
