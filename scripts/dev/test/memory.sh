@@ -87,7 +87,7 @@ eventually ready n1
 for _ in 1 2; do
   load --clients=32 --val-size=1100000 --key-space=300
   running n1 n2
-  cairn snapshot create >/dev/null
+  cairn snapshot create n1 n2 >/dev/null
 done
 
 step "n3 catches up from a snapshot, while the writes go on"
