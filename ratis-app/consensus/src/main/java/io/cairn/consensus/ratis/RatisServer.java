@@ -216,6 +216,7 @@ public final class RatisServer implements AutoCloseable {
     private void openRaftLog(RaftGroupId group) throws IOException {
         Division division = server.getDivision(group);
         Duration timeout = options.electionTimeout();
+        CacheEviction.allowStored(division);
         ApplySignal.install(division);
         ReplyExecutor.install(division);
         VoterRole.start(division);

@@ -20,6 +20,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIndex;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.AwaitToRun;
 import org.apache.ratis.util.Timestamp;
@@ -63,6 +64,7 @@ public final class RatisInternals {
     private final Field cacheEviction;
     private final Field segmentCache;
     private final Field logWorker;
+    private final Field safeCacheEvictIndex;
     private final Method getOpenSegment;
     private final Method rollOpenSegment;
     private final Method closeLogSegment;
@@ -102,6 +104,7 @@ public final class RatisInternals {
             cacheEviction = field(loader, SEGMENTED_LOG, "cacheEviction");
             segmentCache = field(loader, SEGMENTED_LOG, "cache");
             logWorker = field(loader, SEGMENTED_LOG, "fileLogWorker");
+            safeCacheEvictIndex = field(loader, SEGMENTED_LOG + "Worker", "safeCacheEvictIndex");
             getOpenSegment = method(loader, SEGMENTED_LOG + "Cache", "getOpenSegment");
             rollOpenSegment = method(loader, SEGMENTED_LOG + "Cache", "rollOpenSegment", boolean.class);
             closeLogSegment =
@@ -259,6 +262,11 @@ public final class RatisInternals {
     /** The thread that evicts segments from the log's cache. */
     AwaitToRun cacheEviction(Division division) {
         return (AwaitToRun) read(cacheEviction, division.getRaftLog());
+    }
+
+    /** The index up to which closed segments may be evicted from the log's cache. */
+    RaftLogIndex safeCacheEvictIndex(RaftLog raftLog) {
+        return (RaftLogIndex) read(safeCacheEvictIndex, read(logWorker, raftLog));
     }
 
     /** Call under the log's write lock. */
