@@ -22,12 +22,15 @@ import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,6 +46,10 @@ class LogWritesIT {
 
     private final Queue<Status> failures = new ConcurrentLinkedQueue<>();
     private final List<String> ids = new CopyOnWriteArrayList<>();
+    private final AtomicInteger streams = new AtomicInteger();
+    private final AtomicInteger endedStreams = new AtomicInteger();
+    private volatile boolean hasStreams = true;
+    private volatile boolean silent;
     private FakeServer server;
     private CairnClient client;
 
@@ -60,6 +67,42 @@ class LogWritesIT {
         @Override
         public void append(AppendRequest request, StreamObserver<AppendResponse> call) {
             respond(AppendResponse.getDefaultInstance(), call);
+        }
+
+        @Override
+        public StreamObserver<AppendRequest> appendStream(StreamObserver<AppendResponse> call) {
+            if (!hasStreams) {
+                return LogGrpc.AsyncService.super.appendStream(call);
+            }
+            streams.incrementAndGet();
+            String[] first = ids.remove(ids.size() - 1).split("/");
+            AtomicLong sequence = new AtomicLong(Long.parseLong(first[1]));
+            return new StreamObserver<>() {
+                private boolean failed;
+
+                @Override
+                public void onNext(AppendRequest request) {
+                    ids.add(first[0] + "/" + sequence.getAndIncrement());
+                    Status failure = failures.poll();
+                    failed = failure != null;
+                    if (failure != null) {
+                        call.onError(failure.asRuntimeException());
+                    } else if (!silent) {
+                        call.onNext(AppendResponse.getDefaultInstance());
+                    }
+                }
+
+                @Override
+                public void onError(Throwable cancelled) {}
+
+                @Override
+                public void onCompleted() {
+                    endedStreams.incrementAndGet();
+                    if (!failed && !silent) {
+                        call.onCompleted();
+                    }
+                }
+            };
         }
 
         @Override
@@ -138,9 +181,72 @@ class LogWritesIT {
 
     @Test
     void shouldKeepSessionsForKeysIfTheServerHasNoLogs() {
+        hasStreams = false;
         assertEquals(Kind.UNIMPLEMENTED, failed(Status.UNIMPLEMENTED).kind());
         client.kv().put("a", "1");
 
-        assertEquals(List.of("s1/1", "s1/2"), ids);
+        assertEquals(List.of("s1/1", "s1/1", "s1/2"), ids);
+    }
+
+    @Test
+    void shouldAppendToAPeerWithoutStreams() {
+        hasStreams = false;
+
+        append();
+
+        assertEquals(List.of("s1/1", "s1/1"), ids);
+    }
+
+    private void appendUntilAStreamIsShared() {
+        Await.until("two appends share a stream", () -> {
+            int before = streams.get();
+            append();
+            append();
+            return streams.get() - before < 2;
+        });
+    }
+
+    @Test
+    void shouldShareAStreamOnlyWhileItsSequenceNumbersAreRightAndThenEndIt() {
+        for (int i = 0; i < 20; i++) {
+            appendUntilAStreamIsShared();
+            client.kv().put("a", "1");
+        }
+
+        assertEquals(
+                IntStream.rangeClosed(1, ids.size())
+                        .mapToObj(sequence -> "s1/" + sequence)
+                        .toList(),
+                ids);
+        Await.until("all streams have ended", () -> endedStreams.get() == streams.get());
+    }
+
+    @Test
+    void shouldKnowThatAnAppendOnASharedStreamMayBeApplied() {
+        for (int i = 0; i < 20; i++) {
+            appendUntilAStreamIsShared();
+            assertEquals(Applied.UNKNOWN, failed(UNKNOWN).applied());
+        }
+    }
+
+    @Test
+    void shouldSendALargeAppendByItself() {
+        client.log("l").append("x".repeat(2000));
+
+        assertEquals(0, streams.get());
+    }
+
+    @Test
+    void shouldTimeOutOnAStream() {
+        client.close();
+        client = CairnClient.builder(List.of(server.endpoint()))
+                .requestTimeout(Duration.ofSeconds(3))
+                .build();
+        appendUntilAStreamIsShared();
+        silent = true;
+
+        CairnException late = failed();
+
+        assertEquals(List.of(Kind.TIMEOUT, Applied.UNKNOWN), List.of(late.kind(), late.applied()));
     }
 }

@@ -1,5 +1,6 @@
 package io.cairn.client.internal;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -14,8 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /** One request to one endpoint, without retries. Knows whether the request was ever sent. */
 final class Attempt<Q, A> extends ClientCall.Listener<A> {
-    private final ClientCall<Q, A> call;
+    private final Channel channel;
+    private final MethodDescriptor<Q, A> method;
+    private final CallOptions options;
     private final BiConsumer<Attempt<Q, A>, Status> whenDone;
+    private volatile @Nullable ClientCall<Q, A> running;
     private volatile boolean sent;
     private @Nullable A response;
 
@@ -29,23 +33,33 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> {
             long timeoutNanos,
             BiConsumer<Attempt<Q, A>, Status> whenDone) {
         this.whenDone = whenDone;
-        CallOptions options = CallOptions.DEFAULT
+        this.channel = channel;
+        this.method = method;
+        this.options = CallOptions.DEFAULT
                 .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
                 .withStreamTracerFactory(new SendTracer());
-        this.call = channel.newCall(method, options);
     }
 
     /** Sends the request. The headers must not be used again. */
     void send(Q request, Metadata headers) {
+        boolean small =
+                request instanceof MessageLite message && message.getSerializedSize() <= WriteStreams.REQUEST_BYTES_MAX;
+        ClientCall<Q, A> call =
+                channel.newCall(method, small ? options.withOption(WriteStreams.ON_JOIN, () -> sent = true) : options);
         call.start(this, headers);
         // Requests two messages, so that gRPC notices a broken server that sends more than one.
         call.request(2);
         call.sendMessage(request);
         call.halfClose();
+        running = call;
     }
 
+    /** Does nothing until {@link #send} has returned. */
     void cancel() {
-        call.cancel("cancelled by the caller", null);
+        ClientCall<Q, A> call = running;
+        if (call != null) {
+            call.cancel("cancelled by the caller", null);
+        }
     }
 
     /** Whether the request may have reached a server. */

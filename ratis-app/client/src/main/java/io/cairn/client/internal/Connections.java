@@ -44,7 +44,7 @@ public final class Connections implements AutoCloseable {
     private final List<Endpoint> endpoints;
     private final Duration connectTimeout;
     private final @Nullable Login login;
-    private final List<ClientInterceptor> interceptors;
+    private final @Nullable CallObserver observer;
     private final @Nullable SslContext tls;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final AtomicInteger current;
@@ -67,9 +67,7 @@ public final class Connections implements AutoCloseable {
         this.endpoints = List.copyOf(endpoints);
         this.connectTimeout = connectTimeout;
         this.login = login;
-        this.interceptors = Stream.of(login, observer == null ? null : new ObservedCalls(observer))
-                .filter(Objects::nonNull)
-                .toList();
+        this.observer = observer;
         this.tls = tls == null ? null : tls.context();
         this.current = new AtomicInteger(ThreadLocalRandom.current().nextInt(endpoints.size()));
     }
@@ -152,8 +150,15 @@ public final class Connections implements AutoCloseable {
                 // Reads have no size limit of their own, and the server sends no more than was requested.
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .directExecutor()
-                .intercept(interceptors)
+                .intercept(interceptors())
                 .build();
+    }
+
+    /** The last one sees a call first. */
+    private List<ClientInterceptor> interceptors() {
+        return Stream.of(login, new WriteStreams(), observer == null ? null : new ObservedCalls(observer))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     private SslContext secured() {

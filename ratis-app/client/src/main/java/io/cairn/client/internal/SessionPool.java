@@ -31,6 +31,19 @@ public final class SessionPool {
 
     /** @param sequence sequence number of the session's next write */
     public record Session(String id, long sequence) {
+        /** The session that {@link #headers} has named; null if there is none. */
+        static @Nullable Session of(Metadata headers) {
+            String requestId = headers.get(REQUEST_ID);
+            int slash = requestId == null ? -1 : requestId.lastIndexOf('/');
+            return requestId == null
+                    ? null
+                    : new Session(requestId.substring(0, slash), Long.parseLong(requestId.substring(slash + 1)));
+        }
+
+        Session next() {
+            return new Session(id, sequence + 1);
+        }
+
         public Metadata headers() {
             Metadata headers = new Metadata();
             headers.put(REQUEST_ID, id + "/" + sequence);
@@ -78,7 +91,7 @@ public final class SessionPool {
      * arrive after the next write.
      */
     public void release(Session used) {
-        idle.addFirst(new Session(used.id(), used.sequence() + 1));
+        idle.addFirst(used.next());
     }
 
     /**
@@ -101,7 +114,7 @@ public final class SessionPool {
                 kept = null;
                 SessionPool.this.release(used);
             } else {
-                kept = new Session(used.id(), used.sequence() + 1);
+                kept = used.next();
             }
         }
 

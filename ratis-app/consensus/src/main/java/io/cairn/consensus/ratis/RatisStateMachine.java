@@ -10,6 +10,7 @@ import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.GrantedVotes;
 import io.cairn.consensus.ratis.repair.InstallRequests;
 import io.cairn.consensus.ratis.repair.ReplyExecutor;
+import io.cairn.consensus.ratis.repair.SegmentChannel;
 import io.cairn.consensus.ratis.storage.CommitIndexFile;
 import io.cairn.consensus.ratis.storage.Preallocation;
 import io.cairn.consensus.ratis.storage.RaftLogDurability;
@@ -165,6 +166,7 @@ final class RatisStateMachine extends BaseStateMachine {
         try {
             if (raftLogFiles.ensure()) {
                 Objects.requireNonNull(preallocation).extendOpenSegment();
+                SegmentChannel.install(division().getRaftLog());
             }
             return FLUSHED;
         } catch (IOException failure) {
@@ -277,12 +279,16 @@ final class RatisStateMachine extends BaseStateMachine {
      * throws.
      */
     private void requireElected(RaftGroupMemberId self) {
-        // The division comes from the server, because a sole voter may be elected before RatisLog is open.
-        Division division = JavaUtils.callAsUnchecked(() -> getServer().join().getDivision(self.getGroupId()));
+        Division division = division();
         long term = division.getInfo().getCurrentTerm();
         if (!votes.elect(RaftIds.id(self.getPeerId()), term, RaftGroups.configuration(division.getRaftConf()))) {
             throw fatal("the election", new IllegalStateException("about to lead term " + term + " without its votes"));
         }
+    }
+
+    /** It comes from the server, because a sole voter may be elected before {@link RatisLog} is open. */
+    private Division division() {
+        return JavaUtils.callAsUnchecked(() -> getServer().join().getDivision(getGroupId()));
     }
 
     @Override

@@ -17,6 +17,9 @@ record Frame(int type, int id, byte[] body) {
 
     static final int KEEP_ALIVE = -3;
 
+    /** The id of a request that gets no response. */
+    static final int ONE_WAY = 0;
+
     static Frame failure(int id, Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;

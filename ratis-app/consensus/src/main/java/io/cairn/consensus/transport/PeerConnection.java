@@ -94,10 +94,17 @@ final class PeerConnection {
         } else if (pending.size() >= TransportLimits.IN_FLIGHT_MAX || channel != null && !channel.isWritable()) {
             response.completeExceptionally(new IOException(address + ": too many requests in flight"));
         } else {
-            int id = ++lastId;
+            lastId = lastId % Integer.MAX_VALUE + 1;
+            int id = lastId;
             Future<?> timer = loop.schedule(() -> expire(id, timeout), timeout.toNanos(), TimeUnit.NANOSECONDS);
             pending.put(id, new Pending(response, timer));
             write(new Frame(method.ordinal(), id, request));
+        }
+    }
+
+    void sendOneWay(RpcMethod method, byte[] request) {
+        if (failure == null && channel != null && channel.isWritable()) {
+            FrameCodec.write(channel, new Frame(method.ordinal(), Frame.ONE_WAY, request));
         }
     }
 

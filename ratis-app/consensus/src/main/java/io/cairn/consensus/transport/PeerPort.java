@@ -115,7 +115,7 @@ public final class PeerPort implements AutoCloseable {
             int id = request.id();
             respond(request).whenComplete((body, failure) -> {
                 inFlight.decrementAndGet();
-                if (connection.isActive()) {
+                if (id != Frame.ONE_WAY && connection.isActive()) {
                     FrameCodec.write(
                             connection,
                             failure == null ? new Frame(Frame.RESPONSE, id, body) : Frame.failure(id, failure));

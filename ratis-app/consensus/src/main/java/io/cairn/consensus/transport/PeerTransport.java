@@ -75,6 +75,14 @@ public final class PeerTransport implements AutoCloseable {
         return response;
     }
 
+    /** Sends a request that gets no response, and is dropped if its connection is down or full. Call on {@link #thread}. */
+    public void sendOneWay(String address, RpcMethod method, byte[] request) {
+        PeerConnection connection = connections.get(new Route(address, method));
+        if (connection != null) {
+            connection.sendOneWay(method, request);
+        }
+    }
+
     private PeerConnection connection(Route route) {
         PeerConnection connection = connections.get(route);
         if (connection == null || connection.isReplaceable()) {

@@ -85,6 +85,11 @@ record RaceNetwork(LongFunction<Answer> answers, Consumer<Message> sent) impleme
         }
 
         @Override
+        public void announce(AppendEntriesRequestProto request) {
+            unanswered(request.getLeaderTerm());
+        }
+
+        @Override
         public CompletableFuture<InstallSnapshotReplyProto> install(
                 InstallSnapshotRequestProto request, Duration timeout) {
             return unanswered(request.getLeaderTerm());

@@ -47,6 +47,11 @@ final class SimulatedLink implements FollowerLink {
     }
 
     @Override
+    public void announce(AppendEntriesRequestProto request) {
+        heartbeat(request, Duration.ofSeconds(3));
+    }
+
+    @Override
     public CompletableFuture<InstallSnapshotReplyProto> install(InstallSnapshotRequestProto request, Duration timeout) {
         return call(request, timeout, callee -> callee.follower.install(leader.id, request));
     }

@@ -3,15 +3,19 @@ package io.cairn.consensus.transport;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Ports;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
@@ -82,6 +86,34 @@ class PeerTransportIT {
                 assertInstanceOf(RemoteFailureException.class, failure(third)).getMessage());
         firstResponse.complete(new byte[] {2});
         assertArrayEquals(new byte[] {2}, first.join());
+    }
+
+    @Test
+    void shouldDeliverAOneWayRequestAndSendNothingBack() throws Exception {
+        call(Await.LONG);
+        received();
+        transport.thread().execute(() -> transport.sendOneWay("localhost:" + number, RpcMethod.CALL, ONE));
+        assertNotNull(received());
+
+        try (Socket caller = new Socket("127.0.0.1", number)) {
+            DataOutputStream out = new DataOutputStream(caller.getOutputStream());
+            out.writeLong(FrameCodec.PREFACE);
+            for (int id : new int[] {Frame.ONE_WAY, 7}) {
+                out.writeInt(0);
+                out.writeByte(RpcMethod.QUICK_CALL.ordinal());
+                out.writeInt(id);
+            }
+            DataInputStream in = new DataInputStream(caller.getInputStream());
+            assertEquals(FrameCodec.PREFACE, in.readLong());
+            int type;
+            int id;
+            do {
+                in.readInt();
+                type = in.readByte();
+                id = in.readInt();
+            } while (type == Frame.KEEP_ALIVE);
+            assertEquals(7, id);
+        }
     }
 
     @Test

@@ -15,10 +15,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,16 +85,38 @@ public final class GrpcServices implements AutoCloseable {
             MethodRules.requireAll(admitted);
             ServerServiceDefinition limited = RequestLimiter.around(
                     admitted, context.limits(), budgets, context.replies().failures());
-            definitions.add(
-                    traces == null
-                            ? limited
-                            : ServerInterceptors.intercept(limited, new TraceInterceptor(traces.tracer())));
+            ServerServiceDefinition traced = traces == null
+                    ? limited
+                    : ServerInterceptors.intercept(limited, new TraceInterceptor(traces.tracer()));
+            definitions.add(withWriteStreams(traced, admitted, budgets));
         }
         counts = new CallCounts(telemetry.metrics(), definitions);
         inProcess = build(InProcessServerBuilder.forName(InProcessServerBuilder.generateName()))
                 .start();
         // This comes last, so that a failure above leaves nothing scheduled.
         leaderChecks = SharedScheduler.every(electionTimeout, leaderLoss::check);
+    }
+
+    /** Serves the service's streams of writes outside the interceptors, which see each of their writes instead. */
+    @SuppressWarnings("unchecked") // All methods behind the limiter work on encoded messages.
+    private ServerServiceDefinition withWriteStreams(
+            ServerServiceDefinition encoded, ServerServiceDefinition parsed, PortBudgets budgets) {
+        ServerServiceDefinition.Builder service =
+                ServerServiceDefinition.builder(encoded.getServiceDescriptor().getName());
+        for (ServerMethodDefinition<?, ?> any : encoded.getMethods()) {
+            var method = (ServerMethodDefinition<InputStream, InputStream>) any;
+            String name = method.getMethodDescriptor().getFullMethodName();
+            if (WriteStream.UNARY_METHODS.containsKey(name)) {
+                var unary = (ServerMethodDefinition<InputStream, InputStream>)
+                        encoded.getMethod(WriteStream.UNARY_METHODS.get(name));
+                method = method.withServerCallHandler(new CallBudget(
+                        parsed.getMethod(name).getMethodDescriptor(),
+                        (call, headers) -> new WriteStream(call, headers, unary, counts).start(),
+                        budgets));
+            }
+            service.addMethod(method);
+        }
+        return service.build();
     }
 
     /** A server for these services. */

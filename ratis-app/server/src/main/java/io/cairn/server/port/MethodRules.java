@@ -90,6 +90,7 @@ final class MethodRules {
                 entry(SessionGrpc.getDeleteRangeMethod(), HANDLER),
                 entry(SessionGrpc.getTxnMethod(), HANDLER),
                 entry(MachineGrpc.getSubmitMethod(), HANDLER),
+                entry(MachineGrpc.getSubmitStreamMethod(), HANDLER),
                 entry(MachineGrpc.getSubmitAllMethod(), HANDLER),
                 entry(MachineGrpc.getQueryMethod(), HANDLER),
                 entry(WatchGrpc.getWatchMethod(), HANDLER));

@@ -41,6 +41,16 @@ public final class RequestIds implements ServerInterceptor {
                 Long.parseLong(id.group(1)), HexFormat.fromHexDigitsToLong(id.group(2)), Long.parseLong(id.group(3)));
     }
 
+    /** Changes the headers of a write that has succeeded into those of its session's next write. */
+    public static void advance(Metadata headers) {
+        String id = headers.get(HEADER);
+        if (id != null && !id.isEmpty()) {
+            int sequence = id.indexOf('/') + 1;
+            headers.discardAll(HEADER);
+            headers.put(HEADER, id.substring(0, sequence) + (Long.parseLong(id.substring(sequence)) + 1));
+        }
+    }
+
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {

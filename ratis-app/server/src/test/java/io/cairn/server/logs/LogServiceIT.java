@@ -4,6 +4,7 @@ import static io.cairn.server.rpc.TestServer.error;
 import static io.cairn.server.rpc.TestServer.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
@@ -17,6 +18,7 @@ import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.api.etcd.AuthRoleAddRequest;
 import io.cairn.api.etcd.AuthRoleGrantPermissionRequest;
 import io.cairn.api.etcd.AuthUserAddRequest;
+import io.cairn.api.etcd.AuthUserDeleteRequest;
 import io.cairn.api.etcd.AuthUserGrantRoleRequest;
 import io.cairn.api.etcd.AuthUserRevokeRoleRequest;
 import io.cairn.api.etcd.AuthenticateRequest;
@@ -56,6 +58,7 @@ import io.cairn.store.command.Records;
 import io.cairn.store.model.LogSelector;
 import io.cairn.testkit.Await;
 import io.grpc.Metadata;
+import io.grpc.StatusException;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.MetadataUtils;
@@ -570,6 +573,24 @@ class LogServiceIT {
         callsOn(logs, "l").forEach(call -> assertEquals(wire(EtcdError.USER_NAME_EMPTY), error(call)));
         assertEquals(wire(EtcdError.USER_NAME_EMPTY), error(() -> logs.list(ListRequest.getDefaultInstance())));
         assertEquals(wire(EtcdError.USER_NAME_EMPTY), error(new Following(new Metadata())::any));
+    }
+
+    @Test
+    void shouldCheckTheTokenForEachAppendOfAStream() throws Exception {
+        var stream = LogGrpc.newBlockingV2Stub(run.server.channel)
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(readerOfL()))
+                .withDeadlineAfter(1, TimeUnit.MINUTES)
+                .appendStream();
+        stream.write(records("w", "a").build());
+        assertEquals(1, stream.read().getPosition());
+
+        auth().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token("root")))
+                .userDelete(AuthUserDeleteRequest.newBuilder().setName("u").build());
+        stream.write(records("w", "b").build());
+
+        assertEquals(
+                EtcdError.INVALID_TOKEN.text(),
+                assertThrows(StatusException.class, stream::read).getStatus().getDescription());
     }
 
     @Test

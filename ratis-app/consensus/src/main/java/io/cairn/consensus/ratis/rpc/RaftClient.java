@@ -40,6 +40,14 @@ record RaftClient(PeerTransport transport, Map<RaftPeerId, String> addresses, Pe
                 });
     }
 
+    /** See {@link PeerTransport#sendOneWay}. */
+    void sendOneWay(RaftPeerId to, RpcMethod method, MessageLite request) {
+        String address = addresses.get(to);
+        if (address != null) {
+            transport.sendOneWay(address, method, traffic.sent(request.toByteArray()));
+        }
+    }
+
     /** Sends a request to the peer that its header names, and blocks for up to {@link #REPLY_TIMEOUT}. */
     <R> R call(RaftRpcRequestProto header, RpcMethod method, MessageLite request, Parser<R> reply) throws IOException {
         return IOUtils.getFromFuture(

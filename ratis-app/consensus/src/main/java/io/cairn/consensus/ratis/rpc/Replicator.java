@@ -268,8 +268,25 @@ public final class Replicator extends LogAppenderBase {
         if (isStreaming()) {
             long next = nextToSend();
             sendInOrder(progress.empty(next), next);
+        } else if (timing.hasReaders()
+                && progress.commit(getFollower().getNextIndex())
+                        <= getFollower().getMatchIndex()) {
+            announceCommit();
         } else {
             sendHeartbeat();
+        }
+    }
+
+    /**
+     * A follower with readers gets a message for each commit. If it has acknowledged the entries, a reply would only
+     * compete with those readers. Should the message be lost, the next heartbeat has the same commit index.
+     */
+    private void announceCommit() {
+        sentCommit = Math.max(sentCommit, progress.commit(getFollower().getNextIndex()));
+        AppendEntriesRequestProto request = progress.heartbeat();
+        // See send() for why this comes after the request was built.
+        if (isRunning()) {
+            link.announce(request);
         }
     }
 

@@ -45,6 +45,11 @@ record TransportLink(RaftClient client, RaftPeerId follower, Timekeeper roundTri
     }
 
     @Override
+    public void announce(AppendEntriesRequestProto request) {
+        client.sendOneWay(follower, RpcMethod.HEARTBEAT, request);
+    }
+
+    @Override
     public CompletableFuture<InstallSnapshotReplyProto> install(InstallSnapshotRequestProto request, Duration timeout) {
         return client.send(follower, RpcMethod.INSTALL_SNAPSHOT, request, InstallSnapshotReplyProto.parser(), timeout);
     }

@@ -1,0 +1,221 @@
+package io.cairn.client.internal;
+
+import io.cairn.api.log.LogGrpc;
+import io.cairn.api.machine.MachineGrpc;
+import io.cairn.client.internal.SessionPool.Session;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the small appends and commands that a session makes in quick succession over one stream, as {@code
+ * session.proto} defines it. Starting a call for each would take a tenth of a lone write's time. To its caller, each
+ * write is still a unary call. There is one instance for each connection. Thread-safe.
+ */
+final class WriteStreams implements ClientInterceptor {
+    /** Set on a call whose request may join a stream. Runs if it does, since no tracer then sees it leave. */
+    static final CallOptions.Key<Runnable> ON_JOIN = CallOptions.Key.create("on-join");
+
+    /** Peers always have memory for a request of this size. A larger one must be able to wait for it. */
+    static final int REQUEST_BYTES_MAX = 1 << 10;
+
+    /** How long a stream accepts writes. It is short, so that a peer that stops need not wait for idle streams. */
+    private static final Executor AFTER_LIFETIME =
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
+
+    /** A stream has the deadline of its first write. That may shorten a later write's timeout by this fraction. */
+    private static final double TIMEOUT_LOSS_MAX = 0.05;
+
+    private static final Map<MethodDescriptor<?, ?>, MethodDescriptor<?, ?>> STREAM_METHODS = Map.of(
+            LogGrpc.getAppendMethod(), LogGrpc.getAppendStreamMethod(),
+            MachineGrpc.getSubmitMethod(), MachineGrpc.getSubmitStreamMethod());
+
+    /** The streams that wait for a write, by the id of their session. Whoever removes one may send on it. */
+    private final Map<String, Stream<?, ?>> idle = new ConcurrentHashMap<>();
+
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+        return options.getOption(ON_JOIN) != null && STREAM_METHODS.containsKey(method)
+                ? new Write<>(method, options, next)
+                : next.newCall(method, options);
+    }
+
+    /** Like any call, it is used by one thread at a time, except that any thread may cancel it. */
+    private final class Write<Q, A> extends ClientCall<Q, A> {
+        private final MethodDescriptor<Q, A> method;
+        private final CallOptions options;
+        private final Channel channel;
+        private Listener<A> listener = new Listener<>() {};
+        private Metadata headers = new Metadata();
+        private @Nullable Q request;
+        private volatile BiConsumer<@Nullable String, @Nullable Throwable> canceller = (message, cause) -> {};
+
+        Write(MethodDescriptor<Q, A> method, CallOptions options, Channel channel) {
+            this.method = method;
+            this.options = options;
+            this.channel = channel;
+        }
+
+        @Override
+        public void start(Listener<A> responses, Metadata metadata) {
+            listener = responses;
+            headers = metadata;
+        }
+
+        @Override
+        public void request(int messages) {}
+
+        @Override
+        public void sendMessage(Q message) {
+            request = message;
+        }
+
+        @Override
+        @SuppressWarnings("unchecked") // A stream that continues with this write has its method.
+        public void halfClose() {
+            Session session = Session.of(headers);
+            if (session == null) {
+                sendAlone();
+                return;
+            }
+            Stream<?, ?> open = idle.remove(session.id());
+            if (open == null || !open.continuesWith(this, session) || !((Stream<Q, A>) open).join(this)) {
+                Optional.ofNullable(open).ifPresent(Stream::retire);
+                new Stream<>(this, session).start();
+            }
+        }
+
+        void sendAlone() {
+            ClientCall<Q, A> call = channel.newCall(method, options);
+            call.start(listener, headers);
+            call.request(2);
+            call.sendMessage(request);
+            call.halfClose();
+            canceller = call::cancel;
+        }
+
+        @Override
+        public void cancel(@Nullable String message, @Nullable Throwable cause) {
+            canceller.accept(message, cause);
+        }
+    }
+
+    /** Its lock guards its fields and the calls to gRPC. Listeners run without it, unless gRPC calls them at once. */
+    private final class Stream<Q, A> extends ClientCall.Listener<A> {
+        private final MethodDescriptor<Q, A> method;
+        private final io.grpc.Deadline deadline;
+        private final ClientCall<Q, A> call;
+
+        /** The session, with the sequence number of the write that runs or comes next. */
+        private Session session;
+
+        private @Nullable Write<Q, A> running;
+        private boolean retired;
+
+        @SuppressWarnings("unchecked") // A stream has the messages of its unary method.
+        Stream(Write<Q, A> first, Session session) {
+            this.method = first.method;
+            this.deadline = first.options.getDeadline();
+            this.call = first.channel.newCall((MethodDescriptor<Q, A>) STREAM_METHODS.get(method), first.options);
+            this.session = session;
+            this.running = first;
+        }
+
+        synchronized void start() {
+            Write<Q, A> first = Objects.requireNonNull(running);
+            call.start(this, session.headers());
+            call.request(Integer.MAX_VALUE);
+            send(first);
+            AFTER_LIFETIME.execute(this::retire);
+        }
+
+        synchronized boolean continuesWith(Write<?, ?> write, Session in) {
+            long left = deadline.timeRemaining(TimeUnit.NANOSECONDS);
+            io.grpc.Deadline due = write.options.getDeadline();
+            return method.equals(write.method)
+                    && session.equals(in)
+                    && !due.isBefore(deadline)
+                    && left >= due.timeRemaining(TimeUnit.NANOSECONDS) * (1 - TIMEOUT_LOSS_MAX);
+        }
+
+        synchronized boolean join(Write<Q, A> write) {
+            if (retired) {
+                return false;
+            }
+            running = write;
+            write.options.getOption(ON_JOIN).run();
+            send(write);
+            return true;
+        }
+
+        private void send(Write<Q, A> write) {
+            if (write.equals(running)) {
+                write.canceller = (message, cause) -> cancel(write, message, cause);
+                call.sendMessage(write.request);
+            }
+        }
+
+        private synchronized void cancel(Write<Q, A> write, @Nullable String message, @Nullable Throwable cause) {
+            if (write.equals(running)) {
+                retired = true;
+                call.cancel(message, cause);
+            }
+        }
+
+        /** The peer ends the stream once it has responded to the write that may be running. */
+        synchronized void retire() {
+            if (!retired) {
+                retired = true;
+                idle.remove(session.id(), this);
+                call.halfClose();
+            }
+        }
+
+        @Override
+        public void onMessage(A response) {
+            Write<Q, A> write = take(false);
+            if (write != null) {
+                write.listener.onMessage(response);
+                write.listener.onClose(Status.OK, new Metadata());
+            }
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            Write<Q, A> write = take(true);
+            if (write != null && status.getCode() == Status.Code.UNIMPLEMENTED) {
+                // The peer may be of a build without streams.
+                write.sendAlone();
+            } else if (write != null) {
+                write.listener.onClose(status, trailers);
+            }
+        }
+
+        /** Ends the running write, and makes this stream available before that write's caller sends the next. */
+        private synchronized @Nullable Write<Q, A> take(boolean closed) {
+            Write<Q, A> write = running;
+            running = null;
+            retired |= closed;
+            if (retired) {
+                idle.remove(session.id(), this);
+            } else {
+                session = session.next();
+                idle.put(session.id(), this);
+            }
+            return write;
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package io.cairn.server.port;
+
+import io.cairn.api.log.LogGrpc;
+import io.cairn.api.machine.MachineGrpc;
+import io.cairn.server.rpc.RequestIds;
+import io.grpc.Attributes;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stream of writes, as {@code session.proto} defines it. Each request becomes a unary call that passes all
+ * interceptors, so it is authorized, counted and traced as if it had come by itself. It works on encoded messages.
+ * Thread-safe, since a write may end on any thread.
+ */
+final class WriteStream extends ServerCall.Listener<InputStream> {
+    /** The unary method that handles the requests of each such stream, by full name. */
+    static final Map<String, String> UNARY_METHODS = Map.of(
+            LogGrpc.getAppendStreamMethod().getFullMethodName(),
+                    LogGrpc.getAppendMethod().getFullMethodName(),
+            MachineGrpc.getSubmitStreamMethod().getFullMethodName(),
+                    MachineGrpc.getSubmitMethod().getFullMethodName());
+
+    private final ServerCall<InputStream, InputStream> stream;
+    private final Metadata headers;
+    private final ServerMethodDefinition<InputStream, InputStream> unary;
+    private final ServerStreamTracer.Factory counts;
+
+    /** Without the connection, whose memory is charged for the stream and not again for each write. */
+    private final Attributes attributes;
+
+    private @Nullable Write running;
+    private boolean requested;
+    private boolean halfClosed;
+
+    /** @param unary the method for each request, whose handler must not throw */
+    WriteStream(
+            ServerCall<InputStream, InputStream> stream,
+            Metadata headers,
+            ServerMethodDefinition<InputStream, InputStream> unary,
+            ServerStreamTracer.Factory counts) {
+        this.stream = stream;
+        this.headers = headers;
+        this.unary = unary;
+        this.counts = counts;
+        this.attributes =
+                stream.getAttributes().toBuilder().discard(GrpcConnection.KEY).build();
+    }
+
+    WriteStream start() {
+        stream.sendHeaders(new Metadata());
+        proceed();
+        return this;
+    }
+
+    @Override
+    public void onMessage(InputStream request) {
+        Write write = new Write();
+        synchronized (this) {
+            requested = false;
+            running = write;
+        }
+        write.listener = unary.getServerCallHandler().startCall(write, headers);
+        write.listener.onMessage(chargeable(request));
+        write.listener.onHalfClose();
+    }
+
+    /** The transport releases a large request once it is read. {@link CallBudget} charges one of unknown length. */
+    private static InputStream chargeable(InputStream request) {
+        try {
+            return request.available() <= RequestAdmission.SMALL_BYTES ? request : new FilterInputStream(request) {};
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void onHalfClose() {
+        synchronized (this) {
+            halfClosed = true;
+        }
+        proceed();
+    }
+
+    @Override
+    public void onReady() {
+        proceed();
+    }
+
+    @Override
+    public void onCancel() {
+        Write write;
+        synchronized (this) {
+            write = running;
+        }
+        if (write != null && write.end(Status.CANCELLED)) {
+            write.listener.onCancel();
+        }
+    }
+
+    /** Asks for the next request only once the client reads responses, so that these cannot pile up. */
+    private void proceed() {
+        boolean ready = stream.isReady();
+        boolean last;
+        synchronized (this) {
+            last = halfClosed;
+            if (running != null || !last && (requested || !ready)) {
+                return;
+            }
+            requested = true;
+        }
+        if (last) {
+            stream.close(Status.OK, new Metadata());
+        } else {
+            stream.request(1);
+        }
+    }
+
+    /** One write. A write that has failed stays the running one, so that no other follows it. */
+    private final class Write extends ServerCall<InputStream, InputStream> {
+        private final ServerStreamTracer count =
+                counts.newServerStreamTracer(unary.getMethodDescriptor().getFullMethodName(), headers);
+        private final AtomicBoolean ended = new AtomicBoolean();
+        private volatile Listener<InputStream> listener = new Listener<>() {};
+
+        private boolean end(Status status) {
+            boolean first = ended.compareAndSet(false, true);
+            if (first) {
+                count.streamClosed(status);
+            }
+            return first;
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            if (!end(status)) {
+                return;
+            }
+            listener.onComplete();
+            if (!status.isOk()) {
+                stream.close(status, trailers);
+                return;
+            }
+            synchronized (WriteStream.this) {
+                RequestIds.advance(headers);
+                running = null;
+            }
+            proceed();
+        }
+
+        @Override
+        public void sendMessage(InputStream response) {
+            stream.sendMessage(response);
+        }
+
+        /** The request is delivered without being asked for. */
+        @Override
+        public void request(int messages) {}
+
+        /** The stream has sent its own. */
+        @Override
+        public void sendHeaders(Metadata none) {}
+
+        @Override
+        public boolean isCancelled() {
+            return stream.isCancelled();
+        }
+
+        @Override
+        public Attributes getAttributes() {
+            return attributes;
+        }
+
+        @Override
+        public MethodDescriptor<InputStream, InputStream> getMethodDescriptor() {
+            return unary.getMethodDescriptor();
+        }
+    }
+}
