@@ -117,6 +117,7 @@ group_age() {
   seconds=1
   each drain new/ 0
   each drain old/ $((100000 / shrink))
+  each generate_exactly $((30000 / shrink)) range new/ --prefix --limit=1 --clients=8
   row "$fresh" p50 generate 30 range new/ --prefix --limit=1
   row "$deleted" p50 generate 30 range old/ --prefix --limit=1
   take_turns

@@ -149,13 +149,12 @@ megabytes() { du -sb "$1" | awk '{ print "mb", $1 / 1e6 }'; }
 
 # store_size SYSTEM: of the keys and their history, without the log.
 store_size() {
-  local snapshots
   if [[ $1 == etcd ]]; then
     megabytes "$DIR/etcd/e4/member/snap/db"
   else
     cairn --endpoints="$(endpoint "$1" 0)" snapshot create --timeout="${TURN_SECONDS_MAX}s" >/dev/null || return
-    snapshots=("$DIR/$1"/n1/snapshots/*/files)
-    megabytes "${snapshots[-1]}"
+    # Older builds, which --with can add, have the other name.
+    megabytes "$(find "$DIR/$1"/n1/{checkpoints,snapshots} -mindepth 1 -maxdepth 1 -type d 2>/dev/null | sort | tail -n 1)"
   fi
 }
 

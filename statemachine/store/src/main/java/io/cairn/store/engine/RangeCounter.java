@@ -5,6 +5,7 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.store.engine.Spans.Span;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -24,6 +25,9 @@ final class RangeCounter {
      * other spans. A span begins at a longer key only if the requested range does.
      */
     static final int BOUNDARY_BYTES_MAX = 8 << 10;
+
+    /** If a range leaves out no more than these first keys of a span, they are counted instead of the rest. */
+    private static final int SKIPPED_MAX = 8;
 
     private final Function<KeyRange, State.Cursor> keys;
     private final Consumer<Counts> report;
@@ -62,15 +66,27 @@ final class RangeCounter {
         if (part.equals(span.range())) {
             return span.rows();
         }
-        long count = 0;
-        try (State.Cursor cursor = keys.apply(part)) {
-            while (cursor.next()) {
-                count++;
+        if (Objects.equals(part.end(), span.end())) {
+            long skipped = countUpTo(SKIPPED_MAX + 1, new KeyRange(span.start(), start));
+            if (skipped <= SKIPPED_MAX) {
+                return span.rows() - skipped;
             }
         }
+        long count = countUpTo(Long.MAX_VALUE, part);
+
         if (count > 2 * STRIDE) {
             // The span has grown or was joined, so it is divided to speed up the count for the next page.
             survey(span.range());
+        }
+        return count;
+    }
+
+    private long countUpTo(long limit, KeyRange range) {
+        long count = 0;
+        try (State.Cursor cursor = keys.apply(range)) {
+            while (count < limit && cursor.next()) {
+                count++;
+            }
         }
         return count;
     }
