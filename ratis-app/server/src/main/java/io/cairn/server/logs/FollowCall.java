@@ -119,12 +119,12 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     }
 
     /** Runs on the apply thread. */
-    private void changed(long id) {
+    private void changed(long id, boolean justWritten) {
         events.add(() -> wake(followers.get(id)));
         if (!scheduled.compareAndSet(false, true)) {
             return;
         }
-        if (eventLoop == null || subscriptions.count() > EVENT_LOOP_FOLLOWERS_MAX) {
+        if (!justWritten || eventLoop == null || subscriptions.count() > EVENT_LOOP_FOLLOWERS_MAX) {
             scheduleTurn();
             return;
         }
@@ -213,7 +213,8 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     private void create(long id, boolean windowed, ReadRequest request) {
         EtcdError invalid = LogRequests.check(request);
         LogSelector logs = invalid == null ? LogRequests.selector(request) : null;
-        Subscriptions.Subscription subscription = logs == null ? null : subscriptions.add(logs, () -> changed(id));
+        Subscriptions.Subscription subscription =
+                logs == null ? null : subscriptions.add(logs, justWritten -> changed(id, justWritten));
         if (logs == null || subscription == null) {
             handled++;
             reject(id, (invalid != null ? invalid : EtcdError.TOO_MANY_FOLLOWERS).exception());

@@ -29,16 +29,22 @@ public final class Subscriptions implements LogListener {
         this.countMax = memory.followers();
     }
 
+    /** Runs on the apply thread, and must not block. */
+    public interface Listener {
+        /** @param justWritten whether the change is that of one entry, rather than of a snapshot that was installed */
+        void changed(boolean justWritten);
+    }
+
     /** One follower's interest in its logs. It begins as changed. */
     public final class Subscription implements AutoCloseable {
         private final LogSelector logs;
-        private final Runnable wake;
+        private final Listener wake;
         private boolean changed = true;
 
         /** While changed, the sequence number before the first change. */
         private long quietThrough;
 
-        private Subscription(LogSelector logs, Runnable wake) {
+        private Subscription(LogSelector logs, Listener wake) {
             this.logs = logs;
             this.wake = wake;
         }
@@ -63,11 +69,11 @@ public final class Subscriptions implements LogListener {
             }
         }
 
-        private void change() {
+        private void change(boolean justWritten) {
             if (!changed) {
                 changed = true;
                 quietThrough = sequence;
-                wake.run();
+                wake.changed(justWritten);
             }
         }
 
@@ -77,12 +83,8 @@ public final class Subscriptions implements LogListener {
         }
     }
 
-    /**
-     * Returns null if this peer has as many followers as it can hold.
-     *
-     * @param wake runs on the apply thread, and must not block
-     */
-    public synchronized @Nullable Subscription add(LogSelector logs, Runnable wake) {
+    /** Returns null if this peer has as many followers as it can hold. */
+    public synchronized @Nullable Subscription add(LogSelector logs, Listener wake) {
         if (count == countMax) {
             return null;
         }
@@ -136,11 +138,11 @@ public final class Subscriptions implements LogListener {
     }
 
     private void changed(LogSelector logs) {
-        subscribed.getOrDefault(logs, Set.of()).forEach(Subscription::change);
+        subscribed.getOrDefault(logs, Set.of()).forEach(subscription -> subscription.change(true));
     }
 
     @Override
     public synchronized void changedAll() {
-        subscribed.keySet().forEach(this::changed);
+        subscribed.values().forEach(same -> same.forEach(subscription -> subscription.change(false)));
     }
 }

@@ -44,7 +44,8 @@ final class CallCounts extends ServerStreamTracer.Factory {
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
         Method method = methods.get(fullMethodName);
         if (method == null) {
-            return NOTHING;
+            // The writes of a stream are counted as calls of their own.
+            return WriteStreamHandlers.isWriteStream(fullMethodName) ? new Traffic() : NOTHING;
         }
         method.started.inc();
         return new Call(method);
@@ -53,7 +54,9 @@ final class CallCounts extends ServerStreamTracer.Factory {
     /** Session methods are counted under their etcd names, so that dashboards see every put. */
     private void add(ServerMethodDefinition<?, ?> method) {
         String full = method.getMethodDescriptor().getFullMethodName();
-        methods.put(full, methods.computeIfAbsent(SessionService.etcdName(full), name -> register(name, method)));
+        if (!WriteStreamHandlers.isWriteStream(full)) {
+            methods.put(full, methods.computeIfAbsent(SessionService.etcdName(full), name -> register(name, method)));
+        }
     }
 
     private Method register(String full, ServerMethodDefinition<?, ?> method) {
@@ -115,14 +118,7 @@ final class CallCounts extends ServerStreamTracer.Factory {
         }
     }
 
-    private final class Call extends ServerStreamTracer {
-        private final Method method;
-        private final long since = System.nanoTime();
-
-        private Call(Method method) {
-            this.method = method;
-        }
-
+    private class Traffic extends ServerStreamTracer {
         @Override
         public void inboundUncompressedSize(long bytes) {
             received.inc(bytes);
@@ -131,6 +127,15 @@ final class CallCounts extends ServerStreamTracer.Factory {
         @Override
         public void outboundUncompressedSize(long bytes) {
             sent.inc(bytes);
+        }
+    }
+
+    private final class Call extends Traffic {
+        private final Method method;
+        private final long since = System.nanoTime();
+
+        private Call(Method method) {
+            this.method = method;
         }
 
         @Override

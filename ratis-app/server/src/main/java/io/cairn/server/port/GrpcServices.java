@@ -15,12 +15,10 @@ import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerInterceptors;
-import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +52,7 @@ public final class GrpcServices implements AutoCloseable {
     private final List<BindableService> services;
     private final List<ServerServiceDefinition> definitions = new ArrayList<>();
     private final RoleInterceptor admission;
+    private final WriteStreamHandlers writeStreams;
     private final CallCounts counts;
     private final Server inProcess;
     private final Future<?> leaderChecks;
@@ -76,6 +75,7 @@ public final class GrpcServices implements AutoCloseable {
         admission = new RoleInterceptor(context.peer(), leaderLoss, streams);
         Authorization authorization = new Authorization(context.reads(), tokens);
         Traces traces = telemetry.traces();
+        writeStreams = new WriteStreamHandlers(budgets, this::counts);
         for (BindableService service : services) {
             ServerServiceDefinition admitted = ServerInterceptors.interceptForward(
                     Origin.knownIn(DeepTxns.readableIn(service.bindService())),
@@ -88,7 +88,7 @@ public final class GrpcServices implements AutoCloseable {
             ServerServiceDefinition traced = traces == null
                     ? limited
                     : ServerInterceptors.intercept(limited, new TraceInterceptor(traces.tracer()));
-            definitions.add(withWriteStreams(traced, admitted, budgets));
+            definitions.add(writeStreams.addTo(traced, admitted));
         }
         counts = new CallCounts(telemetry.metrics(), definitions);
         inProcess = build(InProcessServerBuilder.forName(InProcessServerBuilder.generateName()))
@@ -97,26 +97,8 @@ public final class GrpcServices implements AutoCloseable {
         leaderChecks = SharedScheduler.every(electionTimeout, leaderLoss::check);
     }
 
-    /** Serves the service's streams of writes outside the interceptors, which see each of their writes instead. */
-    @SuppressWarnings("unchecked") // All methods behind the limiter work on encoded messages.
-    private ServerServiceDefinition withWriteStreams(
-            ServerServiceDefinition encoded, ServerServiceDefinition parsed, PortBudgets budgets) {
-        ServerServiceDefinition.Builder service =
-                ServerServiceDefinition.builder(encoded.getServiceDescriptor().getName());
-        for (ServerMethodDefinition<?, ?> any : encoded.getMethods()) {
-            var method = (ServerMethodDefinition<InputStream, InputStream>) any;
-            String name = method.getMethodDescriptor().getFullMethodName();
-            if (WriteStream.UNARY_METHODS.containsKey(name)) {
-                var unary = (ServerMethodDefinition<InputStream, InputStream>)
-                        encoded.getMethod(WriteStream.UNARY_METHODS.get(name));
-                method = method.withServerCallHandler(new CallBudget(
-                        parsed.getMethod(name).getMethodDescriptor(),
-                        (call, headers) -> new WriteStream(call, headers, unary, counts).start(),
-                        budgets));
-            }
-            service.addMethod(method);
-        }
-        return service.build();
+    private CallCounts counts() {
+        return counts;
     }
 
     /** A server for these services. */
@@ -159,6 +141,7 @@ public final class GrpcServices implements AutoCloseable {
                 .forEach(Streaming::endStreams);
         // End the streams only after the port is closed, or their clients would reconnect to it.
         admission.endStreams();
+        writeStreams.stop();
         try {
             for (Server server : listeners) {
                 await(server, deadline);

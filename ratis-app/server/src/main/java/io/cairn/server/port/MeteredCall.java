@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * memory, is sent from a {@link Spool}. Thread-safe, since the transport may reject a call while its handler responds.
  */
 final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStream> {
+    /** The usual error would say that the stream's running write is not applied, which nobody knows yet. */
+    private static final Status TOO_MANY_WRITES =
+            Status.UNAVAILABLE.withDescription("cairn: too many writes are waiting on this stream");
+
     private final Spools spools;
     private final @Nullable OutboundFrames outbound;
     private final int streamId;
@@ -67,11 +71,17 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
 
     @Override
     public boolean isReady() {
-        return super.isReady() && spooled.get() == 0 && (outbound == null || outbound.accepts(isKeepAlive(), resume));
+        return super.isReady()
+                && spooled.get() == 0
+                && (outbound == null || outbound.accepts(isKeepAlive() || isWriteStream(), resume));
     }
 
     private boolean isKeepAlive() {
         return LeaseGrpc.SERVICE_NAME.equals(getMethodDescriptor().getServiceName());
+    }
+
+    private boolean isWriteStream() {
+        return WriteStreamHandlers.isWriteStream(getMethodDescriptor().getFullMethodName());
     }
 
     private void resume() {
@@ -151,7 +161,7 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
     }
 
     private void reject() {
-        close(EtcdError.TOO_MANY_REQUESTS.status(), new Metadata());
+        close(isWriteStream() ? TOO_MANY_WRITES : EtcdError.TOO_MANY_REQUESTS.status(), new Metadata());
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.cairn.server.port;
 
-import io.cairn.api.log.LogGrpc;
-import io.cairn.api.machine.MachineGrpc;
+import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.RequestIds;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
@@ -14,8 +13,8 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,49 +23,63 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe, since a write may end on any thread.
  */
 final class WriteStream extends ServerCall.Listener<InputStream> {
-    /** The unary method that handles the requests of each such stream, by full name. */
-    static final Map<String, String> UNARY_METHODS = Map.of(
-            LogGrpc.getAppendStreamMethod().getFullMethodName(),
-                    LogGrpc.getAppendMethod().getFullMethodName(),
-            MachineGrpc.getSubmitStreamMethod().getFullMethodName(),
-                    MachineGrpc.getSubmitMethod().getFullMethodName());
 
     private final ServerCall<InputStream, InputStream> stream;
     private final Metadata headers;
     private final ServerMethodDefinition<InputStream, InputStream> unary;
     private final ServerStreamTracer.Factory counts;
+    private final Consumer<WriteStream> whenEnded;
 
     /** Without the connection, whose memory is charged for the stream and not again for each write. */
     private final Attributes attributes;
 
     private @Nullable Write running;
     private boolean requested;
-    private boolean halfClosed;
+
+    /** How the stream ends once no write runs; null while more may follow. */
+    private @Nullable Status ending;
 
     /** @param unary the method for each request, whose handler must not throw */
     WriteStream(
             ServerCall<InputStream, InputStream> stream,
             Metadata headers,
             ServerMethodDefinition<InputStream, InputStream> unary,
-            ServerStreamTracer.Factory counts) {
+            ServerStreamTracer.Factory counts,
+            Consumer<WriteStream> whenEnded) {
         this.stream = stream;
         this.headers = headers;
         this.unary = unary;
         this.counts = counts;
+        this.whenEnded = whenEnded;
         this.attributes =
                 stream.getAttributes().toBuilder().discard(GrpcConnection.KEY).build();
     }
 
-    WriteStream start() {
+    void start() {
         stream.sendHeaders(new Metadata());
         proceed();
-        return this;
+    }
+
+    /** Lets the running write finish, and starts no other. */
+    void stop() {
+        endWith(EtcdError.STOPPED.status());
+    }
+
+    private void endWith(Status status) {
+        synchronized (this) {
+            ending = ending == null ? status : ending;
+        }
+        proceed();
     }
 
     @Override
     public void onMessage(InputStream request) {
-        Write write = new Write();
+        Write write;
         synchronized (this) {
+            if (ending != null) {
+                return;
+            }
+            write = new Write();
             requested = false;
             running = write;
         }
@@ -86,10 +99,7 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
 
     @Override
     public void onHalfClose() {
-        synchronized (this) {
-            halfClosed = true;
-        }
-        proceed();
+        endWith(Status.OK);
     }
 
     @Override
@@ -98,7 +108,13 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
     }
 
     @Override
+    public void onComplete() {
+        whenEnded.accept(this);
+    }
+
+    @Override
     public void onCancel() {
+        whenEnded.accept(this);
         Write write;
         synchronized (this) {
             write = running;
@@ -111,16 +127,16 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
     /** Asks for the next request only once the client reads responses, so that these cannot pile up. */
     private void proceed() {
         boolean ready = stream.isReady();
-        boolean last;
+        Status last;
         synchronized (this) {
-            last = halfClosed;
-            if (running != null || !last && (requested || !ready)) {
+            last = ending;
+            if (running != null || last == null && (requested || !ready)) {
                 return;
             }
             requested = true;
         }
-        if (last) {
-            stream.close(Status.OK, new Metadata());
+        if (last != null) {
+            stream.close(last, new Metadata());
         } else {
             stream.request(1);
         }

@@ -13,6 +13,7 @@ import io.cairn.api.machine.SubmitResponse;
 import io.cairn.common.Bytes;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.metrics.MetricName;
+import io.cairn.server.budget.Budget;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.budget.TestBudgets;
 import io.cairn.server.rpc.EtcdError;
@@ -156,6 +157,46 @@ class WriteStreamIT {
         stream.read();
 
         Await.until("the request is released", () -> budgets.requests().used() == 0);
+    }
+
+    @Test
+    void shouldEndIdleStreamsAndFinishTheRunningWriteWhenThePeerStops() throws Exception {
+        var idle = open("a");
+        apply("1");
+        idle.read();
+        var busy = open("b");
+        CompletableFuture<Outcome> running = proposed();
+
+        CompletableFuture<Void> stopped = CompletableFuture.runAsync(() -> server.stop(Await.LONG));
+
+        assertEquals(TestServer.wire(EtcdError.STOPPED), error(idle));
+        running.complete(new Outcome.MachineResult(1, Bytes.utf8("2")));
+        assertEquals("2", busy.read().getResult().toStringUtf8());
+        busy.halfClose();
+        stopped.join();
+    }
+
+    @Test
+    void shouldNotDenyTheRunningWriteIfThereIsNoMemoryForTheNext() throws Exception {
+        var stream = open("a");
+        proposed();
+        Budget buffers = budgets.buffers();
+        long taken = buffers.limit() - buffers.used();
+        assertTrue(buffers.tryAcquire(taken));
+
+        SubmitRequest next = SubmitRequest.newBuilder()
+                .setCommand(ByteString.copyFrom(new byte[500]))
+                .build();
+        Status status = assertThrows(StatusException.class, () -> {
+                    for (int i = 0; i < 500; i++) {
+                        stream.write(next);
+                    }
+                    stream.read();
+                })
+                .getStatus();
+
+        assertEquals(Status.Code.UNAVAILABLE, status.getCode());
+        assertEquals("cairn: too many writes are waiting on this stream", status.getDescription());
     }
 
     @Test

@@ -311,7 +311,7 @@ class ErrorTableIT {
                 row(wire(EtcdError.DUPLICATE_FOLLOWER), t -> t.followTwice()),
                 row(wire(EtcdError.TOO_MANY_FOLLOWERS), t -> {
                     Stream.generate(() -> LogSelector.log("l"))
-                            .takeWhile(log -> t.run.server.subscriptions.add(log, () -> {}) != null)
+                            .takeWhile(log -> t.run.server.subscriptions.add(log, justWritten -> {}) != null)
                             .forEach(log -> {});
                     t.followTwice();
                 }),

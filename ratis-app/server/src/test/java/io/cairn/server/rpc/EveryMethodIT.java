@@ -95,7 +95,9 @@ class EveryMethodIT {
     void shouldRejectCallsThatRequireALeaderWhenThereIsNone(MethodDescriptor<?, ?> method) {
         server.peer.leader = 0;
         Metadata headers = header("hasleader", "true");
-        boolean waits = method.getType() == MethodType.BIDI_STREAMING;
+        // Each request of a stream of writes is a call of its own.
+        boolean writes = Set.of("AppendStream", "SubmitStream").contains(method.getBareMethodName());
+        boolean waits = method.getType() == MethodType.BIDI_STREAMING && !writes;
         assertEquals(waits ? "OK" : wire(EtcdError.NO_LEADER), end(method, headers, RawCalls.EMPTY));
     }
 

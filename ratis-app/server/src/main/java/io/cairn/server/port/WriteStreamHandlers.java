@@ -1,0 +1,84 @@
+package io.cairn.server.port;
+
+import io.cairn.api.log.LogGrpc;
+import io.cairn.api.machine.MachineGrpc;
+import io.cairn.server.budget.PortBudgets;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** Serves the methods that are {@link WriteStream}s, and ends their calls when the peer stops. Thread-safe. */
+final class WriteStreamHandlers {
+    /** The unary method that handles the requests of each such method, by full name. */
+    private static final Map<String, String> UNARY_METHODS = Map.of(
+            LogGrpc.getAppendStreamMethod().getFullMethodName(),
+                    LogGrpc.getAppendMethod().getFullMethodName(),
+            MachineGrpc.getSubmitStreamMethod().getFullMethodName(),
+                    MachineGrpc.getSubmitMethod().getFullMethodName());
+
+    private final PortBudgets budgets;
+    private final Supplier<CallCounts> counts;
+    private final Set<WriteStream> open = ConcurrentHashMap.newKeySet();
+    private volatile boolean stopped;
+
+    /** @param counts is asked only once calls arrive */
+    WriteStreamHandlers(PortBudgets budgets, Supplier<CallCounts> counts) {
+        this.budgets = budgets;
+        this.counts = counts;
+    }
+
+    static boolean isWriteStream(String fullMethodName) {
+        return UNARY_METHODS.containsKey(fullMethodName);
+    }
+
+    /**
+     * Serves a service's streams of writes outside its interceptors, which see each of their writes instead.
+     *
+     * @param encoded the service behind a {@link RequestLimiter}
+     * @param parsed the same service before it
+     */
+    @SuppressWarnings("unchecked") // All methods behind the limiter work on encoded messages.
+    ServerServiceDefinition addTo(ServerServiceDefinition encoded, ServerServiceDefinition parsed) {
+        ServerServiceDefinition.Builder service =
+                ServerServiceDefinition.builder(encoded.getServiceDescriptor().getName());
+        for (ServerMethodDefinition<?, ?> any : encoded.getMethods()) {
+            var method = (ServerMethodDefinition<InputStream, InputStream>) any;
+            String name = method.getMethodDescriptor().getFullMethodName();
+            if (isWriteStream(name)) {
+                var unary =
+                        (ServerMethodDefinition<InputStream, InputStream>) encoded.getMethod(UNARY_METHODS.get(name));
+                method = method.withServerCallHandler(new CallBudget(
+                        parsed.getMethod(name).getMethodDescriptor(),
+                        (call, headers) -> start(call, headers, unary),
+                        budgets));
+            }
+            service.addMethod(method);
+        }
+        return service.build();
+    }
+
+    private WriteStream start(
+            ServerCall<InputStream, InputStream> call,
+            Metadata headers,
+            ServerMethodDefinition<InputStream, InputStream> unary) {
+        WriteStream stream = new WriteStream(call, headers, unary, counts.get(), open::remove);
+        open.add(stream);
+        stream.start();
+        if (stopped) {
+            stream.stop();
+        }
+        return stream;
+    }
+
+    /** Ends all current and future streams, each once its running write has responded. */
+    void stop() {
+        stopped = true;
+        open.forEach(WriteStream::stop);
+    }
+}
