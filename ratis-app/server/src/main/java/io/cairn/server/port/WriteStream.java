@@ -1,5 +1,6 @@
 package io.cairn.server.port;
 
+import io.cairn.consensus.transport.EventLoops;
 import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.RequestIds;
 import io.grpc.Attributes;
@@ -171,7 +172,8 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
                 RequestIds.advance(headers);
                 running = null;
             }
-            proceed();
+            // The response must leave first, since gRPC resets the stream if the next request is too long to read.
+            EventLoops.afterReading(WriteStream.this::proceed);
         }
 
         @Override

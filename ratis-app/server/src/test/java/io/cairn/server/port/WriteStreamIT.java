@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.log.AppendRequest;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.machine.SubmitRequest;
 import io.cairn.api.machine.SubmitResponse;
@@ -132,6 +133,19 @@ class WriteStreamIT {
         server.stop(Await.LONG);
         assertEquals(1, server.peer.proposed.size());
         assertEquals(1, handled("FailedPrecondition"));
+    }
+
+    @Test
+    void shouldRespondBeforeTheTransportRejectsTheNextRequest() throws Exception {
+        var stream = open("a", "x".repeat(5 << 20));
+        CompletableFuture<Outcome> running = proposed();
+        // This call follows the beginning of the large request on their connection.
+        TestServer.error(() -> server.logs().append(AppendRequest.getDefaultInstance()));
+
+        running.complete(new Outcome.MachineResult(1, Bytes.utf8("1")));
+
+        assertEquals("1", stream.read().getResult().toStringUtf8());
+        assertThrows(StatusException.class, stream::read);
     }
 
     @Test
