@@ -20,6 +20,8 @@ readonly INLINING=(-XX:FreqInlineSize=80 -XX:MaxInlineLevel=6 -XX:InlineSmallCod
 # With an archive of Java 25: profile a method after 8,000 calls instead of 50,000, and map the archive at its own address, so that its
 # pages stay clean. These are diagnostic flags, which other versions may not have.
 readonly TRAINED=(-XX:+UnlockDiagnosticVMOptions -XX:Tier2ProfileDelayFactor=40 -XX:ArchiveRelocationMode=0)
+# Much of this code runs only once for each entry of the Raft log, and would stay unoptimized for the first 13,000 entries.
+readonly PER_ENTRY=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{org.apache.ratis,io.cairn}'.*::*,0.2')
 # Without one, C2 starts at ten times its usual thresholds.
 readonly LATE_OPTIMIZER=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
   -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000)
@@ -77,7 +79,7 @@ peer_jvm() {
   ((MEMORY_MIB >= MEMORY_SMALL_MIB)) || gc=$SMALL_GC
   peer_jvm_flags
   class_archive "$3"
-  [[ $JAVA_MAJOR != 25 || ${archive[0]:-} != -XX:AOTCache=* ]] || jit=("${TRAINED[@]}")
+  [[ $JAVA_MAJOR != 25 || ${archive[0]:-} != -XX:AOTCache=* ]] || jit=("${TRAINED[@]}" "${PER_ENTRY[@]}")
   # Returns flushed memtables to the operating system.
   ((JAVA_MAJOR < 22)) || trim=(-XX:TrimNativeHeapInterval=10000)
   read -r -a gc <<<"${CAIRN_GC:-$gc}"
