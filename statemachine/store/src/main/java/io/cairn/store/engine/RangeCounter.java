@@ -27,7 +27,7 @@ final class RangeCounter {
     static final int BOUNDARY_BYTES_MAX = 8 << 10;
 
     /** If a range leaves out no more than these first keys of a span, they are counted instead of the rest. */
-    private static final int SKIPPED_MAX = 8;
+    private static final int SKIPPED_MAX = 16;
 
     private final Function<KeyRange, State.Cursor> keys;
     private final Consumer<Counts> report;

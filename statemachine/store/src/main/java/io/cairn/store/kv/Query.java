@@ -15,6 +15,12 @@ import java.util.function.Consumer;
 
 /** Evaluates one {@link Range} over a state, by etcd's rules. */
 public final class Query {
+    /** What a request for the first key loads: that key, and one more to detect truncation. */
+    private static final int FIRST_KEYS_MAX = 2;
+
+    /** Such a request counts this many keys with its cursor. Opening another for the count costs more than these steps. */
+    private static final int STEPPED_KEYS_MAX = 16;
+
     private final State state;
     private final Range range;
     private final long at;
@@ -119,15 +125,16 @@ public final class Query {
             return state.count(range.range(), at);
         }
         long limit = loadLimit();
+        long countFrom = limit <= FIRST_KEYS_MAX ? STEPPED_KEYS_MAX : limit;
         long count = 0;
         try (State.Cursor cursor = state.cursor(range.range(), at)) {
             for (; cursor.next(); count++) {
-                if (count == limit) {
+                if (count == countFrom) {
                     return count
                             + state.count(
                                     new KeyRange(cursor.key(), range.range().end()), at);
                 }
-                if (!isFiltered() || passes(cursor.withoutValue())) {
+                if (count < limit && (!isFiltered() || passes(cursor.withoutValue()))) {
                     found++;
                     candidates.accept(cursor.current(!range.keysOnly() || range.target() == Range.Target.VALUE));
                 }
