@@ -51,7 +51,7 @@ final class ObservedRaftLog {
         } else if (!other.equals(append.leader())) {
             observations.violation("two leaders: " + other + " and " + append.leader() + " in term " + append.term());
         }
-        EntryId previous = append.previous();
+        EntryId previous = predecessor(append);
         for (Sent entry : append.entries()) {
             record(append.leader(), previous, entry);
             Committed known = committed.get(entry.entryId().index());
@@ -60,6 +60,26 @@ final class ObservedRaftLog {
             }
             previous = entry.entryId();
         }
+    }
+
+    /**
+     * A leader names no previous entry if it has purged that entry and the follower's snapshot ends with it. The entries
+     * must then follow the committed one, if that is known.
+     */
+    private EntryId predecessor(Append append) {
+        EntryId first = append.entries().isEmpty()
+                ? EntryId.START
+                : append.entries().get(0).entryId();
+        if (!append.previous().equals(EntryId.START) || first.index() <= 1) {
+            return append.previous();
+        }
+        observations.count("appends that continue a snapshot");
+        Committed known = committed.get(first.index() - 1);
+        if (known != null) {
+            return new EntryId(known.term(), first.index() - 1);
+        }
+        Linked sent = entries.get(first);
+        return sent == null ? EntryId.START : sent.previous();
     }
 
     private void record(String leader, EntryId previous, Sent entry) {

@@ -36,6 +36,17 @@ class ObservedRaftLogTest {
     }
 
     @Test
+    void shouldRequireEntriesWithoutAPreviousOneToFollowWhatIsCommitted() {
+        append("n1", 1, 0, entry(1, 1), entry(1, 2));
+        raftLog.accepted(append("n2", 2, 1, entry(2, 1), entry(2, 2)));
+
+        append("n3", 3, 0, entry(2, 2));
+        assertEquals(List.of(), observations.violations());
+        append("n3", 3, 0, entry(1, 2));
+        expectViolation("another content or predecessor");
+    }
+
+    @Test
     void shouldReportALaterLeaderThatContradictsACommittedEntry() {
         raftLog.accepted(append("n2", 2, 1, entry(2, 1)));
         append("n1", 1, 0, entry(1, 1));
