@@ -11,14 +11,17 @@ import io.cairn.store.View;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Operation.Range;
 import io.cairn.store.command.Outcome;
+import io.cairn.store.kv.Query;
 import io.cairn.store.model.KeyValue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ReadOptions;
 
 /**
  * Lists that are long enough for {@link PastCounts}, which those of {@link ModelTest} are not. They begin with
@@ -53,6 +56,25 @@ class PagedListTest {
                     assertInstanceOf(RecentCursor.class, large);
                     assertInstanceOf(PastCursor.class, small);
                 }
+            }
+        }
+    }
+
+    /** Rows without a snapshot cannot count a range, so the count must come from the cursor that found the key. */
+    @Test
+    void shouldCountAFewKeysWithTheCursorOfTheFirst(@TempDir Path directory) throws IOException {
+        try (Fixture fixture = new Fixture(directory);
+                ReadOptions options = new ReadOptions()) {
+            fixture.apply(IntStream.range(0, 10)
+                    .mapToObj(i -> Fixture.put("key" + i, "v"))
+                    .toArray(Command[]::new));
+            try (PinnedView view = (PinnedView) fixture.store.view()) {
+                long revision = view.rows().revision();
+                Rows rows = new Rows(view.database(), options, null, revision, 0);
+
+                assertEquals(
+                        new Outcome.Range(revision, fixture.all().subList(0, 1), true, 10),
+                        Query.run(rows, page(Bytes.EMPTY, 1, 0)));
             }
         }
     }

@@ -76,6 +76,17 @@ class RangeCounterTest {
         assertEquals(Counts.NONE, known);
     }
 
+    @Test
+    void shouldCountTheFewKeysBeforeARangeInsteadOfTheRestOfTheirSpan() {
+        fill();
+        count(KeyRange.all());
+        state.visited = 0;
+
+        assertEquals(KEYS - 16, count(new KeyRange(key(16), null)));
+
+        assertTrue(state.visited < RangeCounter.STRIDE / 8, state.visited + " keys visited");
+    }
+
     private void fill() {
         for (int i = 0; i < KEYS; i++) {
             state.keys.add(key(i));
