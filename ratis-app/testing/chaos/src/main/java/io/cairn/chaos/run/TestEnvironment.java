@@ -28,6 +28,8 @@ final class TestEnvironment {
             "-Xmx256m",
             "-XX:TieredStopAtLevel=1",
             "-XX:CompileThresholdScaling=0.05",
+            // The launcher's factors for single packages would multiply with it, and have nearly all code compiled.
+            "-XX:CompileCommand=CompileThresholdScaling,*.*,1.0",
             "-XX:+UseTransparentHugePages");
 
     private final Options options;
