@@ -7,7 +7,7 @@ readonly PEER_CLASS=io.cairn.server.PeerMain CLI_CLASS=io.cairn.cli.Cairn
 # shellcheck source=memory.sh
 source "${BASH_SOURCE[0]%/*}/memory.sh"
 
-# docs/internals/benchmarks.md lists what else was tried.
+# docs/internals/decisions.md lists what else was tried.
 # G1 frees old log entries without a full collection. The heap grows under load, so that large entries die young.
 # An entry of up to 2 MiB needs no region of its own, which only a marking cycle would free.
 # A peer has no classes to unload, and looking for them makes each of the frequent marking cycles pause for 15 ms instead of 1.
