@@ -93,8 +93,8 @@ push() {
   section "the static checks, which ran beside the tests"
   await_beside
   # By itself, since members refuse a change while one of them is slow to respond.
-  section "the README's tour, and the files of all releases"
-  script_tests readme formats
+  section "the README's tour, the files of all releases, and the programs of the long tier"
+  script_tests readme formats programs
 }
 
 # slow_tests MODULES [TAGS]: in the syntax of mvn --projects, and of JUnit's tag expressions.

@@ -1,5 +1,7 @@
 import io.cairn.client.CairnClient;
+import io.cairn.client.Follower;
 import io.cairn.client.Log;
+import io.cairn.client.Start;
 import io.cairn.client.concurrency.HeldLock;
 import io.cairn.client.concurrency.Locks;
 import java.util.UUID;
