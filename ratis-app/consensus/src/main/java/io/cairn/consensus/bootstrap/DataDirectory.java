@@ -9,13 +9,10 @@ import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.UnsupportedRocksDbException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -135,17 +132,10 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     static FileChannel lock(Path path) throws IOException, StartRefusedException {
-        FileChannel channel = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        @Nullable FileLock lock;
-        try {
-            lock = channel.tryLock();
-        } catch (OverlappingFileLockException e) {
-            lock = null;
-        }
-        if (lock == null) {
-            channel.close();
-            throw new StartRefusedException(
-                    "another process uses the data directory " + path + "; nothing was changed");
+        FileChannel channel = LockFiles.tryExclusive(path.resolve(LOCK));
+        if (channel == null) {
+            throw new StartRefusedException("another process uses the data directory " + path
+                    + ", or this one already does; nothing was changed");
         }
         return channel;
     }

@@ -5,10 +5,8 @@ import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /** Read-only access to a stopped peer's data directory. No peer can start on it while it is open. */
@@ -48,20 +46,11 @@ public final class SurvivingDirectory implements AutoCloseable {
         if (!Files.exists(lock)) {
             return null;
         }
-        FileChannel channel = FileChannel.open(lock, StandardOpenOption.READ);
-        if (!locked(channel)) {
-            channel.close();
+        FileChannel channel = LockFiles.tryShared(lock);
+        if (channel == null) {
             throw new StartRefusedException("a peer runs on " + path + ": stop it first");
         }
         return channel;
-    }
-
-    private static boolean locked(FileChannel channel) throws IOException {
-        try {
-            return channel.tryLock(0, Long.MAX_VALUE, true) != null;
-        } catch (OverlappingFileLockException heldHere) {
-            return false;
-        }
     }
 
     public Path path() {

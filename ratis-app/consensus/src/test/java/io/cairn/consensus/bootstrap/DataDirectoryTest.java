@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class DataDirectoryTest {
@@ -81,6 +83,19 @@ class DataDirectoryTest {
             assertEquals("n1", directory.identity().name());
         }
         open("n1", "t").close();
+    }
+
+    /** A process loses its lock on a file when it closes any descriptor of that file. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldStayLockedAfterThisProcessWasRefused() throws Exception {
+        DataDirectory running = open("n1", "t");
+        try (running) {
+            refusal("n1", "t");
+
+            Object inode = Files.getAttribute(folder.resolve("n1").resolve(DataDirectory.LOCK), "unix:ino");
+            assertTrue(Files.readString(Path.of("/proc/locks")).contains(":" + inode + " "), "the lock is gone");
+        }
     }
 
     @Test
