@@ -1,6 +1,7 @@
 package io.cairn.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -11,7 +12,10 @@ import io.cairn.consensus.node.RaftNode;
 import io.cairn.server.ApiServer;
 import io.cairn.testkit.Await;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +26,9 @@ import org.slf4j.Marker;
 /** A program may try again after a start that failed with an {@link Error}, such as a missing class. */
 @Tag("slow")
 class FailedStartIT {
+    /** Idle threads of a pool that nobody shut down would end after a minute. */
+    private static final Duration THREADS_END = Duration.ofSeconds(20);
+
     /** Throws from the first log call of this thread that is made below a method, given with its class. */
     private static final class FailIn extends TurboFilter {
         private final Thread thread = Thread.currentThread();
@@ -50,7 +57,7 @@ class FailedStartIT {
     }
 
     @Test
-    void shouldReleasePortsAndLocks(@TempDir Path directory) throws InterruptedException {
+    void shouldReleasePortsLocksAndThreads(@TempDir Path directory) throws InterruptedException {
         LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
         try (LoopbackPorts ports = new LoopbackPorts()) {
             CairnPeer.Builder builder = CairnPeer.builder("n1", directory).setting("election-timeout", "200ms");
@@ -62,13 +69,19 @@ class FailedStartIT {
                     RaftNode.class.getName() + ".open",
                     ApiServer.class.getName() + ".open",
                     RaftNode.class.getName() + ".start")) {
+                Set<Thread> before = nonDaemonThreads();
                 FailIn failure = new FailIn(method);
                 logging.addTurboFilter(failure);
                 try {
-                    assertThrows(NoClassDefFoundError.class, builder::start, method);
+                    Throwable thrown = assertThrows(Throwable.class, builder::start, method);
+                    assertTrue(thrown.toString().contains("NoClassDefFoundError: only pretended"), thrown::toString);
                 } finally {
                     logging.getTurboFilterList().remove(failure);
                 }
+                Await.until(
+                        () -> "the JVM could exit after a failure in " + method + ", but has " + nonDaemonThreads(),
+                        THREADS_END,
+                        () -> before.containsAll(nonDaemonThreads()));
                 startAndClose(builder);
             }
         }
@@ -78,5 +91,11 @@ class FailedStartIT {
         try (CairnPeer peer = builder.start()) {
             peer.awaitReady(Await.LONG);
         }
+    }
+
+    private static Set<Thread> nonDaemonThreads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !thread.isDaemon())
+                .collect(Collectors.toSet());
     }
 }

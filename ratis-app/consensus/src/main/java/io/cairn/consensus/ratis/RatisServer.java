@@ -88,7 +88,7 @@ public final class RatisServer implements AutoCloseable {
 
     private final Options options;
     private final RatisLog raft;
-    private final RaftServer server;
+    private final RaftServer.Builder builder;
     private final TermDurability durability;
     private final CommitListener consumer;
     private final EntryPause pause;
@@ -96,6 +96,9 @@ public final class RatisServer implements AutoCloseable {
     private final Replicators replicators;
     private final RaftRpc rpc;
     private final PeerTraffic traffic;
+
+    /** Null before the start. Ratis creates threads with a server, and ends them only if it was started. */
+    private volatile @Nullable RaftServer started;
 
     /** Null unless the Raft log is open. */
     private volatile @Nullable Opened opened;
@@ -135,7 +138,7 @@ public final class RatisServer implements AutoCloseable {
                 new VoteRequests(this::division, durability, order, votes),
                 replicators,
                 traffic);
-        RaftServer.Builder builder = RaftServer.newBuilder()
+        builder = RaftServer.newBuilder()
                 .setServerId(RaftIds.peerId(options.id()))
                 .setProperties(RaftSettings.properties(options))
                 .setParameters(RaftRpcType.parameters(rpc))
@@ -145,7 +148,6 @@ public final class RatisServer implements AutoCloseable {
             durability.watch(RatisLog.directory(options.directory(), clusterId));
             builder.setGroup(RaftGroups.group(clusterId, members));
         }
-        this.server = builder.build();
     }
 
     /**
@@ -169,7 +171,8 @@ public final class RatisServer implements AutoCloseable {
      * {@link #acceptRaftCalls}.
      */
     public void start(long clusterId) throws IOException {
-        server.start();
+        started = builder.build();
+        server().start();
         if (clusterId != 0) {
             openRaftLog(RaftIds.groupId(clusterId));
         }
@@ -184,8 +187,8 @@ public final class RatisServer implements AutoCloseable {
     }
 
     private void addGroup(RaftGroup group) throws IOException {
-        await(server.groupManagementAsync(
-                GroupManagementRequest.newAdd(ClientId.randomId(), server.getId(), 1, group, false)));
+        await(server().groupManagementAsync(
+                        GroupManagementRequest.newAdd(ClientId.randomId(), server().getId(), 1, group, false)));
         openRaftLog(group.getGroupId());
     }
 
@@ -214,7 +217,7 @@ public final class RatisServer implements AutoCloseable {
      * Installs the workarounds that need a running division, and makes the Raft log available to the rest of the peer.
      */
     private void openRaftLog(RaftGroupId group) throws IOException {
-        Division division = server.getDivision(group);
+        Division division = server().getDivision(group);
         Duration timeout = options.electionTimeout();
         CacheEviction.allowStored(division);
         ApplySignal.install(division);
@@ -232,8 +235,12 @@ public final class RatisServer implements AutoCloseable {
         opened = new Opened(running, timer, timers);
     }
 
+    private RaftServer server() {
+        return Objects.requireNonNull(started);
+    }
+
     private Division division(RaftGroupId group) throws IOException {
-        return server.getDivision(group);
+        return server().getDivision(group);
     }
 
     private static RatisStateMachine machine(Division division) {
@@ -265,8 +272,8 @@ public final class RatisServer implements AutoCloseable {
 
     private void removeGroup(Division division) throws IOException {
         machine(division).closing();
-        closeLog(() -> await(server.groupManagementAsync(GroupManagementRequest.newRemove(
-                ClientId.randomId(), server.getId(), 1, division.getMemberId().getGroupId(), false, false))));
+        closeLog(() -> await(server().groupManagementAsync(GroupManagementRequest.newRemove(
+                ClientId.randomId(), server().getId(), 1, division.getMemberId().getGroupId(), false, false))));
         // Ratis closes without taking its monitor, so wait for a heartbeat that may still be writing a new term under
         // that monitor.
         synchronized (division) {
@@ -327,7 +334,8 @@ public final class RatisServer implements AutoCloseable {
     public synchronized void close() throws IOException {
         closed = true;
         try {
-            closeLog(server);
+            RaftServer server = started;
+            closeLog(server == null ? rpc : server);
         } finally {
             traffic.close();
         }
