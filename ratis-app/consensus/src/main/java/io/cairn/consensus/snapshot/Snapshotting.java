@@ -17,11 +17,14 @@ import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.store.command.Command;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.UnsupportedRocksDbException;
 import io.cairn.store.offline.Inspection;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -71,7 +74,12 @@ public final class Snapshotting implements AutoCloseable {
         sender = new SnapshotService(source, outgoing, snapshotter, clock, new ThreadScheduler("snapshot-sender"));
         TransferSpace space = TransferSpace.of(options.disk(), options.dataDir());
         var receiver = new SnapshotFetcher.Receiver(
-                network.ownId(), options.name(), raft, incoming, space::bytes, Inspection::verify);
+                network.ownId(),
+                options.name(),
+                raft,
+                incoming,
+                space::bytes,
+                (files, progress) -> verify(files, progress, failStop));
         fetcher = new SnapshotFetcher(
                 receiver, state, network.calls(), snapshotter, clock, new ThreadScheduler("snapshot-fetcher"));
 
@@ -82,6 +90,16 @@ public final class Snapshotting implements AutoCloseable {
         metrics.counter("cairn_transfer_fetched_bytes_total", fetcher::fetchedBytes);
         metrics.counter("cairn_transfer_reused_bytes_total", fetcher::reusedBytes);
         metrics.counter("cairn_transfer_sent_bytes_total", outgoing::sentBytes);
+    }
+
+    /** Fetching it again would not help with a snapshot that is too new for this process' RocksDB. */
+    private static void verify(Path files, LongConsumer progress, FailStop failStop) throws IOException {
+        try {
+            Inspection.verify(files, progress);
+        } catch (UnsupportedRocksDbException e) {
+            failStop.stop("the install of a snapshot", e);
+            throw e;
+        }
     }
 
     private static SnapshotPolicy policy(ConsensusOptions options) {
