@@ -27,9 +27,15 @@ final class TxnValidation {
         return onlyRanges(request.getSuccessList()) && onlyRanges(request.getFailureList());
     }
 
-    /** Whether a read-only transaction has one range and nothing else, as those of etcd's STM do. */
+    /**
+     * Whether a read-only transaction has one range and nothing else, as those of etcd's STM do, and responds as that range would by itself.
+     * A negative revision means the latest only outside a transaction.
+     */
     static boolean isOneRange(TxnRequest request) {
-        return request.getCompareCount() == 0 && request.getFailureCount() == 0 && request.getSuccessCount() == 1;
+        return request.getCompareCount() == 0
+                && request.getFailureCount() == 0
+                && request.getSuccessCount() == 1
+                && request.getSuccess(0).getRequestRange().getRevision() >= 0;
     }
 
     /** Whether a read-only transaction may be served from local state: true if every range is serializable. */

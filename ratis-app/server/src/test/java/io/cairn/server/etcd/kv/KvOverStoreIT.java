@@ -145,6 +145,10 @@ class KvOverStoreIT {
         assertEquals(
                 TestServer.wire(EtcdError.COMPACTED),
                 TestServer.error(() -> server.kv().txn(request)));
+        TxnRequest readOnly = request.toBuilder().removeSuccess(0).build();
+        assertEquals(
+                TestServer.wire(EtcdError.COMPACTED),
+                TestServer.error(() -> server.kv().txn(readOnly)));
     }
 
     @Test
