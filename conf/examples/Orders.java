@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** An event-sourced service with a log for each order. docs/guides/logs.md shows how to run it. */
+/** An event-sourced service with a log for each order. docs/guides/cursors.md shows how to run it. */
 public final class Orders {
     public sealed interface Event {}
 

@@ -25,10 +25,10 @@ import picocli.CommandLine.Option;
         description = {
             "Replicates changes from an etcd or Cairn cluster to this one until cutover",
             "This cluster must have been restored from a snapshot of the old one with --bump-revision=0"
-                    + " --no-mark-compacted. Exits once writes to the old cluster have stopped and both hold the"
-                    + " same data; clients can then switch.",
+                    + " --no-mark-compacted. Once writes to the old cluster have stopped and both hold the"
+                    + " same data, it tells you to switch the clients, renews their leases for --hold-leases, and exits.",
             "Copies keys and leases, not logs or the state machine's own data.",
-            "Safe to interrupt and rerun. No other client may write to the new cluster until it exits."
+            "Safe to interrupt and rerun. No other client may write to the new cluster before that."
         })
 public final class MigrateCommand extends ClientCommand {
     private static final Duration UPDATE_INTERVAL = Duration.ofMillis(200);
