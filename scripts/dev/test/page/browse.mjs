@@ -71,6 +71,22 @@ async function showsWhatNeedsAttention(chrome) {
   await page.close();
 }
 
+async function showsTheFetchOfAPeerThatJoins(chrome) {
+  const page = await open(chrome, address("n3"));
+  await page.route("**/cluster", async (route) => {
+    const response = await route.fetch();
+    const json = await response.json();
+    const [, two, three] = json.members.sort((a, b) => a.name.localeCompare(b.name));
+    Object.assign(two, { overview: undefined, silence: "is reachable, but reports no status" });
+    three.overview.status.transfers = [{ index: "9000", sending: true, peer_id: "0", peer_name: "n2", bytes: "1", total_bytes: "2", bytes_per_second: "1", eta_ms: "1000" }];
+    await route.fulfill({ response, json });
+  });
+  await says(page, "#findings", "n2 is fetching a snapshot");
+  await says(page, "#raft-logs", /n2being received up to 9,000/);
+  assert.deepEqual(page.complaints, []);
+  await page.close();
+}
+
 async function sendsNothingWhileHidden(page, meanwhile) {
   const hide = (hidden) =>
     page.evaluate((value) => {
@@ -182,6 +198,7 @@ try {
   const leader = await seesTheCluster(first);
   await fitsAPhoneInTheDark(chrome);
   await showsWhatNeedsAttention(chrome);
+  await showsTheFetchOfAPeerThatJoins(chrome);
 
   step("keys, without a mouse");
   await findsAKeyWithTheKeyboard(first);

@@ -54,6 +54,7 @@ function showSilence() {
 
 function show(cluster) {
   const members = cluster.members.sort((a, b) => nameOf(a).localeCompare(nameOf(b), "en", { numeric: true }));
+  noteFetches(members);
   const [headline, outlook] = verdict(members);
   say(byId("verdict"), headline);
   say(byId("outlook"), outlook);
@@ -63,6 +64,17 @@ function show(cluster) {
   showRaftLogs(members);
   showTransfers(members);
   document.title = `${headline} – Cairn`;
+}
+
+/** A peer that joins reports no status until it has a snapshot, so only the sender can tell of that transfer. */
+function noteFetches(members) {
+  const sent = members.flatMap((member) => member.overview?.status.transfers ?? []).filter((transfer) => transfer.sending);
+  for (const member of members.filter(({ overview }) => !overview)) {
+    member.incoming = sent.find((transfer) => transfer.peer_name === member.name);
+    if (member.incoming) {
+      member.silence = "is fetching a snapshot";
+    }
+  }
 }
 
 function showFigures(members, asked) {

@@ -6,10 +6,12 @@ import { nameOf } from "./judgement.js";
 /** How much of a bar stands for the entries that every peer has purged, however many they are. */
 const PURGED_SHARE = 0.15;
 
+const EMPTY_LOG = { index: 0, raft_log_start_index: 0, snapshot_index: 0, applied: 0, commit: 0 };
+
 const LABELS = { purged: "purged", snapshot: "in the snapshot", applied: "applied", committed: "committed", appended: "not yet committed", transfer: "being received" };
 
 export function showRaftLogs(members) {
-  const logs = members.filter((member) => member.overview).map((member) => ({ name: nameOf(member), parts: partsOf(member.overview.status) }));
+  const logs = members.filter((member) => member.overview || member.incoming).map((member) => ({ name: nameOf(member), parts: partsOf(member) }));
   const end = Math.max(1, ...logs.flatMap(({ parts }) => parts.map((part) => part.last)));
   const kept = Math.min(...logs.map(({ parts }) => parts[0].last));
   const start = Math.max(0, kept - (Math.max(1, end - kept) * PURGED_SHARE) / (1 - PURGED_SHARE));
@@ -17,9 +19,10 @@ export function showRaftLogs(members) {
 }
 
 /** The parts in order, each with the entry before it and its last entry. */
-function partsOf(status) {
+function partsOf(member) {
+  const status = member.overview?.status ?? EMPTY_LOG;
   const index = Number(status.index);
-  const incoming = status.transfers.find((transfer) => !transfer.sending);
+  const incoming = member.incoming ?? status.transfers.find((transfer) => !transfer.sending);
   const ends = {
     purged: Number(status.raft_log_start_index) === 0 ? index : status.raft_log_start_index - 1,
     snapshot: Math.min(index, status.snapshot_index),
