@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
                     + " --no-mark-compacted. Once writes to the old cluster have stopped and both hold the"
                     + " same data, it tells you to switch the clients, renews their leases for --hold-leases, and exits.",
             "Copies keys and leases, not logs or the state machine's own data.",
-            "Safe to interrupt and rerun. No other client may write to the new cluster before that."
+            "Safe to interrupt and rerun. No other client may write to the new cluster before the switch."
         })
 public final class MigrateCommand extends ClientCommand {
     private static final Duration UPDATE_INTERVAL = Duration.ofMillis(200);
