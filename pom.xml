@@ -533,7 +533,14 @@
                   <!-- Protocols that Cairn does not speak. -->
                   <exclude>io/netty/handler/codec/http/multipart/**</exclude>
                   <exclude>io/netty/handler/codec/http/websocketx/**</exclude>
+                  <exclude>io/netty/handler/codec/rtsp/**</exclude>
                   <exclude>io/netty/handler/codec/spdy/**</exclude>
+                  <!-- Parts that neither Cairn nor its libraries refer to. -->
+                  <exclude>com/google/protobuf/compiler/**</exclude>
+                  <exclude>io/netty/channel/pool/**</exclude>
+                  <exclude>io/netty/handler/ipfilter/**</exclude>
+                  <exclude>io/netty/handler/pcap/**</exclude>
+                  <exclude>io/netty/handler/traffic/**</exclude>
                   <!-- These would offer the copies to the program. -->
                   <exclude>META-INF/services/java.security.Provider</exclude>
                   <exclude>META-INF/services/reactor.*</exclude>
