@@ -5,6 +5,7 @@ import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.UnsupportedRocksDbException;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.store.snapshot.Snapshot;
@@ -190,6 +191,9 @@ public record StoreRepair(
         LOG.warn("no local file restores the store to entry {}: fetching what is missing from another peer", needed);
         try {
             others.fetch(needed, sources, snapshots, directory.incoming());
+        } catch (UnsupportedRocksDbException e) {
+            // Neither other peers nor a reset would help.
+            throw e;
         } catch (IOException e) {
             throw new StartRefusedException(
                     "the store is damaged, no local snapshot can replace it, and " + e.getMessage()

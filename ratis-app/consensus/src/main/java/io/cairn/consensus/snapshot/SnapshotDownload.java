@@ -5,6 +5,7 @@ import io.cairn.consensus.disk.Provenance;
 import io.cairn.consensus.peer.HelloClient;
 import io.cairn.consensus.snapshot.SpaceCheck.NoSpaceException;
 import io.cairn.protocol.HelloResponse;
+import io.cairn.store.model.UnsupportedRocksDbException;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -34,6 +35,7 @@ public final class SnapshotDownload {
     private final List<String> addresses;
     private final Provenance provenance;
     private final SpaceCheck space;
+    private final SnapshotReceiver.BlockCheck blocks;
     private final Clock clock;
 
     /**
@@ -43,6 +45,17 @@ public final class SnapshotDownload {
      */
     public SnapshotDownload(
             HelloClient hello, List<String> addresses, Provenance provenance, LongSupplier freeBytes, Clock clock) {
+        this(hello, addresses, provenance, freeBytes, Inspection::verify, clock);
+    }
+
+    SnapshotDownload(
+            HelloClient hello,
+            List<String> addresses,
+            Provenance provenance,
+            LongSupplier freeBytes,
+            SnapshotReceiver.BlockCheck blocks,
+            Clock clock) {
+        this.blocks = blocks;
         this.provenance = provenance;
         this.space = new SpaceCheck(freeBytes, clock);
         this.clock = clock;
@@ -54,14 +67,15 @@ public final class SnapshotDownload {
      * @param minIndex the minimum snapshot index
      * @param sources a filter for the ids of the peers that may send the snapshot
      * @param directory destination of the verified snapshot
+     * @throws UnsupportedRocksDbException if the snapshot is too new for this process' RocksDB
      * @throws IOException if no peer supplied a snapshot in time, or disk space is insufficient
      */
     public void fetch(long minIndex, LongPredicate sources, SnapshotStore local, Path directory) throws IOException {
         if (addresses.isEmpty()) {
             throw new IOException("this peer knows of no other");
         }
-        SnapshotReceiver receiver = new SnapshotReceiver(
-                directory, hello.self().getName(), local, provenance, Inspection::verify, () -> 0, clock);
+        SnapshotReceiver receiver =
+                new SnapshotReceiver(directory, hello.self().getName(), local, provenance, blocks, () -> 0, clock);
         long start = clock.nanoTime();
         long nextLog = start;
         while (clock.nanoTime() - start < SEARCH_TIMEOUT.toNanos()) {
@@ -94,7 +108,7 @@ public final class SnapshotDownload {
                     request -> hello.calls().callAt(address, id, request, TransferLimits.CHUNK_TIMEOUT);
             // During startup, the fetch fails instead of waiting for disk space.
             return receiver.fetch(id, sender, minIndex, receiving -> space.require(receiving.missing())) != null;
-        } catch (NoSpaceException e) {
+        } catch (NoSpaceException | UnsupportedRocksDbException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
             LOG.warn("no snapshot from {}: {}", peer.getMe().getName(), e.toString());

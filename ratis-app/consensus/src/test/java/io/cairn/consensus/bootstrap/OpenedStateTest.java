@@ -18,6 +18,7 @@ import io.cairn.store.Store;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.model.UnsupportedRocksDbException;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
@@ -500,6 +501,21 @@ class OpenedStateTest {
         assertTrue(refused.getMessage().contains("cairn member reset "), refused.getMessage());
         assertTrue(Files.exists(directory.damagedStore()));
         assertEquals(0, setAside());
+    }
+
+    @Test
+    void shouldNotAdviseAResetIfTheSnapshotOfTheOthersIsTooNew() throws Exception {
+        storeAt(9, 9);
+        logFrom(8, 1);
+        damage(".sst");
+        directory.markSuspect("a block was damaged");
+        others = (index, sources, lenders, into) -> {
+            throw new UnsupportedRocksDbException("run a newer RocksDB");
+        };
+
+        assertEquals(
+                "cannot start: run a newer RocksDB",
+                assertThrows(StartRefusedException.class, this::open).getMessage());
     }
 
     @Test

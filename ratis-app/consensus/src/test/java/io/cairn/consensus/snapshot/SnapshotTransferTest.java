@@ -26,6 +26,7 @@ import io.cairn.protocol.PeerResponse;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.model.UnsupportedRocksDbException;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.snapshot.Manifest.FileSum;
 import io.cairn.store.snapshot.Snapshot;
@@ -403,6 +404,26 @@ class SnapshotTransferTest {
                 .fetch(1, id -> true, local, incoming);
 
         assertEquals(leader.last(), local.adopt(incoming).lastIncluded().index());
+    }
+
+    @Test
+    void shouldGiveUpARepairAtASnapshotThatIsTooNew() throws IOException {
+        InitialMember.Builder member = InitialMember.newBuilder().setId(2);
+        service.serve(
+                CallCase.HELLO,
+                hello -> CompletableFuture.completedFuture(PeerResponse.newBuilder()
+                        .setHello(HelloResponse.newBuilder().setMe(member).setClusterId(9))));
+        HelloClient hello = new HelloClient(new PeerCalls(this::carry, 1, () -> 9, id -> null), member.build(), "");
+        SnapshotStore local = SnapshotStore.open(directory.resolve("repaired"), 1);
+        SnapshotReceiver.BlockCheck oldRocksDb = (files, progress) -> {
+            throw new UnsupportedRocksDbException("table format 6");
+        };
+        var download =
+                new SnapshotDownload(hello, List.of("2"), peer.provenance, () -> Long.MAX_VALUE, oldRocksDb, time);
+
+        assertThrows(
+                UnsupportedRocksDbException.class,
+                () -> download.fetch(1, id -> true, local, directory.resolve("incoming")));
     }
 
     /** Leaves the store's own tables intact. */
