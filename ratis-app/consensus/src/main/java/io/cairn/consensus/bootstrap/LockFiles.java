@@ -20,6 +20,11 @@ final class LockFiles {
     /** By the identity of the file, which no other file can have while the channel is open. */
     private static final Map<Object, FileChannel> HELD = new HashMap<>();
 
+    /** Channels that must stay open because another copy of Cairn in this JVM held the lock. The next attempt reuses them. */
+    private static final Map<Attempt, FileChannel> REFUSED = new HashMap<>();
+
+    private record Attempt(Object file, boolean shared) {}
+
     private LockFiles() {}
 
     /** Creates the file if needed. Returns the channel that holds the lock until it is closed, or null if the file is locked. */
@@ -35,18 +40,21 @@ final class LockFiles {
     private static synchronized @Nullable FileChannel tryLock(Path file, boolean shared, OpenOption... options)
             throws IOException {
         HELD.values().removeIf(channel -> !channel.isOpen());
-        if (Files.exists(file) && HELD.containsKey(identity(file))) {
-            return null;
+        FileChannel refused = null;
+        if (Files.exists(file)) {
+            if (HELD.containsKey(identity(file))) {
+                return null;
+            }
+            refused = REFUSED.remove(new Attempt(identity(file), shared));
         }
-        FileChannel channel = FileChannel.open(file, options);
+        FileChannel channel = refused == null ? FileChannel.open(file, options) : refused;
         try {
             if (channel.tryLock(0, Long.MAX_VALUE, shared) != null) {
                 HELD.put(identity(file), channel);
                 return channel;
             }
         } catch (OverlappingFileLockException otherClassLoader) {
-            // Another copy of Cairn in this JVM holds the lock, so the channel must stay open.
-            HELD.put(new Object(), channel);
+            REFUSED.put(new Attempt(identity(file), shared), channel);
             return null;
         } catch (IOException e) {
             channel.close();

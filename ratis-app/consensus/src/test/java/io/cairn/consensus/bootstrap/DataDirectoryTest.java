@@ -10,8 +10,12 @@ import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.bootstrap.Identity.Phase;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.testkit.Directories;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -93,9 +97,43 @@ class DataDirectoryTest {
         try (running) {
             refusal("n1", "t");
 
-            Object inode = Files.getAttribute(folder.resolve("n1").resolve(DataDirectory.LOCK), "unix:ino");
-            assertTrue(Files.readString(Path.of("/proc/locks")).contains(":" + inode + " "), "the lock is gone");
+            assertLocked();
         }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldKeepOneDescriptorWhileAnotherClassLoaderHoldsTheLock() throws Exception {
+        found();
+        Path lock = folder.resolve("n1").resolve(DataDirectory.LOCK).toRealPath();
+        try (FileChannel other = FileChannel.open(lock, StandardOpenOption.WRITE)) {
+            other.lock();
+            for (int attempt = 0; attempt < 5; attempt++) {
+                refusal("n1", "t");
+            }
+            assertLocked();
+            assertEquals(2, descriptorsOf(lock));
+        }
+
+        open("n1", "t").close();
+        assertEquals(0, descriptorsOf(lock));
+    }
+
+    private void assertLocked() throws IOException {
+        Object inode = Files.getAttribute(folder.resolve("n1").resolve(DataDirectory.LOCK), "unix:ino");
+        assertTrue(Files.readString(Path.of("/proc/locks")).contains(":" + inode + " "), "the lock is gone");
+    }
+
+    private static int descriptorsOf(Path file) throws IOException {
+        int count = 0;
+        for (Path descriptor : DurableFiles.list(Path.of("/proc/self/fd"))) {
+            try {
+                count += Files.readSymbolicLink(descriptor).equals(file) ? 1 : 0;
+            } catch (NoSuchFileException closed) {
+                // The descriptor was closed after the listing.
+            }
+        }
+        return count;
     }
 
     @Test
