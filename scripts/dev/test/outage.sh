@@ -143,6 +143,7 @@ if [[ -x ${CAIRN_ETCD_BIN:-}/etcdctl ]]; then
 fi
 expect_failure "a wrong password" 'password is invalid' cairn --user=root:wrong doctor
 expect_failure "no user" 'log in with --user' env CAIRN_USER= "$SCRIPTS/cairn" doctor
+expect_failure "no user for the status" 'log in with --user' env CAIRN_USER= "$SCRIPTS/cairn" status
 expect_failure "a reset" 'nothing was changed' "$SCRIPTS/cairn" member reset n3
 stop n2
 

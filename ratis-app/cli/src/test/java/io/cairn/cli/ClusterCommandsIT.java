@@ -280,10 +280,10 @@ class ClusterCommandsIT {
                 remove n3
                   1. one joint-consensus step from 3 voters to 2
                   2. the peer of n3 exits with code 4 as soon as it learns of its removal
-                STAGE   VOTERS   RESPONDING  TOLERATED FAILURES
-                before  3        3           1
-                during  3 and 2  3 and 2     0
-                after   2        2           0
+                STAGE   VOTERS  RESPONDING  TOLERATED FAILURES
+                before  3       3           1
+                during  2 to 3  2 to 3      0
+                after   2       2           0
                 """, run.out());
         JsonObject plan = JsonParser.parseString(
                         at(0, "member", "remove", "f3", "--plan", "-w", "json").out())
@@ -311,6 +311,9 @@ class ClusterCommandsIT {
         CommandLineRun run = at(0, "member", "remove", "n9");
         assertEquals(128, run.exitCode());
         assertTrue(run.err().endsWith("no member is named n9; there are n1, n2, n3\n"), run.err());
+        assertEquals(
+                "Error: no member is named n9; there are n1, n2, n3\n",
+                at(0, "snapshot", "create", "n9").err());
     }
 
     @Test

@@ -185,6 +185,19 @@ public final class Peers {
      * name wins.
      */
     public static long memberId(CairnClient client, String nameOrId) {
+        return memberId(client, nameOrId, "");
+    }
+
+    /** Like {@link #memberId}, for the commands that etcdctl has too: the error begins with etcdctl's. */
+    public static long etcdctlMemberId(CairnClient client, String nameOrId) {
+        return memberId(
+                client,
+                nameOrId,
+                "bad member ID arg (strconv.ParseUint: parsing " + GoQuoted.quote(nameOrId)
+                        + ": invalid syntax), expecting ID in Hex\n");
+    }
+
+    private static long memberId(CairnClient client, String nameOrId, String errorPrefix) {
         List<Peer> peers = all(client);
         List<Peer> named =
                 peers.stream().filter(peer -> peer.name().equals(nameOrId)).toList();
@@ -204,9 +217,7 @@ public final class Peers {
             return Long.parseUnsignedLong(nameOrId, HEX);
         } catch (NumberFormatException e) {
             String names = String.join(", ", peers.stream().map(Peer::label).toList());
-            throw badArguments("bad member ID arg (strconv.ParseUint: parsing " + GoQuoted.quote(nameOrId)
-                    + ": invalid syntax), expecting ID in Hex\nno member is named " + nameOrId
-                    + "; there are " + names);
+            throw badArguments(errorPrefix + "no member is named " + nameOrId + "; there are " + names);
         }
     }
 
@@ -251,6 +262,11 @@ public final class Peers {
                 }
                 throw e;
             }
+        }
+
+        /** The error message, followed by what to do if the peer wants a login. */
+        default String errorWithAdvice() {
+            return error().endsWith("user name is empty") ? error() + "; log in with --user" : error();
         }
 
         /** Whether the peer was reached and returned the error itself. */

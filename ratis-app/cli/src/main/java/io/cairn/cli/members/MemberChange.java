@@ -24,7 +24,7 @@ abstract class MemberChange extends MembershipChange {
 
     /** Returns the member's ID. Subclasses add the argument checks that etcdctl makes after finding the member. */
     long id(CairnClient client) {
-        return Peers.memberId(client, onlyArg());
+        return Peers.etcdctlMemberId(client, onlyArg());
     }
 
     @Override

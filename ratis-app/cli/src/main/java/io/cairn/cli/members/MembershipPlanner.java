@@ -6,8 +6,9 @@ import io.cairn.cli.text.Console;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.function.ToIntFunction;
 
 /** Predicts what a membership change does, by the same rules as the leader. */
 final class MembershipPlanner {
@@ -201,11 +202,12 @@ final class MembershipPlanner {
         }
 
         private static void row(Table table, String stage, List<Quorum> quorums) {
-            table.row(
-                    stage,
-                    quorums.stream().map(q -> Integer.toString(q.voters())).collect(Collectors.joining(" and ")),
-                    quorums.stream().map(q -> Integer.toString(q.responding())).collect(Collectors.joining(" and ")),
-                    tolerates(quorums));
+            table.row(stage, range(quorums, Quorum::voters), range(quorums, Quorum::responding), tolerates(quorums));
+        }
+
+        private static String range(List<Quorum> quorums, ToIntFunction<Quorum> count) {
+            IntSummaryStatistics counts = quorums.stream().mapToInt(count).summaryStatistics();
+            return counts.getMin() + (counts.getMin() == counts.getMax() ? "" : " to " + counts.getMax());
         }
 
         Json json() {

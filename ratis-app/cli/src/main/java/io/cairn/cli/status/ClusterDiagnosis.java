@@ -114,9 +114,7 @@ record ClusterDiagnosis(
                 Peers.query(Peers.endpoints(peers), client.status().async()::etcd);
         for (int i = 0; i < peers.size(); i++) {
             if (statuses.get(i).isRejection() || stores.get(i).isSuccess()) {
-                String refusal = statuses.get(i).error();
-                throw new CliException(
-                        refusal.endsWith("user name is empty") ? refusal + "; log in with --user" : refusal);
+                throw new CliException(statuses.get(i).errorWithAdvice());
             }
         }
     }

@@ -59,7 +59,7 @@ public final class StatusCommand extends ClientCommand {
                 String role = responses.get(i).isRejection() ? UNKNOWN : UNREACHABLE;
                 table.row(unreachableCells(peer, role));
                 list.add(unreachableJson(peer, role, why));
-                console().error(peer.label() + ": " + why);
+                console().error(peer.label() + ": " + responses.get(i).errorWithAdvice());
                 healthy = false;
             }
         }
