@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -20,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs the deterministic simulation; see docs/internals/simulation.md. */
@@ -30,7 +30,9 @@ class SimulationTest {
     private static final String SEEDS = "cairn.simulation.seeds";
     private static final int SEEDS_PER_PUSH = 500;
     private static final int SEEDS_IN_LONG_TIER = 100_000;
-    private static final Duration LONG_TIER_TIMEOUT = Duration.ofHours(3);
+
+    /** Replaces the default timeout of a test, which a slow machine exceeds with that many seeds. */
+    private static final int LONG_TIER_TIMEOUT_HOURS = 3;
 
     /** The share of seeds in which each event must occur, or the simulation has become too tame. */
     private static final double SHARE_MIN = 0.05;
@@ -54,6 +56,7 @@ class SimulationTest {
     /** In a JVM of its own: those of tests have no optimizing compiler, and would take several times as long. */
     @Test
     @Tag("slow")
+    @Timeout(value = LONG_TIER_TIMEOUT_HOURS, unit = TimeUnit.HOURS)
     void shouldKeepAllInvariantsInManySeeds() throws Exception {
         assumeTrue(Long.getLong(SEED) == null, "a single seed was chosen");
         Path output = Path.of("target", "simulation.txt");
@@ -69,7 +72,7 @@ class SimulationTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertTrue(child.waitFor(LONG_TIER_TIMEOUT.toMinutes(), TimeUnit.MINUTES), "the simulation hangs");
+            child.waitFor();
         } finally {
             child.destroyForcibly();
         }
