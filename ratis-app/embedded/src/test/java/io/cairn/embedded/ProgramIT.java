@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
-import io.cairn.common.Bytes;
+import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.ChildProcess;
@@ -31,22 +31,17 @@ class ProgramIT {
     @TempDir
     Path directory;
 
-    /** Returns from main at once. Its peer stops when the file "fail" appears. */
+    /** Returns from main as soon as its peer is ready. */
     static final class ReturnsFromMain {
         public static void main(String[] args) throws InterruptedException {
             CairnPeer peer = CairnPeer.builder("n1", Path.of("data"))
                     .setting("election-timeout", "200ms")
-                    .stateMachine((command, keys) -> {
-                        throw new OutOfMemoryError("only pretended");
-                    })
                     .start();
             peer.awaitReady(Await.LONG);
             Thread main = Thread.currentThread();
             DaemonThreads.start("test", () -> {
                 Await.termination(main);
                 System.out.println("main has returned");
-                Await.until("the test asks for a fault", () -> Files.exists(Path.of("fail")));
-                peer.submit(Bytes.EMPTY);
             });
         }
     }
@@ -70,10 +65,10 @@ class ProgramIT {
             assertFalse(program.exited(Duration.ofMillis(300)), output());
             assertEquals(List.of(), listeningSockets(program.pid()));
 
-            Files.createFile(directory.resolve("fail"));
+            DurableFiles.delete(directory.resolve("data/raft"));
 
             assertTrue(program.exited(Await.LONG), output());
-            assertTrue(output().matches("(?s).*\ncairn: n1 stopped: .*only pretended.*"), output());
+            assertTrue(output().matches("(?s).*\ncairn: n1 stopped: the Raft log was deleted.*"), output());
         }
     }
 
