@@ -1,6 +1,9 @@
 # shellcheck shell=bash
 # Finds and probes local listening ports. Sourced after common.sh. Needs no curl, ss or root.
 
+# A killed peer looks gone at once, but keeps its ports until the kernel has freed its memory. That has taken 1.5 s.
+PORT_RELEASE_SECONDS=5
+
 # http_ok PORT PATH: whether a GET returns 200 within two seconds.
 http_ok() {
   local status=
@@ -23,23 +26,19 @@ listening_inodes() {
 
 # Prints the socket's owner as "pid 123 (java)", or nothing if the owner is not visible.
 socket_owner() {
-  local link target
-  for link in /proc/[0-9]*/fd/*; do
-    target=$(readlink "$link" 2>/dev/null) || continue
-    if [[ $target == "socket:[$1]" ]]; then
-      local pid=${link#/proc/}
-      pid=${pid%%/*}
-      printf 'pid %s (%s)' "$pid" "$(cat "/proc/$pid/comm" 2>/dev/null)"
-      return
-    fi
-  done
+  local pid
+  pid=$(find /proc/[0-9]*/fd -lname "socket:\[$1\]" -print -quit 2>/dev/null | cut -d/ -f3) || true
+  [[ -z $pid ]] || printf 'pid %s (%s)' "$pid" "$(cat "/proc/$pid/comm" 2>/dev/null)"
 }
 
 # require_free_port PORT NAME
 require_free_port() {
-  local inode holder
-  inode=$(listening_inodes "$1" | sed -n 1p)
-  [[ -n $inode ]] || return 0
-  holder=$(socket_owner "$inode")
-  die "port $1, which $2 needs, is taken by ${holder:-a process of another user}; stop it first"
+  local inode holder deadline=$((SECONDS + PORT_RELEASE_SECONDS))
+  while inode=$(listening_inodes "$1" | sed -n 1p) && [[ -n $inode ]]; do
+    if ((SECONDS >= deadline)); then
+      holder=$(socket_owner "$inode")
+      die "port $1, which $2 needs, is taken by ${holder:-a process of another user}; stop it first"
+    fi
+    sleep 0.1
+  done
 }

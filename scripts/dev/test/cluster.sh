@@ -106,6 +106,16 @@ expect "a full check" '^n3 +confirmed ' cairn check
 expect "doctor" '^no problems found: 3 members, leader n[123], 1 may fail; the last complete check of all data was .* ago$' cairn doctor
 expect_failure "busy port" 'port 2379, which n1 needs, is taken by pid [0-9]+' env CAIRN_DATA="$CAIRN_DATA/other" "$SCRIPTS/start-cluster.sh" n1
 
+step "a start waits for the port of a peer that is still ending"
+(
+  # shellcheck source=../../lib/ports.sh
+  source "$SCRIPTS/lib/ports.sh"
+  # shellcheck disable=SC2317,SC2329 # require_free_port calls it between two looks at the port
+  sleep() { "$SCRIPTS/stop-cluster.sh" n3 >/dev/null; }
+  require_free_port "$(client_port n3)" n3
+)
+"$SCRIPTS/start-cluster.sh" >/dev/null
+
 step "no other user can read the data"
 expect "files open to others" '^0$' wc -l < <(find "$CAIRN_DATA"/n[123] -perm /077)
 
