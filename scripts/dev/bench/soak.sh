@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Looks for anything that grows with age: bench.sh soak [--minutes=120]
 # Three peers serve logs with retention, a cursor, commands, timers, keys, leases, watches and continuous backups, with a fault every
-# three minutes. n1 is never restarted, so its curves span the whole run. Draws memory, descriptors, threads, disk and p99 in
-# data/soak.svg. Fails if a call fails, if data is lost, or if a figure of the last quarter is well above that of the second.
-# A run of less than an hour has as many faults of each kind as fit, but does not judge growth.
+# three minutes. n1 is never restarted, so its curves span the whole run. Draws memory, descriptors, threads, disk, p99 and
+# recovery times in data/soak.svg. Fails if a call fails, if data is lost, or if a figure of the last quarter is well above that
+# of the second. A run of less than an hour has as many faults of each kind as fit, but does not judge growth.
 # Stop your local cluster first: the peers use its ports.
 set -euo pipefail
 export LC_ALL=C
@@ -97,7 +97,13 @@ inject_faults() {
     warn "minute $(((SECONDS - began) / 60)): ${fault/_/ }"
     "$fault" >/dev/null
     start_peers
+    recoveries $(((SECONDS - began) / 60)) >>"$DIR/recoveries"
   done
+}
+
+# recoveries MINUTE: how long the peers of the last start took to catch up.
+recoveries() {
+  awk -v minute="$1" '$2 == "recovered" { printf "recovery, s\t%s\t%d\t%.1f\n", $1, minute, $(NF - 1) / 1000 }' "$DIR/start.out"
 }
 
 # ---- Figures ----
@@ -156,6 +162,7 @@ wait "$sampler_pid" "$schedule_pid" || true
 
 tail -n 1 "$DIR/load.err"
 awk -v panel="$LATENCY" '{ print panel "\tn1\t" $1 "\t" $2 }' "$DIR/latency" >>"$POINTS"
+cat "$DIR/recoveries" >>"$POINTS"
 awk -v unit=minutes -f "$CAIRN_HOME/scripts/dev/bench/lines.awk" "$POINTS" >"$CAIRN_HOME/data/soak.svg"
 [[ $(peer_pid n1) == "$first_pid" ]] || die "n1 was restarted by its supervisor"
 cairn check >/dev/null
