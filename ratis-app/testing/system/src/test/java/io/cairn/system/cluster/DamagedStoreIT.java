@@ -52,7 +52,10 @@ class DamagedStoreIT {
         }
         damaged.terminate();
         assertEquals(0, damaged.exitCode(Await.LONG));
-        others.forEach(p -> p.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance()));
+        // A leader that truncated its Raft log would send a snapshot, which replaces the damaged store unread.
+        List<PeerProcess> followers = new ArrayList<>(others);
+        followers.remove(cluster.awaitLeader());
+        followers.forEach(p -> p.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance()));
         damage(damaged.data());
 
         // Its new snapshot is ahead of what the leader has sent it, and writes keep the leader sending heartbeats.
