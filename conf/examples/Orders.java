@@ -61,7 +61,7 @@ public final class Orders {
                     .mapToObj(id -> Op.appendAt("order/" + id, 1, List.of(EVENTS.encode(new Placed(100)))))
                     .toArray(Op[]::new)));
         } catch (CairnException e) {
-            if (e.isTransient()) {
+            if (isRetryable(e)) {
                 place(first, end);
             } else if (e.kind() != CairnException.Kind.WRONG_POSITION) {
                 throw e;
@@ -102,11 +102,16 @@ public final class Orders {
                     cursor.commit(events.get(events.size() - 1), writes.apply(events).toArray(Op[]::new));
                 }
             } catch (CairnException e) {
-                if (!e.isTransient()) {
+                if (!isRetryable(e)) {
                     throw e;
                 }
             }
         }
+    }
+
+    /** Positions and cursors make every write safe to repeat, also one whose response was lost, as in a restore. */
+    private static boolean isRetryable(CairnException e) {
+        return e.isTransient() || e.kind() == CairnException.Kind.RESPONSE_LOST;
     }
 
     private static void check() {

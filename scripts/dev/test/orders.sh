@@ -41,7 +41,8 @@ invoices() { curl -sf "127.0.0.1:${1:-2379}/v3/log/info" -d '{"log": "invoices"}
 has_billed() { (($(invoices "${2:-}" || echo 0) > $1)); }
 has_ended() { ! kill -0 "$1" 2>/dev/null; }
 has_totals() { [[ $(run get totals --print-value-only) == "{\"placed\":$ORDERS,\"billed\":$ORDERS,\"cents\":$((100 * ORDERS))}" ]]; }
-# supervised COMMAND...: a consumer that was reading during a restore ends and says why. One that was acquiring its cursor goes on.
+# supervised COMMAND...: a consumer that was reading during a restore ends and says why. One that was acquiring or committing its
+# cursor goes on.
 supervised() {
   local role
   for role in bill project; do
