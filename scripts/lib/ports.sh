@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Finds and probes local listening ports. Sourced after common.sh. Needs no curl, ss or root.
 
-# A killed peer looks gone at once, but keeps its ports until the kernel has freed its memory. That has taken 1.5 s.
+# A killed peer can keep its ports for a moment after it looks gone. A port that is really taken is reported after this long.
 PORT_RELEASE_SECONDS=5
 
 # http_ok PORT PATH: whether a GET returns 200 within two seconds.
