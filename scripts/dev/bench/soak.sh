@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Looks for anything that grows with age: bench.sh soak [--minutes=120]
 # Three peers serve logs with retention, a cursor, commands, timers, keys, leases, watches and continuous backups, with a fault every
-# three minutes. n1 is never restarted, so its curves span the whole run. Draws memory, descriptors, threads, disk, p99 and
-# recovery times in data/soak.svg. Fails if a call fails, if data is lost, or if a figure of the last quarter is well above that
+# three minutes. n1 is never restarted, so its curves span the whole run. Draws memory, heap, descriptors, threads, disk, p99
+# and recovery times in data/soak.svg. Fails if a call fails, if data is lost, or if a figure of the last quarter is well above that
 # of the second. A run of less than an hour has as many faults of each kind as fit, but does not judge growth.
 # Stop your local cluster first: the peers use its ports.
 set -euo pipefail
@@ -16,10 +16,13 @@ readonly SOURCES=$CAIRN_HOME/scripts/dev/bench/soak POINTS=$DIR/points
 readonly FAULTS=(kill_leader pause_peer wipe_follower take_snapshots restart_follower kill_schedule kill_two)
 # Every curve has this many points.
 readonly SAMPLES=120
-# By how much the median of the last quarter may exceed that of the second. Latency follows the machine's other load.
+# By how much a figure of the last quarter may exceed that of the second. Latency follows the machine's other load.
 readonly GROWTH_MAX=1.15 LATENCY_GROWTH_MAX=1.5 LATENCY="p99 of writes, ms"
 # With the default of an hour, the history of the keys would grow for half of the run.
 export CAIRN_AUTO_COMPACTION_RETENTION=5m
+# A leak within the heap does not show in the memory of the process. Forcing a collection would change the other curves.
+export CAIRN_JAVA_OPTS="${CAIRN_JAVA_OPTS:-} -Xlog:gc:file=$DIR/gc-%p.log:none:filecount=0"
+readonly HEAP="heap after a collection, MB"
 
 minutes=120
 case ${1:-} in
@@ -108,13 +111,23 @@ recoveries() {
 
 # ---- Figures ----
 
+# lowest_heap PID: what the most thorough collection since the last call left, in MB. Nothing if there was none.
+lowest_heap() {
+  local log=$DIR/gc-$1.log seen=$DIR/gc-$1.seen from=0 to
+  [[ ! -e $seen ]] || from=$(<"$seen")
+  to=$(wc -l <"$log" | tee "$seen")
+  awk -F'->' -v from="$from" -v to="$to" 'NR > from && NR <= to && NF == 2 { printf "%d\n", $2 * 2^20 / 1e6 }' "$log" | sort -g | sed -n 1p
+}
+
 # sample NAME MINUTE: nothing for a peer that is down.
 sample() {
-  local pid files threads
+  local pid files threads heap
   pid=$(peer_pid "$1") || return 0
   files=("/proc/$pid"/fd/*) threads=("/proc/$pid"/task/*)
   printf '%s\t%s\t%s\t%s\n' "memory, MB" "$1" "$2" "$(awk '/^VmRSS/ { printf "%d", $2 / 1000 }' "/proc/$pid/status")" \
     "descriptors" "$1" "$2" "${#files[@]}" "threads" "$1" "$2" "${#threads[@]}" "disk, MB" "$1" "$2" "$(megabytes "$CAIRN_DATA/$1")"
+  heap=$(lowest_heap "$pid")
+  [[ -z $heap ]] || printf '%s\t%s\t%s\t%s\n' "$HEAP" "$1" "$2" "$heap"
 }
 
 keep_sampling() {
@@ -126,17 +139,19 @@ keep_sampling() {
   done >"$POINTS"
 }
 
-# quarter PANEL NUMBER: the median of n1's curve.
+# quarter PANEL NUMBER: the median of n1's curve. The heap also holds garbage that waits for a marking cycle, so its lowest point counts.
 quarter() {
-  median "$(awk -F'\t' -v panel="$1" -v from="$(($2 - 1))" -v minutes="$minutes" \
-    '$1 == panel && $2 == "n1" && int(4 * $3 / minutes) == from { print $4 }' "$POINTS")"
+  local values
+  values=$(awk -F'\t' -v panel="$1" -v from="$(($2 - 1))" -v minutes="$minutes" \
+    '$1 == panel && $2 == "n1" && int(4 * $3 / minutes) == from { print $4 }' "$POINTS")
+  if [[ $1 == "$HEAP" ]]; then sort -g <<<"$values" | sed -n 1p; else median "$values"; fi
 }
 
 judge() {
   local panel early late most grown=()
-  say "| medians of n1 | second quarter | last quarter |"
+  say "| n1 | second quarter | last quarter |"
   say "|---|--:|--:|"
-  for panel in "memory, MB" descriptors threads "disk, MB" "$LATENCY"; do
+  for panel in "memory, MB" "$HEAP" descriptors threads "disk, MB" "$LATENCY"; do
     early=$(quarter "$panel" 2) late=$(quarter "$panel" 4) most=$GROWTH_MAX
     [[ $panel != "$LATENCY" ]] || most=$LATENCY_GROWTH_MAX
     say "| $panel | $early | $late |"
