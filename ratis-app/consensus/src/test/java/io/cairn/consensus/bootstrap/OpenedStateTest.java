@@ -21,8 +21,10 @@ import io.cairn.store.model.EntryId;
 import io.cairn.store.model.UnsupportedRocksDbException;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore;
+import io.cairn.store.snapshot.SnapshotStore.SnapshotSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,6 +149,29 @@ class OpenedStateTest {
         Files.move(directory.store(), folder.resolve("lost"));
         logFrom(10, 1);
         opensAt(9, 9);
+    }
+
+    /** The process died after it had compared the files with the manifest, but before it had read their blocks. */
+    @Test
+    void shouldNotInstallAReceivedSnapshotThatWasTakenOfADamagedTable(@TempDir Path theirs) throws Exception {
+        storeAt(9, 0);
+        logFrom(1, 1);
+        EntryId last = new EntryId(1, 30);
+        try (Store store = Store.open(theirs.resolve("store"), StoreOptions.DEFAULTS)) {
+            store.applyConfiguration(last, new Configuration(TWO, List.of()));
+            SnapshotSource damaged = files -> {
+                store.writeCheckpoint(files);
+                damage(files, ".sst");
+            };
+            Snapshot received = SnapshotStore.open(theirs.resolve("snapshots"), 1)
+                    .create(new SnapshotInfo(last, 1, 1, CLUSTER), damaged, () -> false);
+            copy(received.directory(), directory.incoming());
+        }
+
+        opensAt(9, 0);
+
+        assertEquals(1, setAside());
+        assertTrue(Files.exists(raft().resolve("log_inprogress_0")), "it keeps what it has acknowledged");
     }
 
     /** A crash right after an install leaves such a log; Ratis would reject entries after the snapshot forever. */
@@ -281,7 +306,11 @@ class OpenedStateTest {
 
     /** Corrupts one byte of each table; the snapshots share these same files. */
     private void damage(String ending) throws IOException {
-        try (Stream<Path> files = Files.walk(directory.store())) {
+        damage(directory.store(), ending);
+    }
+
+    private static void damage(Path within, String ending) throws IOException {
+        try (Stream<Path> files = Files.walk(within)) {
             for (Path file : files.filter(Files::isRegularFile)
                     .filter(f -> f.getFileName().toString().contains(ending))
                     .toList()) {
