@@ -64,5 +64,6 @@ say "| | history, MB | ready after SIGKILL, s | back with an empty disk, s | dat
 say "|---|--:|--:|--:|--:|"
 measure "with snapshots"
 # Snapshots cannot be turned off, but they can be made to wait for more than is ever written here.
-CAIRN_RAFT_LOG_MAX_BYTES=1TiB CAIRN_SNAPSHOT_RAFT_LOG_BYTES=256GiB CAIRN_SNAPSHOT_AGE=24h measure "without"
+CAIRN_RAFT_LOG_MAX_BYTES=1TiB CAIRN_SNAPSHOT_RAFT_LOG_BYTES=256GiB CAIRN_SNAPSHOT_ENTRIES=1000000 CAIRN_SNAPSHOT_AGE=24h \
+  measure "without"
 awk -v unit="history, MB" -f "$CAIRN_HOME/scripts/dev/bench/lines.awk" "$DIR/points" >"$CAIRN_HOME/data/history.svg"

@@ -35,7 +35,7 @@ final class PeerConfigReaderTest {
                 new HostPort("127.0.0.1", 2381), config.api().http().listen().get(0));
         assertEquals(134_217_728, config.consensus().snapshots().raftLogMaxBytes());
         assertEquals(33_554_432, config.consensus().snapshots().everyBytes());
-        assertEquals(100_000, config.consensus().snapshots().everyEntries());
+        assertEquals(10_000, config.consensus().snapshots().everyEntries());
         assertEquals(Duration.ofMinutes(30), config.consensus().snapshots().maxAge());
         assertEquals(2, config.consensus().snapshots().keep());
         assertEquals(8_589_934_592L, config.api().quotaBytes());
