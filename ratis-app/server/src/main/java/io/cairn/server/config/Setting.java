@@ -97,7 +97,7 @@ enum Setting {
             "SIZE",
             "32MiB",
             "take a snapshot when the Raft log has grown by this much; at most half of raft-log-max-bytes"),
-    // A new JVM on a busy machine replays only about 1,000 entries a second, whereas a snapshot costs little.
+    // A new JVM on a busy machine may replay fewer than 1,000 entries a second.
     SNAPSHOT_ENTRIES("COUNT", "10000", "take a snapshot after this many Raft log entries"),
     SNAPSHOT_AGE("DURATION", "30m", "take a snapshot when the last one is this old and data has changed"),
     SNAPSHOT_KEEP("COUNT", "2", "number of snapshots to keep, from 2 to 100"),
