@@ -32,6 +32,9 @@ class MachineCallsIT {
     private static final String REASON = "kein Geld: 5 \u20ac\n100% sure";
     private static final int KEYS = 100;
 
+    /** With a scan in every frame, a busy machine reaches the query's timeout before the end of the stack. */
+    private static final int FRAMES_PER_SCAN = 32;
+
     private final Semaphore stuck = new Semaphore(0);
 
     private final class Awkward implements StateMachine {
@@ -56,10 +59,14 @@ class MachineCallsIT {
                 return count.incrementAndGet() > 0 && !query.text().equals("recurse");
             });
             return switch (query.text()) {
-                case "recurse" -> query(query, keys);
+                case "recurse" -> descend(FRAMES_PER_SCAN, query, keys);
                 case "large" -> Bytes.unsafeWrap(new byte[2 << 20]);
                 default -> Bytes.utf8(count.toString());
             };
+        }
+
+        private Bytes descend(int frames, Bytes query, Keys keys) {
+            return frames == 0 ? query(query, keys) : descend(frames - 1, query, keys);
         }
     }
 
