@@ -51,13 +51,16 @@ make_certificates() {
 
 # Adds the root user and enables authentication, unless already done.
 enable_users() {
-  local cairn=("$CAIRN_HOME/scripts/cairn")
-  if [[ -n ${snapshot:-} ]] && "${cairn[@]}" user get root >/dev/null 2>&1; then
-    # The root user came from the snapshot and keeps its password.
-    rm -f "$TLS/root.password"
+  # Peers that have just started are slow at their first handshakes, and hashing a password is slow by design.
+  local cairn=("$CAIRN_HOME/scripts/cairn" --{dial,command}-timeout="${READY_SECONDS}s") status users
+  status=$("${cairn[@]}" auth status)
+  [[ -n ${snapshot:-} || $status != *'Status: true'* ]] || return 0
+  users=$("${cairn[@]}" user list)
+  if grep -qx root <<<"$users"; then
+    # A root user that came from the snapshot keeps its password. Any other is from an interrupted start.
+    [[ -z ${snapshot:-} ]] || rm -f "$TLS/root.password"
+  elif [[ -e $TLS/root.password ]]; then
+    "${cairn[@]}" user add root --interactive=false <"$TLS/root.password" >/dev/null
   fi
-  ! "${cairn[@]}" auth status | grep -qx 'Authentication Status: true' || return 0
-  # The user may already exist after an interrupted start.
-  [[ ! -e $TLS/root.password ]] || "${cairn[@]}" user add root --interactive=false <"$TLS/root.password" >/dev/null 2>&1 || true
-  "${cairn[@]}" auth enable
+  [[ $status == *'Status: true'* ]] || "${cairn[@]}" auth enable
 }

@@ -44,6 +44,15 @@ step "one command creates it, and root authenticates with a certificate"
 expect "put as root" '^OK$' cairn put /app/greeting hello
 expect "who is root" '^Authentication Status: true$' cairn auth status
 
+step "a start that cannot add root says why, and the next one completes the setup"
+cairn auth disable >/dev/null
+cairn user delete root >/dev/null
+password=$(<"$CERTS/root.password")
+printf '%080d\n' 0 >"$CERTS/root.password"
+expect_failure "a password that is too long" 'password length exceeds' "$SCRIPTS/start-cluster.sh"
+say "$password" >"$CERTS/root.password"
+expect "the next start" '^Authentication Enabled$' "$SCRIPTS/start-cluster.sh"
+
 step "a user with a password, and permissions below one prefix"
 cairn role add app >/dev/null
 cairn role grant-permission app readwrite --prefix /app/ >/dev/null
