@@ -24,6 +24,8 @@ find_java java
 CAIRN_DATA=$(realpath "$(mktemp -d)")
 export CAIRN_DATA
 unset CAIRN_ENDPOINTS CAIRN_USER
+# etcdctl logs in within its dial timeout, and checking a password takes seconds on a busy machine.
+export ETCDCTL_DIAL_TIMEOUT=1m ETCDCTL_COMMAND_TIMEOUT=1m
 etcd_pid=
 writer_pid=
 
@@ -43,7 +45,7 @@ trap clean_up EXIT
 
 as_root() { as_root_at "$ENDPOINT" "$@"; }
 
-as_root_at() { "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$1" --user=root:secret --command-timeout=1m "${@:2}"; }
+as_root_at() { "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$1" --user=root:secret "${@:2}"; }
 
 as_alice() { "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$ENDPOINT" --user=alice:secret "$@"; }
 

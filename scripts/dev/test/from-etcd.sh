@@ -22,6 +22,8 @@ readonly LARGEST_VALUE=$((1536 * 1024 - 42))
 dir=$(realpath "$(mktemp -d)")
 export CAIRN_DATA=$dir/cairn
 unset CAIRN_ENDPOINTS CAIRN_USER
+# etcdctl logs in within its dial timeout, and checking a password takes seconds on a busy machine.
+export ETCDCTL_DIAL_TIMEOUT=1m ETCDCTL_COMMAND_TIMEOUT=1m
 declare -A pids=()
 
 clean_up() {
