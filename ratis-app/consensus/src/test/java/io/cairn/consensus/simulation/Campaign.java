@@ -12,6 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Runs a range of seeds on several threads, and sums up what happened. */
 final class Campaign {
+    /** About a minute of work for two cores. */
+    private static final int SEEDS_PER_PROGRESS_LINE = 10_000;
+
     private final long[] totals = new long[Event.values().length];
     private final long[] runsWith = new long[Event.values().length];
     private long runs;
@@ -51,7 +54,9 @@ final class Campaign {
     }
 
     private synchronized void add(Simulation.Result result, long nanos) {
-        runs++;
+        if (++runs % SEEDS_PER_PROGRESS_LINE == 0) {
+            System.out.println(runs + " seeds have run");
+        }
         cpuNanos += nanos;
         simulatedMicros += result.micros();
         for (int event = 0; event < totals.length; event++) {

@@ -83,6 +83,8 @@ class SimulationTest {
 
     /** @param arguments the number of seeds */
     public static void main(String[] arguments) throws Exception {
+        // Maven kills a JVM of tests that takes too long, and this one would then keep all cores busy.
+        ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> System.exit(1));
         new QuietLog().beforeAll(null);
         run(1, Long.parseLong(arguments[0]));
     }
