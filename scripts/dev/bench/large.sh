@@ -13,6 +13,8 @@ source "$CAIRN_HOME/scripts/dev/bench/restarts.sh"
 source "$CAIRN_HOME/scripts/dev/lib/cgroup.sh"
 
 readonly LIMIT_MIB=1024 VALUE_BYTES=4000 PUTS_PER_SECOND=200
+# A single client falls behind that rate when a put takes 5 ms, and its backlog would count as the cluster's latency.
+readonly CLIENTS=32
 export CAIRN_MEMORY_LIMIT=${LIMIT_MIB}MiB
 
 gigabytes=10
@@ -67,7 +69,7 @@ fill() {
 # load ENDPOINTS: until the file loading is removed.
 load() {
   while [[ -e $DIR/loading ]]; do
-    cairn --endpoints="$1" bench put --rate="$PUTS_PER_SECOND" --key-prefix=load/ --duration=20s -w json
+    cairn --endpoints="$1" bench put --clients="$CLIENTS" --rate="$PUTS_PER_SECOND" --key-prefix=load/ --duration=20s -w json
   done >"$DIR/load.json"
 }
 
