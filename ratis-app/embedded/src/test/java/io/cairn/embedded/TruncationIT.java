@@ -24,11 +24,16 @@ class TruncationIT {
     @BeforeEach
     void start() {
         cluster = CairnCluster.builder().peers(3).start();
-        client = cluster.client();
+        // The first append of a new JVM can take longer than the default timeout while other tests start.
+        client = CairnClient.builder(cluster.endpoints())
+                .requestTimeout(Await.LONG)
+                .connectTimeout(Await.LONG)
+                .build();
     }
 
     @AfterEach
     void stop() {
+        client.close();
         cluster.close();
     }
 
