@@ -24,16 +24,22 @@ class TruncationIT {
     @BeforeEach
     void start() {
         cluster = CairnCluster.builder().peers(3).start();
-        // The first append of a new JVM can take longer than the default timeout while other tests start.
-        client = CairnClient.builder(cluster.endpoints())
+        client = cluster.client();
+        warmUp();
+    }
+
+    /** A new JVM's first append may exceed the default timeout, which the appends beside a truncation must keep. */
+    private void warmUp() {
+        try (CairnClient patient = CairnClient.builder(cluster.endpoints())
                 .requestTimeout(Await.LONG)
                 .connectTimeout(Await.LONG)
-                .build();
+                .build()) {
+            patient.log("warm-up").append("first");
+        }
     }
 
     @AfterEach
     void stop() {
-        client.close();
         cluster.close();
     }
 
