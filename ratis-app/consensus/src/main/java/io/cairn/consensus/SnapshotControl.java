@@ -41,7 +41,7 @@ public interface SnapshotControl {
     /**
      * A Raft log segment and why it is still on disk.
      *
-     * @param heldBy "open", "snapshot", "retained", "transfer", "archive" or "purging"
+     * @param heldBy "open", "snapshot", "retained", "transfer" or "archive"
      * @param reason an explanation for operators
      */
     record SegmentStatus(RaftLogExtent extent, String heldBy, String reason) {}

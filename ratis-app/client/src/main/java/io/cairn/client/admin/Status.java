@@ -135,7 +135,7 @@ public final class Status {
     /**
      * Consecutive Raft log files that are kept for the same reason.
      *
-     * @param heldBy {@code snapshot}, {@code retained}, {@code transfer}, {@code purging} or {@code open}
+     * @param heldBy {@code snapshot}, {@code retained}, {@code transfer}, {@code archive} or {@code open}
      * @param reason a human-readable explanation
      */
     public record RaftLogPart(RaftLogExtent extent, String heldBy, String reason) {}

@@ -11,11 +11,10 @@ import java.util.Optional;
  * Explains why each Raft log segment is still on disk.
  *
  * @param covered index of the newest snapshot
- * @param reported index up to which the Raft log may be purged
  * @param holds holds of peers that need more of the Raft log
  * @param holdLimitBytes the Raft log size at which holds are ignored
  */
-record RaftLogReasons(long covered, long reported, List<RaftLogHolds.Hold> holds, long holdLimitBytes) {
+record RaftLogReasons(long covered, List<RaftLogHolds.Hold> holds, long holdLimitBytes) {
     private static final long MIB = 1 << 20;
 
     SegmentStatus explain(Segment segment) {
@@ -26,10 +25,6 @@ record RaftLogReasons(long covered, long reported, List<RaftLogHolds.Hold> holds
         if (extent.lastIndex() > covered) {
             return new SegmentStatus(
                     extent, "snapshot", "holds entries newer than the newest snapshot, which is at " + covered);
-        }
-        if (extent.lastIndex() <= reported) {
-            return new SegmentStatus(
-                    extent, "purging", "covered by the snapshot at " + reported + "; about to be deleted");
         }
         return holder(extent)
                 .map(hold -> new SegmentStatus(

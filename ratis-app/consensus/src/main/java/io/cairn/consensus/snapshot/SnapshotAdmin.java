@@ -182,8 +182,7 @@ record SnapshotAdmin(
 
     @Override
     public List<SegmentStatus> explainRaftLog() {
-        RaftLogReasons reasons = schedule.reasons(
-                state.snapshots().newestIndex(), state.progress().reported().index());
+        RaftLogReasons reasons = schedule.reasons(state.snapshots().newestIndex());
         try {
             return raftLog.segments().stream().map(reasons::explain).toList();
         } catch (IOException e) {

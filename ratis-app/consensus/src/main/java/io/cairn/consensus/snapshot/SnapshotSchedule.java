@@ -185,7 +185,7 @@ public final class SnapshotSchedule {
     }
 
     /** Explains why Raft log segments are retained. Thread-safe. */
-    RaftLogReasons reasons(long covered, long reported) {
-        return new RaftLogReasons(covered, reported, holds.holds(), policy.holdLimitBytes());
+    RaftLogReasons reasons(long covered) {
+        return new RaftLogReasons(covered, holds.holds(), policy.holdLimitBytes());
     }
 }

@@ -8,11 +8,10 @@ import io.cairn.consensus.ratis.storage.RaftLogFiles.Segment;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The log may be purged up to 50; snapshots cover up to 100. */
+/** Snapshots cover up to 100. */
 class RaftLogReasonsTest {
     private final RaftLogReasons reasons = new RaftLogReasons(
             100,
-            50,
             List.of(
                     new RaftLogHolds.Hold(70, "transfer to n2: it waits"),
                     new RaftLogHolds.Hold(60, "transfer to n3: it waits")),
@@ -34,7 +33,6 @@ class RaftLogReasonsTest {
     @Test
     void shouldNotAttributeUnheldSegmentsToATransfer() {
         assertEquals("retained", explain(51, 60, false).heldBy());
-        assertEquals("purging", explain(1, 50, false).heldBy());
         assertEquals("snapshot", explain(90, 101, false).heldBy());
         assertEquals("open", explain(102, 110, true).heldBy());
     }

@@ -316,6 +316,18 @@ class SnapshotterTest {
         assertAfterAWhile("the hold is overridden", () -> firstIndex() > lastIncluded + 1);
     }
 
+    /** A peer reports the snapshot that it started from to Ratis, but does not purge up to it. */
+    @Test
+    void shouldExplainThatEntriesFromBeforeARestartAreRetained() throws Exception {
+        long lastIncluded = taken().lastIncluded().index();
+        snapshotter.halt();
+        raftLog.addFile(1, lastIncluded);
+        start(NEVER, NEVER, NOT_TODAY);
+
+        assertAfterAWhile("nothing is purged", () -> firstIndex() == 1);
+        assertEquals("retained", admin.explainRaftLog().get(0).heldBy());
+    }
+
     /** A large snapshot takes seconds, and the purge follows it at once. */
     @Test
     void shouldHonourAHoldThatBeginsDuringTheSnapshot() throws Exception {
