@@ -82,6 +82,8 @@ select_machine() {
   local name
   if [[ -z $machine ]]; then
     [[ ! -r $MACHINE_FILE ]] || machine=$(<"$MACHINE_FILE")
+    # The cluster keeps the code, but a wiped or new peer would refuse to start with a file that is gone.
+    [[ -f $machine ]] || machine=
   else
     for name in "${names[@]}"; do
       [[ " ${missing[*]} " == *" $name "* ]] \
@@ -127,7 +129,7 @@ bootstrap_cluster() {
   local name
   if [[ -e $INITIAL_CLUSTER ]]; then
     [[ -z $snapshot ]] || die "there is a cluster in $CAIRN_DATA already; to create another one: \
-scripts/stop-cluster.sh && CAIRN_DATA=DIR scripts/start-cluster.sh --from-etcd $snapshot" 2
+scripts/stop-cluster.sh && CAIRN_DATA=DIR scripts/start-cluster.sh --from-etcd $snapshot${restore_flags[*]:+ --exact}" 2
     [[ -z $secure ]] || is_secure || die "the cluster in $CAIRN_DATA was created without TLS; to create another one: \
 scripts/stop-cluster.sh && CAIRN_DATA=DIR scripts/start-cluster.sh --secure" 2
     for name in "${names[@]}"; do

@@ -80,11 +80,13 @@ shows() { { cairn machine status 2>&1 || true; } | grep -qE -- "$1"; }
 none_has_stopped() { ! grep -h 'cairn: stopped' "$CAIRN_DATA"/*.out || die "a peer has stopped"; }
 
 bank() {
-  start-cluster.sh --state-machine="$CAIRN_HOME/conf/examples/Bank.java" >/dev/null
+  cp "$CAIRN_HOME/conf/examples/Bank.java" "$work"
+  start-cluster.sh --state-machine="$work/Bank.java" >/dev/null
   run_transcript "$DOCS"
+  rm "$work/Bank.java"
   stop-cluster.sh n3 --purge >/dev/null
   start-cluster.sh n3 >/dev/null
-  expect "a wiped peer" '"balance":4' cairn --endpoints=127.0.0.1:32379 query --consistency=s '{"account": "bo"}'
+  expect "a wiped peer without the file" '"balance":4' cairn --endpoints=127.0.0.1:32379 query --consistency=s '{"account": "bo"}'
 }
 
 timers() {
