@@ -63,8 +63,7 @@ record DirectoryDiagnosis(RecoveryReport report) {
 
     private String repair(DirectoryReport directory) {
         if (!hasMajority() && !directory.raftLogLost()) {
-            return "check its disk, then start it: if it reads the damaged data it stops, and the next start"
-                    + " rebuilds its store";
+            return "check its disk, then start it: if it reads the damaged data, it tries to rebuild its store";
         }
         String replace = "start the other peers, run `cairn member reset " + quoted(directory)
                 + "`, then start it: it fetches the data from them";
