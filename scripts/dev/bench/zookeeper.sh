@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures speed beside ZooKeeper: bench.sh zookeeper
-# Runs three peers and three ZooKeeper servers (fetched with Maven) on the same JDK, warms both with puts for 30 s, and runs each
-# workload on both in turns. Each system has its own client. Prints every figure and the medians. Takes about 4 minutes.
+# Runs three peers and three ZooKeeper servers (fetched with Maven) on the same JDK, warms both with puts for 90 s, and runs each
+# workload on both in turns. Each system has its own client. Prints every figure and the medians. Takes about 6 minutes.
 # Stop your local cluster first: the peers use its ports.
 set -euo pipefail
 export LC_ALL=C
@@ -17,7 +17,9 @@ case ${1:-} in
 esac
 
 readonly SOURCES=$CAIRN_HOME/scripts/dev/bench/zookeeper DIR=$CAIRN_HOME/data/bench
-readonly ROUNDS=3 ROUND_SECONDS=4 WARM_SECONDS=30
+readonly ROUNDS=3 ROUND_SECONDS=4
+# On two cores, the JVMs of three peers optimize their code for more than a minute.
+readonly WARM_SECONDS=90
 # Words for the table, the workload and the number of clients.
 readonly WORKLOADS=("put, 1 client:put:1" "put, 64 clients:put:64" "linearizable get (sync and get), 64 clients:get:64" "local get, 64 clients:local:64")
 export CAIRN_DATA=$DIR/cairn
