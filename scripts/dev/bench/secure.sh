@@ -13,8 +13,8 @@ source "$CAIRN_HOME/scripts/dev/bench/figures.sh"
 # Use the checkout's disk: /tmp may be in memory, where fsync is free.
 readonly DIR=$CAIRN_HOME/data/bench
 export CAIRN_DATA=$DIR/cairn
-# shellcheck source=../../lib/tls.sh
-source "$CAIRN_HOME/scripts/lib/tls.sh"
+# shellcheck source=../../lib/peers.sh
+source "$CAIRN_HOME/scripts/lib/peers.sh"
 # shellcheck source=etcd.sh
 source "$CAIRN_HOME/scripts/dev/bench/etcd.sh"
 
