@@ -32,7 +32,8 @@ public final class MemberWatch implements AutoCloseable {
     /** The members with a call in flight. */
     private final Set<Long> called = new HashSet<>();
 
-    private volatile boolean founder;
+    /** An index at or after the entry that added this peer. */
+    private volatile long joinedBy;
 
     /** @param removed the callback that stops this peer; must not block */
     public MemberWatch(
@@ -50,9 +51,16 @@ public final class MemberWatch implements AutoCloseable {
         this.scheduler = scheduler;
     }
 
-    /** Call once this peer has joined its cluster. */
-    public void start(Identity identity) {
-        founder = identity.founders().stream().anyMatch(p -> p.id() == identity.id() && p.voter());
+    /**
+     * Call once this peer has joined its cluster. It has then either applied the entry that added it, or stored that
+     * entry in an earlier run.
+     *
+     * @param storedIndex the last index of the Raft log before this peer accepted any Raft call
+     */
+    public void start(Identity identity, long storedIndex) {
+        boolean founder = identity.founders().stream().anyMatch(p -> p.id() == identity.id() && p.voter());
+        long applied = store.cluster().lastEntry().index();
+        joinedBy = founder ? 0 : Math.max(storedIndex, applied);
         scheduler.every(electionTimeout.dividedBy(POLLS_PER_TIMEOUT), this::poll);
     }
 
@@ -87,24 +95,21 @@ public final class MemberWatch implements AutoCloseable {
                 && response.getClusterId() == hello.calls().clusterId()
                 && response.getAppliedMembersCount() > 0
                 && !response.getAppliedMembersList().contains(hello.self().getId())
-                && response.getAppliedIndex() >= joinedBy()) {
+                && response.getAppliedIndex() >= earliestConclusiveIndex()) {
             close();
             removed.run();
         }
     }
 
     /**
-     * An index at which this peer was a member. {@code Long.MAX_VALUE} while it is still replaying the entry that added
-     * it.
+     * The store may know an earlier index, since the Raft log can end with entries that were never committed. But it
+     * need not list this peer at all: it may be from before the peer was added, or from a snapshot after its removal.
      */
-    private long joinedBy() {
-        if (founder) {
-            return 0;
-        }
+    private long earliestConclusiveIndex() {
         ClusterState applied = store.cluster();
         return applied.configuration().includes(hello.self().getId())
-                ? applied.lastEntry().index()
-                : Long.MAX_VALUE;
+                ? Math.min(applied.lastEntry().index(), joinedBy)
+                : joinedBy;
     }
 
     @Override

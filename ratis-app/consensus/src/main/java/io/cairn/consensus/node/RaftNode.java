@@ -331,10 +331,11 @@ public final class RaftNode implements Consensus, AutoCloseable {
 
     /** Blocks until this peer has founded or joined its cluster. */
     public void join() throws IOException, StartRefusedException, InterruptedException {
+        long storedIndex = core.raft().lastIndex();
         bootstrap.run();
         storage.start();
         clock.start();
-        memberWatch.start(core.directory().identity());
+        memberWatch.start(core.directory().identity(), storedIndex);
         joined = true;
         core.proposerLoop().wake();
     }
