@@ -32,9 +32,6 @@ public final class MemberWatch implements AutoCloseable {
     /** The members with a call in flight. */
     private final Set<Long> called = new HashSet<>();
 
-    /** An index at or after the entry that added this peer. */
-    private volatile long joinedBy;
-
     /** @param removed the callback that stops this peer; must not block */
     public MemberWatch(
             HelloClient hello,
@@ -52,19 +49,17 @@ public final class MemberWatch implements AutoCloseable {
     }
 
     /**
-     * Call once this peer has joined its cluster. It has then either applied the entry that added it, or stored that
-     * entry in an earlier run.
+     * Call once this peer has joined its cluster.
      *
      * @param storedIndex the last index of the Raft log before this peer accepted any Raft call
      */
     public void start(Identity identity, long storedIndex) {
-        boolean founder = identity.founders().stream().anyMatch(p -> p.id() == identity.id() && p.voter());
-        long applied = store.cluster().lastEntry().index();
-        joinedBy = founder ? 0 : Math.max(storedIndex, applied);
-        scheduler.every(electionTimeout.dividedBy(POLLS_PER_TIMEOUT), this::poll);
+        RemovalCheck check = RemovalCheck.of(
+                identity, storedIndex, store.cluster().lastEntry().index());
+        scheduler.every(electionTimeout.dividedBy(POLLS_PER_TIMEOUT), () -> poll(check));
     }
 
-    private void poll() {
+    private void poll(RemovalCheck check) {
         if (raft.hearsLeader()) {
             return;
         }
@@ -72,7 +67,7 @@ public final class MemberWatch implements AutoCloseable {
             boolean silent = raft.silentMillis(member.id()) > electionTimeout.toMillis();
             if (silent && member.id() != hello.self().getId() && called.add(member.id())) {
                 hello.callMember(member.address(), name(member.id()))
-                        .whenCompleteAsync((response, failure) -> responded(member.id(), response), scheduler);
+                        .whenCompleteAsync((response, failure) -> responded(member.id(), response, check), scheduler);
             }
         }
     }
@@ -85,31 +80,15 @@ public final class MemberWatch implements AutoCloseable {
                 .orElse("");
     }
 
-    /**
-     * Ids are never reused, so this peer was permanently removed if a configuration that was committed after it joined
-     * does not list it.
-     */
-    private void responded(long member, @Nullable HelloResponse response) {
+    private void responded(long member, @Nullable HelloResponse response, RemovalCheck check) {
         called.remove(member);
-        if (response != null
-                && response.getClusterId() == hello.calls().clusterId()
-                && response.getAppliedMembersCount() > 0
-                && !response.getAppliedMembersList().contains(hello.self().getId())
-                && response.getAppliedIndex() >= earliestConclusiveIndex()) {
+        ClusterState applied = store.cluster();
+        RemovalCheck current =
+                check.withApplied(applied.configuration(), applied.lastEntry().index());
+        if (response != null && current.provesRemoval(response)) {
             close();
             removed.run();
         }
-    }
-
-    /**
-     * The store may know an earlier index, since the Raft log can end with entries that were never committed. But it
-     * need not list this peer at all: it may be from before the peer was added, or from a snapshot after its removal.
-     */
-    private long earliestConclusiveIndex() {
-        ClusterState applied = store.cluster();
-        return applied.configuration().includes(hello.self().getId())
-                ? Math.min(applied.lastEntry().index(), joinedBy)
-                : joinedBy;
     }
 
     @Override
