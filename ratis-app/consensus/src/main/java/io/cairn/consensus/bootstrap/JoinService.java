@@ -81,7 +81,7 @@ public final class JoinService implements PeerService.Call {
             });
         }
         boolean vote = join.getStep() == JoinRequest.Step.VOTE && !staysLearner(now, join);
-        List<Participant> next = join.getClaim() == 0 ? next(now, join.getMe(), vote) : withInvited(now, join, vote);
+        List<Participant> next = join.getClaim() == 0 ? next(now, join, vote) : withInvited(now, join, vote);
         OptionalLong lostVoter = join.getClaim() == 0 ? lostVoter(now, join.getMe()) : OptionalLong.empty();
         if (vote && lostVoter.isPresent()) {
             // One voter changes at a time. The lost voter is removed first, so that the majority never depends on the
@@ -200,13 +200,14 @@ public final class JoinService implements PeerService.Call {
         return next;
     }
 
-    private List<Participant> next(Configuration now, InitialMember joiner, boolean vote) {
+    private List<Participant> next(Configuration now, JoinRequest join, boolean vote) {
+        InitialMember joiner = join.getMe();
         Set<Long> old = oldIdentities(now, joiner);
         boolean present = now.includes(joiner.getId());
         if (old.isEmpty() && !present) {
             throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "no member named '" + joiner.getName() + "'");
         }
-        if (vote && !present) {
+        if (!present && join.getStep() == JoinRequest.Step.VOTE) {
             throw new PeerRefusalException(Refusal.Reason.NOT_READY, "not a listener yet");
         }
         requireDead(now, old);

@@ -295,6 +295,13 @@ class JoinServiceTest {
         assertEquals(Refusal.Reason.NOT_READY, refusal(request("n3", NEW, "h:3", Step.VOTE)));
     }
 
+    /** Another empty directory took the joiner's place between its two steps. */
+    @Test
+    void shouldNotAddADisplacedLearnerAgainAtItsLastStep() {
+        raft.configuration = new Configuration(List.of(N1, N2, new Participant(PLACE, "h:3", false)), List.of());
+        assertEquals(Refusal.Reason.NOT_READY, refusal(request("n3", NEW, "h:3", Step.VOTE)));
+    }
+
     @Test
     void shouldLetPeersJoinForThemselvesOnly() {
         PeerRequest forged =
