@@ -1,10 +1,10 @@
 package io.cairn.store.rocksdb;
 
-import io.cairn.store.model.FaultException;
 import io.cairn.store.row.Family;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
@@ -15,6 +15,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.SstFileReader;
+import org.rocksdb.Status;
 
 /**
  * Verifies the checksums of an open database's tables and blob files, a part at a time. RocksDB's own verification cannot be
@@ -30,10 +31,51 @@ public final class TableScrub {
     public static void run(RocksDB rocks, @Nullable ColumnFamilyHandle records, LongConsumer throttle)
             throws RocksDBException {
         verifyTables(rocks, throttle);
-        byte[] from = records == null || BlobFiles.of(rocks, records).count() == 0 ? null : new byte[0];
-        while (from != null) {
-            from = verifyBlobs(rocks, Objects.requireNonNull(records), from, throttle);
+        if (records == null || BlobFiles.of(rocks, records).count() == 0) {
+            return;
         }
+        verifyFrames(rocks, records, throttle);
+        byte[] from = new byte[0];
+        while (from != null) {
+            from = verifyBlobs(rocks, records, from, throttle);
+        }
+    }
+
+    private static void verifyFrames(RocksDB rocks, ColumnFamilyHandle records, LongConsumer throttle)
+            throws RocksDBException {
+        for (String name : liveBlobFiles(rocks)) {
+            try {
+                verifyFrame(Path.of(rocks.getName(), name), records.getID());
+            } catch (RocksDBException e) {
+                // A compaction may have deleted the file.
+                if (liveBlobFiles(rocks).contains(name)) {
+                    throw e;
+                }
+            }
+            throttle.accept(BlobFileFrame.BYTES);
+        }
+    }
+
+    private static void verifyFrame(Path file, int familyId) throws RocksDBException {
+        try {
+            if (!BlobFileFrame.isIntact(file, familyId)) {
+                throw failure(Status.Code.Corruption, "the header or the footer of " + file + " is damaged");
+            }
+        } catch (IOException e) {
+            throw Files.notExists(file)
+                    ? failure(Status.Code.Corruption, "a file of records is missing: " + file)
+                    : failure(Status.Code.IOError, file + ": " + e.getMessage());
+        }
+    }
+
+    private static RocksDBException failure(Status.Code code, String message) {
+        return new RocksDBException(message, new Status(code, Status.SubCode.None, message));
+    }
+
+    private static List<String> liveBlobFiles(RocksDB rocks) throws RocksDBException {
+        return rocks.getLiveFiles(false).files.stream()
+                .filter(name -> name.endsWith(".blob"))
+                .toList();
     }
 
     /** An iterator reads and verifies the blob of each row that it comes to. Returns where to go on, or null at the end. */
@@ -49,12 +91,6 @@ public final class TableScrub {
             }
             rows.status();
             next = rows.isValid() ? rows.key() : null;
-        } catch (RocksDBException e) {
-            if (String.valueOf(e.getMessage()).contains("No such file")) {
-                // RocksDB reports a missing table as corruption, but a missing blob file as any other I/O error.
-                throw FaultException.damage("a file of records is missing: " + e.getMessage(), e);
-            }
-            throw e;
         }
         throttle.accept(read);
         return next;

@@ -85,6 +85,9 @@ public final class Tuning implements AutoCloseable {
      */
     private static final long BLOB_BYTES_MIN = 1 << 10;
 
+    /** Part of the format: {@link BlobFileFrame} takes a file with any other compression for damaged. */
+    static final CompressionType BLOB_COMPRESSION = CompressionType.LZ4_COMPRESSION;
+
     /** Trimming frees a blob file once all its records are gone. Only a rewrite makes files larger than a memtable. */
     private static final long BLOB_FILE_BYTES = 64L << 20;
 
@@ -142,7 +145,7 @@ public final class Tuning implements AutoCloseable {
                     .setEnableBlobFiles(true)
                     .setMinBlobSize(BLOB_BYTES_MIN)
                     .setBlobFileSize(BLOB_FILE_BYTES)
-                    .setBlobCompressionType(CompressionType.LZ4_COMPRESSION);
+                    .setBlobCompressionType(BLOB_COMPRESSION);
         }
         return tuned.setTableFormatConfig(table);
     }

@@ -164,6 +164,57 @@ class BlobFilesTest {
     }
 
     @Test
+    void shouldFindAFlippedBitAtEitherEndOfAFileThatIsOpen() throws IOException {
+        try (Fixture peer = open()) {
+            round(peer, 1);
+            peer.store.verify();
+            Path file = blobFiles().get(0);
+            byte[] good = Files.readAllBytes(file);
+            for (int distance = 0; distance < BlobFileFrame.BYTES; distance++) {
+                for (int at : List.of(distance, good.length - 1 - distance)) {
+                    byte[] bad = good.clone();
+                    bad[at] ^= 2;
+                    Files.write(file, bad);
+                    assertDamaged(peer.store::verify);
+                }
+            }
+            Files.write(file, good);
+            peer.store.verify();
+        }
+    }
+
+    @Test
+    void shouldFindThatAFileThatIsOpenIsMissing() throws IOException {
+        try (Fixture peer = open()) {
+            round(peer, 1);
+            peer.store.verify();
+
+            Files.delete(blobFiles().get(0));
+
+            assertDamaged(peer.store::verify);
+        }
+    }
+
+    @Test
+    void shouldTellAMissingFileFromOneThatWasDropped() throws IOException {
+        try (Fixture peer = open()) {
+            round(peer, 1);
+            round(peer, 1);
+            List<Path> before = blobFiles();
+            IntStream.range(0, LOGS).forEach(log -> peer.apply(new Trim("log" + log, 3)));
+
+            peer.store.tables().verify(bytes -> {
+                if (bytes == BlobFileFrame.BYTES) {
+                    peer.store.tables().defragmentUserData();
+                }
+            });
+
+            assertEquals(2, before.size());
+            assertEquals(List.of(), blobFiles());
+        }
+    }
+
+    @Test
     void shouldFindAFileThatIsCutShortOrMissing() throws IOException {
         try (Fixture peer = open()) {
             Path checkpoint = round(peer, 1);

@@ -104,7 +104,9 @@ record BitRot(boolean inRows) implements Fault {
             Path table = oldestTable(victim);
             FileTime modified = Files.getLastModifiedTime(table);
             String contents = Files.readString(table, StandardCharsets.ISO_8859_1);
-            int offset = (inRows ? 0 : contents.lastIndexOf(PROPERTIES)) + random.nextInt(BLOCK_BYTES_MIN);
+            // A blob file has no properties, and begins with its header.
+            int start = inRows ? 0 : Math.max(0, contents.lastIndexOf(PROPERTIES));
+            int offset = start + random.nextInt(BLOCK_BYTES_MIN);
             byte[] flipped = {(byte) (contents.charAt(offset) ^ 1 << random.nextInt(Byte.SIZE))};
             try (FileChannel file = FileChannel.open(table, StandardOpenOption.WRITE)) {
                 file.write(ByteBuffer.wrap(flipped), offset);
