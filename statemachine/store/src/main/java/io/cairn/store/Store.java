@@ -52,7 +52,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -478,13 +477,8 @@ public final class Store implements ReplicatedState {
 
     @Override
     public void writeCheckpoint(Path directory) throws IOException {
-        try (PinnedView view = pinned();
-                Checkpoint checkpoint = Checkpoint.create(view.database().rocks())) {
-            // The checkpoint's own flush waits until it would not stall writes, which may never happen under load.
-            view.database().flush();
-            checkpoint.createCheckpoint(directory.toAbsolutePath().toString());
-        } catch (RocksDBException e) {
-            throw new IOException("cannot write a snapshot to " + directory + ": " + e.getMessage(), e);
+        try (PinnedView view = pinned()) {
+            Checkpoints.write(view.database(), directory);
         }
     }
 

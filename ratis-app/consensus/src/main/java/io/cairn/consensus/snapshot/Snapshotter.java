@@ -15,6 +15,7 @@ import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -163,12 +164,22 @@ final class Snapshotter implements SnapshotService.Listener {
                 revision,
                 clock.currentTimeMillis(),
                 state.clusterId().getAsLong());
-        Snapshot snapshot = state.snapshots()
-                .create(info, state.store()::writeCheckpoint, () -> abandoned.get() != abandonedBefore);
+        Snapshot snapshot =
+                state.snapshots().create(info, this::writeCheckpoint, () -> abandoned.get() != abandonedBefore);
         if (snapshot == null) {
             LOG.info("snapshot {} abandoned for an install or a shutdown", lastIncluded);
         }
         return snapshot;
+    }
+
+    /** Damage stops the peer while its earlier snapshots and its Raft log can still rebuild the store. */
+    private void writeCheckpoint(Path directory) throws IOException {
+        try {
+            state.store().writeCheckpoint(directory);
+        } catch (FaultException fault) {
+            failStop.stop(String.valueOf(fault.getMessage()), fault);
+            throw fault;
+        }
     }
 
     /** Lets Ratis delete the Raft log segments up to a durable snapshot. Call only on the scheduler. */

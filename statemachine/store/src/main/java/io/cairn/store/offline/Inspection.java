@@ -84,17 +84,26 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
     /** @param progress a callback that receives the number of bytes that were read; may throw to abort */
     public static void verify(Path files, LongConsumer progress) throws IOException {
         RocksVersion.loaded().requireReadable(files);
-        List<byte[]> all;
-        try (Options options = new Options()) {
-            all = RocksDB.listColumnFamilies(options, files.toString());
-        } catch (RocksDBException e) {
-            throw RocksFailures.opening(files, e);
-        }
+        List<byte[]> all = labels(files);
         int records = all.stream().map(Bytes::unsafeWrap).toList().indexOf(Bytes.unsafeWrap(Family.RECORDS.label()));
         read(files, all, (rocks, families) -> {
             TableScrub.run(rocks, records < 0 ? null : families.get(records), progress);
             return files;
         });
+    }
+
+    private static List<byte[]> labels(Path files) throws IOException {
+        try (Options options = new Options()) {
+            List<byte[]> labels = RocksDB.listColumnFamilies(options, files.toString());
+            if (labels.isEmpty()) {
+                // RocksDB reports any failure as an empty list. Opening the files throws the cause.
+                of(files);
+                throw new IOException("cannot list the column families in " + files);
+            }
+            return labels;
+        } catch (RocksDBException e) {
+            throw RocksFailures.opening(files, e);
+        }
     }
 
     /**

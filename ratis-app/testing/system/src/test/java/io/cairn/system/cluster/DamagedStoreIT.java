@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.cairn.api.admin.CreateSnapshotRequest;
 import io.cairn.api.etcd.RangeRequest;
+import io.cairn.store.offline.Inspection;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -14,6 +15,7 @@ import io.cairn.testkit.EtcdClient;
 import io.cairn.testkit.PeerProcess;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -29,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Flips a byte in one table of the live store and of each snapshot; usually these are the same file. */
+/** Flips a bit in the files of a store. */
 @Tag("slow")
 @Tag("storage")
 class DamagedStoreIT {
@@ -75,6 +77,32 @@ class DamagedStoreIT {
         cluster.assertSameState();
     }
 
+    /** Every snapshot copies the MANIFEST, so two more of them would leave nothing to start from. */
+    @Test
+    void shouldKeepTheDataOfAnOnlyMemberWhoseManifestDecays() throws IOException {
+        PeerProcess peer = clusters.of(1, directory).start().awaitLeader();
+        putAndSnapshot(peer, "before");
+        Path live = Inspection.live(peer.data().resolve("store"));
+        flip(live.resolve(Files.readString(live.resolve("CURRENT")).strip()));
+
+        List<String> later = List.of("first", "second", "third");
+        later.forEach(key -> putAndSnapshot(peer, key));
+        boolean repairedWhileRunning = peer.logged().contains("the store was repaired");
+        peer.kill();
+        peer.start();
+
+        peer.awaitReady();
+        assertEquals(1, peer.client().get("before").getVersion());
+        later.forEach(key -> assertEquals(1, peer.client().get(key).getVersion()));
+        assertTrue(repairedWhileRunning, peer::tail);
+    }
+
+    private static void putAndSnapshot(PeerProcess peer, String key) {
+        peer.client().put(key, "1");
+        Await.response(
+                "a snapshot", () -> peer.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance()));
+    }
+
     private static boolean readsUntilRepaired(PeerProcess peer) {
         try {
             peer.client().kv().range(everything());
@@ -108,6 +136,7 @@ class DamagedStoreIT {
         }
     }
 
+    /** Damages one table of the live store and of each snapshot; usually these are the same file. */
     private static void damage(Path data) throws IOException {
         Set<Object> damaged = new HashSet<>();
         List<Path> places = new ArrayList<>(List.of(data.resolve("store")));
@@ -118,10 +147,18 @@ class DamagedStoreIT {
             Path table = largestTable(place);
             if (damaged.add(
                     Files.readAttributes(table, BasicFileAttributes.class).fileKey())) {
-                byte[] bytes = Files.readAllBytes(table);
-                bytes[bytes.length / 3] ^= 1;
-                Files.write(table, bytes);
+                flip(table);
             }
+        }
+    }
+
+    private static void flip(Path path) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+            long position = file.length() / 3;
+            file.seek(position);
+            int old = file.read();
+            file.seek(position);
+            file.write(old ^ 1);
         }
     }
 }
