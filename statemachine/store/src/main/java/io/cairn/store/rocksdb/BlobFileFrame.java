@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /**
  * The header and the footer of a blob file. RocksDB checks them only when it opens the file, so damage there would go
@@ -20,11 +19,6 @@ final class BlobFileFrame {
     private static final int FOOTER_BYTES = 32;
 
     static final int BYTES = HEADER_BYTES + FOOTER_BYTES;
-
-    /** RocksDB stores a checksum rotated and with a constant added; see its {@code util/crc32c.h}. */
-    private static final int CHECKSUM_ROTATION = 15;
-
-    private static final int CHECKSUM_DELTA = 0xa282ead8;
 
     private BlobFileFrame() {}
 
@@ -58,9 +52,7 @@ final class BlobFileFrame {
 
     private static boolean endsWithChecksum(byte[] footer) {
         int length = footer.length - Integer.BYTES;
-        CRC32C checksum = new CRC32C();
-        checksum.update(footer, 0, length);
         int stored = ByteBuffer.wrap(footer).order(ByteOrder.LITTLE_ENDIAN).getInt(length);
-        return stored == Integer.rotateRight((int) checksum.getValue(), CHECKSUM_ROTATION) + CHECKSUM_DELTA;
+        return stored == MaskedChecksum.of(footer, 0, length);
     }
 }
