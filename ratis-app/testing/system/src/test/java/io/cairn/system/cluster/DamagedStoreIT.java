@@ -35,6 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("storage")
 class DamagedStoreIT {
+    /** A record of the MANIFEST begins with a checksum of four bytes and a little-endian length of two. */
+    private static final int LENGTH_HIGH_BYTE = 5;
+
     @RegisterExtension
     final Clusters clusters = new Clusters();
 
@@ -82,19 +85,44 @@ class DamagedStoreIT {
     void shouldKeepTheDataOfAnOnlyMemberWhoseManifestDecays() throws IOException {
         PeerProcess peer = clusters.of(1, directory).start().awaitLeader();
         putAndSnapshot(peer, "before");
-        Path live = Inspection.live(peer.data().resolve("store"));
-        flip(live.resolve(Files.readString(live.resolve("CURRENT")).strip()));
+        flip(manifest(peer));
 
+        String logged = assertKeptThroughSnapshotsAndAKill(peer);
+
+        assertTrue(logged.contains("the store was repaired"), logged);
+    }
+
+    /** RocksDB takes a record that is longer than the file for a torn write, and opens the store as it was before. */
+    @Test
+    void shouldKeepTheDataOfAnOnlyMemberWhoseManifestLooksTorn() throws IOException {
+        PeerProcess peer = clusters.of(1, directory).start().awaitLeader();
+        long nextRecord = Files.size(manifest(peer));
+        putAndSnapshot(peer, "before");
+        flip(manifest(peer), nextRecord + LENGTH_HIGH_BYTE, 0x40);
+
+        String logged = assertKeptThroughSnapshotsAndAKill(peer);
+
+        assertTrue(logged.contains("the store is intact"), logged);
+        assertTrue(logged.contains("restoring the snapshot"), logged);
+    }
+
+    /** Returns what the peer logged before it was killed. */
+    private static String assertKeptThroughSnapshotsAndAKill(PeerProcess peer) {
         List<String> later = List.of("first", "second", "third");
         later.forEach(key -> putAndSnapshot(peer, key));
-        boolean repairedWhileRunning = peer.logged().contains("the store was repaired");
+        String logged = peer.logged();
         peer.kill();
         peer.start();
 
         peer.awaitReady();
         assertEquals(1, peer.client().get("before").getVersion());
         later.forEach(key -> assertEquals(1, peer.client().get(key).getVersion()));
-        assertTrue(repairedWhileRunning, peer::tail);
+        return logged;
+    }
+
+    private static Path manifest(PeerProcess peer) throws IOException {
+        Path live = Inspection.live(peer.data().resolve("store"));
+        return live.resolve(Files.readString(live.resolve("CURRENT")).strip());
     }
 
     private static void putAndSnapshot(PeerProcess peer, String key) {
@@ -153,12 +181,15 @@ class DamagedStoreIT {
     }
 
     private static void flip(Path path) throws IOException {
+        flip(path, Files.size(path) / 3, 1);
+    }
+
+    private static void flip(Path path, long position, int bit) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-            long position = file.length() / 3;
             file.seek(position);
             int old = file.read();
             file.seek(position);
-            file.write(old ^ 1);
+            file.write(old ^ bit);
         }
     }
 }
