@@ -21,7 +21,8 @@ stop() {
 }
 
 clean_up() {
-  local name
+  local code=$? name
+  ((code == 0)) || { warn "failed; the last lines of each log:"; tail -n 40 "$directory"/*.log >&2 || true; }
   for name in "${!pids[@]}"; do
     stop "$name"
   done
@@ -56,7 +57,19 @@ running() {
 
 ready() {
   running "$1"
-  "$CAIRN_HOME/scripts/cairn" --endpoints="127.0.0.1:$(client_port "$1")" get key >/dev/null 2>&1
+  "$CAIRN_HOME/scripts/cairn" --endpoints="127.0.0.1:$(client_port "$1")" get key >/dev/null 2>>"$directory/cairn.log"
+}
+
+# Files come and go while du counts them, so its errors are ignored.
+size_mib() { du -sm "$directory/$1" 2>/dev/null | cut -f1 || true; }
+
+ready_or_larger() { ready "$1" || (($(size_mib "$1") > $2)); }
+
+# The loads write as much as the machine allows, so the deadline is for a stall, not for the whole transfer.
+await_catch_up() {
+  until ready "$1"; do
+    eventually ready_or_larger "$1" "$(size_mib "$1")"
+  done
 }
 
 cairn() { "$CAIRN_HOME/scripts/cairn" --endpoints="127.0.0.1:$(client_port n1),127.0.0.1:$(client_port n2)" "$@"; }
@@ -93,7 +106,7 @@ done
 step "n3 catches up from a snapshot, while the writes go on"
 start n3
 load --clients=8 --val-size=1100000 --key-space=300
-eventually ready n3
+await_catch_up n3
 expect "the catch-up" "installed the snapshot" cat "$directory/n3.log"
 running "${NAMES[@]}"
 say "passed: three peers in $LIMIT_MIB MiB each"
