@@ -10,6 +10,8 @@ source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 source "$CAIRN_HOME/scripts/dev/lib/cgroup.sh"
 
 readonly NAMES=(n1 n2 n3) LIMIT_MIB=256 LOAD_SECONDS=${LOAD_SECONDS:-15}
+# The slowest catch-up that was measured, beside five busy loops on two cores, took 192 s.
+readonly CATCH_UP_SECONDS=300
 unset CAIRN_ENDPOINTS CAIRN_MEMORY_LIMIT
 
 directory=$(mktemp -d)
@@ -65,9 +67,11 @@ size_mib() { du -sm "$directory/$1" 2>/dev/null | cut -f1 || true; }
 
 ready_or_larger() { ready "$1" || (($(size_mib "$1") > $2)); }
 
-# The loads write as much as the machine allows, so the deadline is for a stall, not for the whole transfer.
+# The loads write as much as the machine allows, so a stall has a shorter deadline than the whole catch-up.
 await_catch_up() {
+  local deadline=$((SECONDS + CATCH_UP_SECONDS))
   until ready "$1"; do
+    ((SECONDS < deadline)) || die "$1 has not caught up after $CATCH_UP_SECONDS s"
     eventually ready_or_larger "$1" "$(size_mib "$1")"
   done
 }
