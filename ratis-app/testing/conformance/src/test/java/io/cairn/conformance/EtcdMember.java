@@ -22,6 +22,9 @@ final class EtcdMember implements AutoCloseable {
     @Override
     public void close() {
         endpoint.close();
+        if (!etcd.alive()) {
+            System.out.println("etcd crashed during the test; its output:\n" + etcd.tail());
+        }
         etcd.close();
     }
 }

@@ -19,7 +19,6 @@ class RandomKvIT {
         compare(peers, requests, directory);
     }
 
-    /** Kept at this length: etcd 3.7.4 may crash after some ten thousand requests. */
     @Test
     void shouldRespondLikeEtcdInALongRun(@TempDir Path directory) {
         compare(1, 6_000, directory);

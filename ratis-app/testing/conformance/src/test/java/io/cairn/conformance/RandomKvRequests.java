@@ -15,7 +15,7 @@ import io.cairn.api.etcd.StatusRequest;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** Random KV requests, including invalid ones. None crashes etcd 3.4.23. */
+/** Random KV requests, including invalid ones. Those known to crash etcd 3.4.23 or 3.7.4 are left out. */
 final class RandomKvRequests {
     /** Leases that may exist. Keys are never attached to any other. */
     static final List<Long> LEASES = List.of(11L, 12L, 13L, 14L, -15L);
@@ -44,7 +44,7 @@ final class RandomKvRequests {
     Message next() {
         int choice = random.below(1000);
         if (choice < 330) {
-            return put(true);
+            return put();
         }
         if (choice < 680) {
             return range();
@@ -87,8 +87,7 @@ final class RandomKvRequests {
         };
     }
 
-    /** @param keep whether the put may ask to keep the key's current value or lease */
-    PutRequest put(boolean keep) {
+    PutRequest put() {
         PutRequest.Builder put = PutRequest.newBuilder()
                 .setKey(keys.given())
                 .setValue(keys.value())
@@ -96,13 +95,13 @@ final class RandomKvRequests {
         if (random.perMille(60)) {
             put.setLease(random.one(LEASES));
         }
-        if (keep && random.perMille(60)) {
+        if (random.perMille(60)) {
             put.setIgnoreValue(true);
             if (random.perMille(900)) {
                 put.clearValue();
             }
         }
-        if (keep && random.perMille(60)) {
+        if (random.perMille(60)) {
             put.setIgnoreLease(true);
             if (random.perMille(900)) {
                 put.clearLease();

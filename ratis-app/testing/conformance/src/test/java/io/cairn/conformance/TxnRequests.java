@@ -18,10 +18,6 @@ final class TxnRequests {
     private final RandomKvRequests requests;
     private final boolean avoidsDuplicates;
     private final boolean readOnly;
-
-    /** Whether puts may keep a key's value or lease. Combinations that crash etcd 3.4.23 are excluded. */
-    private final boolean keep;
-
     private final Set<ByteString> written = new HashSet<>();
 
     TxnRequests(SeededRandom random, RandomKvRequests requests) {
@@ -29,7 +25,6 @@ final class TxnRequests {
         this.requests = requests;
         this.avoidsDuplicates = random.perMille(850);
         this.readOnly = random.perMille(200);
-        this.keep = random.perMille(500);
     }
 
     TxnRequest next() {
@@ -69,25 +64,23 @@ final class TxnRequests {
     }
 
     private PutRequest put() {
-        PutRequest put = requests.put(keep);
+        PutRequest put = requests.put();
         for (int i = 0; avoidsDuplicates && i < ATTEMPTS && !written.add(put.getKey()); i++) {
-            put = requests.put(keep);
+            put = requests.put();
         }
         return put;
     }
 
     private DeleteRangeRequest deleteRange() {
-        DeleteRangeRequest delete = requests.deleteRange(!keep);
+        DeleteRangeRequest delete = requests.deleteRange(false);
         for (int i = 0; avoidsDuplicates && i < ATTEMPTS && !isDisjoint(delete); i++) {
-            delete = requests.deleteRange(!keep);
+            delete = requests.deleteRange(false);
         }
         return delete;
     }
 
     private boolean isDisjoint(DeleteRangeRequest delete) {
-        return delete.getRangeEnd().isEmpty()
-                ? written.add(delete.getKey())
-                : delete.getRangeEnd().equals(Keys.ZERO);
+        return delete.getRangeEnd().isEmpty() && written.add(delete.getKey());
     }
 
     private Compare compare() {

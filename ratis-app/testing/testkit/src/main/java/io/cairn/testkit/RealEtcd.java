@@ -85,6 +85,11 @@ public final class RealEtcd implements AutoCloseable {
         return address;
     }
 
+    /** Whether the process still runs. */
+    public boolean alive() {
+        return process.alive();
+    }
+
     /** The tail of etcd's output, for diagnosing failures. */
     public String tail() {
         try {
