@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -63,24 +64,31 @@ record LeaderMembers(
      * @throws UnavailableException if the outcome is unknown
      */
     long execute(MemberChange change) {
+        requireStableLeadership();
+        Set<Long> alive = new MemberProbe(raft, calls, aliveMillis()).alive();
+        // The probe may have taken long enough for an election or a join.
+        requireStableLeadership();
+        if (change instanceof MemberChange.Add add) {
+            add(add, alive);
+        } else if (change instanceof MemberChange.Remove remove) {
+            remove(remove.id(), alive);
+        } else if (change instanceof MemberChange.Promote promote) {
+            promote(promote.id(), alive);
+        } else if (change instanceof MemberChange.Replace replace) {
+            replace(replace.id(), replace.by(), alive);
+        } else if (change instanceof MemberChange.Update update) {
+            update(update, alive);
+        }
+        return raft.commit();
+    }
+
+    private void requireStableLeadership() {
         if (!raft.leadsReady()) {
             throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "not the leader");
         }
         if (!raft.configuration().isStable()) {
             throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "another configuration change is in progress");
         }
-        if (change instanceof MemberChange.Add add) {
-            add(add);
-        } else if (change instanceof MemberChange.Remove remove) {
-            remove(remove.id());
-        } else if (change instanceof MemberChange.Promote promote) {
-            promote(promote.id());
-        } else if (change instanceof MemberChange.Replace replace) {
-            replace(replace.id(), replace.by());
-        } else if (change instanceof MemberChange.Update update) {
-            update(update);
-        }
-        return raft.commit();
     }
 
     /** Thread-safe. */
@@ -106,19 +114,19 @@ record LeaderMembers(
         return store.cluster().members();
     }
 
-    private QuorumRules rules() {
-        return new QuorumRules(raft, members(), aliveMillis());
+    private QuorumRules rules(Set<Long> alive) {
+        return new QuorumRules(raft, members(), alive);
     }
 
-    private void add(MemberChange.Add add) {
+    private void add(MemberChange.Add add, Set<Long> alive) {
         if (!add.learner()) {
-            rules().checkAdd();
+            rules(alive).checkAdd();
         }
         propose(new AddMember(add.id(), add.name(), add.peerUrls(), add.learner(), learnersMax));
         LOG.info("{} {} at {} may join", add.learner() ? "learner" : "member", hex(add.id()), add.peerUrls());
     }
 
-    private void remove(long id) {
+    private void remove(long id, Set<Long> alive) {
         Configuration now = raft.configuration();
         if (!now.includes(id)) {
             if (raft.silentMillis(id) != Long.MAX_VALUE) {
@@ -130,10 +138,10 @@ record LeaderMembers(
         }
         Participant leaving = participant(now, id);
         if (leaving.voter()) {
-            rules().checkRemove(id);
+            rules(alive).checkRemove(id);
         }
         if (id == raft.leader()) {
-            transferLeadership(now);
+            transferLeadership(now, alive);
         }
         drop(leaving);
     }
@@ -149,9 +157,9 @@ record LeaderMembers(
      * Hands over leadership first, because a leader that removed itself could not ensure that the others learn of the
      * change.
      */
-    private void transferLeadership(Configuration now) {
+    private void transferLeadership(Configuration now, Set<Long> alive) {
         Participant successor = now.current().stream()
-                .filter(p -> p.voter() && p.id() != raft.leader() && raft.silentMillis(p.id()) <= aliveMillis())
+                .filter(p -> p.voter() && p.id() != raft.leader() && alive.contains(p.id()))
                 .findFirst()
                 .orElseThrow(() -> new MemberChangeException(Reason.UNHEALTHY));
         LOG.info("transferring leadership to {} before leaving", hex(successor.id()));
@@ -161,9 +169,9 @@ record LeaderMembers(
         throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "no longer the leader");
     }
 
-    private void promote(long id) {
-        requireCaughtUp(id);
-        rules().checkPromote();
+    private void promote(long id, Set<Long> alive) {
+        requireCaughtUp(id, alive);
+        rules(alive).checkPromote();
         makeVoter(id);
     }
 
@@ -171,7 +179,7 @@ record LeaderMembers(
      * Takes two changes if a voter is replaced, in the order that never tolerates fewer failures than before: a voter
      * that is down leaves first, and a voter that responds leaves last. A replacement therefore needs no quorum check.
      */
-    private void replace(long id, long by) {
+    private void replace(long id, long by, Set<Long> alive) {
         Configuration now = raft.configuration();
         boolean done =
                 !now.includes(id) && now.includes(by) && participant(now, by).voter();
@@ -179,13 +187,13 @@ record LeaderMembers(
             return;
         }
         Participant leaving = participant(now, id);
-        requireCaughtUp(by);
+        requireCaughtUp(by, alive);
         if (id == raft.leader()) {
-            transferLeadership(now);
+            transferLeadership(now, alive);
         }
         if (!leaving.voter()) {
             drop(leaving);
-        } else if (raft.silentMillis(id) > aliveMillis()) {
+        } else if (!alive.contains(id)) {
             drop(leaving);
             finish(() -> makeVoter(by));
         } else {
@@ -225,7 +233,7 @@ record LeaderMembers(
      * Once the configuration changes, others connect to the new address, where the peer may not be listening yet. So
      * the moving peer must not be the leader or be needed for a quorum.
      */
-    private void update(MemberChange.Update update) {
+    private void update(MemberChange.Update update, Set<Long> alive) {
         Configuration now = raft.configuration();
         String address = PeerUrls.address(update.peerUrls());
         Participant moving = now.current().stream()
@@ -234,9 +242,9 @@ record LeaderMembers(
                 .findFirst()
                 .orElse(null);
         if (moving != null && moving.voter()) {
-            rules().checkMove(moving.id());
+            rules(alive).checkMove(moving.id());
             if (moving.id() == raft.leader() && !isAlone(now)) {
-                transferLeadership(now);
+                transferLeadership(now, alive);
             }
         }
         propose(new UpdateMember(update.id(), update.peerUrls()));
@@ -251,7 +259,7 @@ record LeaderMembers(
         return configuration.current().stream().filter(Participant::voter).count() == 1;
     }
 
-    private void requireCaughtUp(long id) {
+    private void requireCaughtUp(long id, Set<Long> alive) {
         Member row = members().stream()
                 .filter(m -> m.id() == id)
                 .findFirst()
@@ -264,8 +272,7 @@ record LeaderMembers(
         if (learner.voter()) {
             throw new MemberChangeException(Reason.NOT_A_LEARNER);
         }
-        boolean inSync =
-                raft.silentMillis(id) <= aliveMillis() && raft.commitOf(id) >= IN_SYNC_FRACTION * raft.commit();
+        boolean inSync = alive.contains(id) && raft.commitOf(id) >= IN_SYNC_FRACTION * raft.commit();
         if (!inSync || row.name().isEmpty()) {
             throw new MemberChangeException(Reason.NOT_IN_SYNC);
         }

@@ -6,6 +6,7 @@ import io.cairn.consensus.raft.MemberChanges;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Member;
 import java.util.List;
+import java.util.Set;
 
 /**
  * etcd's strict reconfiguration checks, which keep an operator from halting the cluster: enough voters must have
@@ -13,13 +14,13 @@ import java.util.List;
  * of any quorum.
  *
  * @param members the member table, including invited members
- * @param aliveMillis peers silent for longer than this count as down
+ * @param alive the members that have just responded to a {@link MemberProbe}
  */
-record QuorumRules(MemberChanges raft, List<Member> members, long aliveMillis) {
+record QuorumRules(MemberChanges raft, List<Member> members, Set<Long> alive) {
     void checkAdd() {
         checkStarted(started(0), voters(0) + 1);
         int voters = participants().size();
-        if (voters > 1 && alive() < majority(voters + 1)) {
+        if (voters > 1 && aliveVoters(0) < majority(voters + 1)) {
             throw new MemberChangeException(Reason.UNHEALTHY);
         }
     }
@@ -32,7 +33,7 @@ record QuorumRules(MemberChanges raft, List<Member> members, long aliveMillis) {
         if (started(id) < majority(voters(id))) {
             throw new MemberChangeException(Reason.NOT_ENOUGH_STARTED);
         }
-        if (isAlive(id) && alive() - 1 < majority(participants().size() - 1)) {
+        if (aliveVoters(id) < majority(participants().size() - 1)) {
             throw new MemberChangeException(Reason.UNHEALTHY);
         }
     }
@@ -40,8 +41,7 @@ record QuorumRules(MemberChanges raft, List<Member> members, long aliveMillis) {
     /** The others must have a quorum without the peer until it runs at its new address. */
     void checkMove(long id) {
         int voters = participants().size();
-
-        if (voters > 1 && alive() - (isAlive(id) ? 1 : 0) < majority(voters)) {
+        if (voters > 1 && aliveVoters(id) < majority(voters)) {
             throw new MemberChangeException(Reason.UNHEALTHY);
         }
     }
@@ -75,11 +75,9 @@ record QuorumRules(MemberChanges raft, List<Member> members, long aliveMillis) {
                 .toList();
     }
 
-    private int alive() {
-        return (int) participants().stream().filter(p -> isAlive(p.id())).count();
-    }
-
-    private boolean isAlive(long id) {
-        return id == raft.leader() || raft.silentMillis(id) <= aliveMillis;
+    private int aliveVoters(long without) {
+        return (int) participants().stream()
+                .filter(p -> p.id() != without && alive.contains(p.id()))
+                .count();
     }
 }

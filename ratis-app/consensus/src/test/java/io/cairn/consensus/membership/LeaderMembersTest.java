@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +55,7 @@ class LeaderMembersTest {
 
     private final ScriptedRaft raft = new ScriptedRaft();
     private final List<String> notified = new ArrayList<>();
+    private final Set<String> closedAddresses = new HashSet<>();
     private AppliedEntries entries;
     private LeaderMembers leader;
     private long sequence;
@@ -79,9 +81,14 @@ class LeaderMembersTest {
     }
 
     private CompletableFuture<byte[]> transport(String address, byte[] request, Duration timeout, boolean quick) {
+        if (closedAddresses.contains(address)) {
+            return CompletableFuture.failedFuture(new IOException("connection refused"));
+        }
         try {
             PeerRequest read = PeerRequest.parseFrom(request);
-            notified.add(address + " " + read.getTarget() + " " + read.getCallCase());
+            if (!read.hasTerm()) {
+                notified.add(address + " " + read.getTarget() + " " + read.getCallCase());
+            }
             return CompletableFuture.completedFuture(PeerResponse.newBuilder()
                     .setResponder(read.getTarget())
                     .setRemoved(RemovedResponse.getDefaultInstance())
@@ -243,6 +250,54 @@ class LeaderMembersTest {
         assertRejected(Reason.UNHEALTHY, new MemberChange.Remove(2));
         leader.execute(new MemberChange.Remove(3));
         configured(N1, N2);
+    }
+
+    /** Its last response to the leader is still recent. */
+    @Test
+    void shouldNotCountOnAVoterThatHasJustStopped() {
+        closedAddresses.add("h:3");
+        assertRejected(Reason.UNHEALTHY, new MemberChange.Remove(2));
+        assertRejected(Reason.UNHEALTHY, new MemberChange.Update(2, List.of("http://x:1")));
+        assertRejected(Reason.UNHEALTHY, add(NEW, false));
+        leader.execute(new MemberChange.Remove(3));
+        configured(N1, N2);
+    }
+
+    @Test
+    void shouldNotRemoveAVoterThatDoesNotRespondIfTheRestHaveNoQuorum() {
+        closedAddresses.addAll(List.of("h:2", "h:3"));
+        assertRejected(Reason.UNHEALTHY, new MemberChange.Remove(2));
+    }
+
+    @Test
+    void shouldNotMoveASecondVoterBeforeTheFirstRunsAtItsNewAddress() {
+        raft.reconfigures = true;
+        closedAddresses.add("x:2");
+        leader.execute(new MemberChange.Update(2, List.of("http://x:2")));
+        raft.reconfigured.clear();
+        assertRejected(Reason.UNHEALTHY, new MemberChange.Update(3, List.of("http://x:3")));
+        closedAddresses.clear();
+        leader.execute(new MemberChange.Update(3, List.of("http://x:3")));
+        configured(N1, new Participant(2, "x:2", true), new Participant(3, "x:3", true));
+    }
+
+    @Test
+    void shouldNotPromoteALearnerThatHasJustStopped() {
+        leader.execute(add(NEW, true));
+        have(N1, N2, N3, LEARNER);
+        publish(NEW);
+        closedAddresses.add("h:4");
+        assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
+        assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Replace(3, NEW));
+    }
+
+    @Test
+    void shouldNotHandOverToAVoterThatHasJustStopped() {
+        have(N1, N2, N3, new Participant(4, "h:4", true));
+        publish(4);
+        closedAddresses.add("h:2");
+        assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(1)));
+        assertEquals(List.of(3L), raft.transferred);
     }
 
     @Test

@@ -153,13 +153,13 @@ class MembershipIT {
         PeerProcess down = cluster.others(leader).get(0);
         PeerProcess other = cluster.others(leader).get(1);
         long downId = down.status().getId();
+        long otherId = other.status().getId();
         down.kill();
+        // At once, while the leader's last response from the killed peer is still recent.
+        assertEquals("etcdserver: unhealthy cluster", error(() -> MemberRequests.remove(leader, otherId)));
         Await.until(
                 "the leader notices that it is down",
                 () -> cluster.awaitLeader(leader, other).status().getToleratedFailures() == 0);
-        assertEquals(
-                "etcdserver: unhealthy cluster",
-                error(() -> MemberRequests.remove(leader, other.status().getId())));
         PeerProcess never = cluster.joiner(directory);
         assertEquals("etcdserver: unhealthy cluster", error(() -> MemberRequests.add(leader, never, false)));
         assertEquals(
