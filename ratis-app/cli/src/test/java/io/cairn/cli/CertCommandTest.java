@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.cli.text.ExitCode;
+import io.cairn.tls.Authority;
 import io.cairn.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -71,6 +73,34 @@ class CertCommandTest {
         assertEquals(ExitCode.ERROR, again.exitCode());
         assertTrue(again.err().contains("already exists"), again.err());
         assertEquals(authority, certificate("ca.pem"));
+    }
+
+    @Test
+    void shouldSignAsTheCaThatOwnsTheKeyWhileTheOldOneIsStillTrusted() throws Exception {
+        X509Certificate old = Authority.create("old", Duration.ofDays(1)).own().certificate();
+        assertEquals(ExitCode.OK, cert("ca").exitCode());
+        X509Certificate next = certificate("ca.pem");
+        for (List<X509Certificate> both : List.of(List.of(old, next), List.of(next, old))) {
+            Files.writeString(directory.resolve("ca.pem"), Pem.text(both));
+            assertEquals(ExitCode.OK, cert("peer", "--hosts=localhost").exitCode());
+            assertEquals(next.getSubjectX500Principal(), certificate("peer.pem").getIssuerX500Principal());
+            certificate("peer.pem").verify(next.getPublicKey());
+        }
+    }
+
+    @Test
+    void shouldSignNothingWithTheKeyOfAnotherCa() throws Exception {
+        assertEquals(ExitCode.OK, cert("ca").exitCode());
+        assertEquals(ExitCode.OK, cert("client").exitCode());
+        X509Certificate client = certificate("client.pem");
+        Authority other = Authority.create("other", Duration.ofDays(1));
+        Files.writeString(directory.resolve("ca.key"), Pem.text(other.own().key()));
+        for (CommandLineRun run : List.of(cert("client"), cert("revoke", "client"))) {
+            assertEquals(ExitCode.ERROR, run.exitCode());
+            assertTrue(run.err().contains("ca.key: the private key matches none of the certificates"), run.err());
+        }
+        assertEquals(client, certificate("client.pem"));
+        assertFalse(Files.exists(directory.resolve("crl.pem")));
     }
 
     @Test

@@ -1,12 +1,14 @@
 package io.cairn.tls;
 
 import io.cairn.common.HostPort;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
+import java.security.Signature;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Date;
+import java.util.List;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.CRLReason;
@@ -44,8 +47,6 @@ public record Authority(Authority.Issued own) {
     /** Handshakes are much faster than with RSA, and every client supports this curve. */
     private static final String CURVE = "secp256r1";
 
-    private static final String SIGNATURE = "SHA256withECDSA";
-
     /** Public CAs are required to use 64 random bits in serial numbers; collisions are negligible either way. */
     private static final int SERIAL_BITS = 127;
 
@@ -69,6 +70,30 @@ public record Authority(Authority.Issued own) {
         } catch (GeneralSecurityException | CertIOException | OperatorCreationException e) {
             throw new IllegalStateException("cannot create a certificate authority", e);
         }
+    }
+
+    /**
+     * Finds the CA that a private key in PEM belongs to.
+     *
+     * @param certificates its certificate; while a CA is being replaced, those of others may come before or after it
+     * @throws IOException with a human-readable message if the key is unreadable or matches none of the certificates
+     */
+    public static Authority read(List<X509Certificate> certificates, byte[] key) throws IOException {
+        IOException failure = new IOException("the private key matches none of the certificates of the CA");
+        for (X509Certificate certificate : certificates) {
+            try {
+                Issued own = new Issued(
+                        certificate,
+                        Pem.privateKey(key, certificate.getPublicKey().getAlgorithm()));
+                if (own.keyMatches()) {
+                    return new Authority(own);
+                }
+            } catch (IOException | GeneralSecurityException e) {
+                // The key may still fit a later certificate, which has another algorithm.
+                failure = new IOException(e.getMessage(), e);
+            }
+        }
+        throw failure;
     }
 
     /** Generates a key and issues a certificate for it. */
@@ -146,7 +171,15 @@ public record Authority(Authority.Issued own) {
     }
 
     private static ContentSigner signer(PrivateKey key) throws OperatorCreationException {
-        return new JcaContentSignerBuilder(key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : SIGNATURE).build(key);
+        return new JcaContentSignerBuilder(signatureAlgorithm(key)).build(key);
+    }
+
+    private static String signatureAlgorithm(PrivateKey key) {
+        return switch (key.getAlgorithm()) {
+            case "RSA" -> "SHA256withRSA";
+            case "EC" -> "SHA256withECDSA";
+            default -> key.getAlgorithm();
+        };
     }
 
     private static KeyPair newKeys() {
@@ -161,6 +194,18 @@ public record Authority(Authority.Issued own) {
 
     /** A certificate and the private key that belongs to it. */
     public record Issued(X509Certificate certificate, PrivateKey key) {
+        /** Whether the certificate's public key verifies a signature of the private key. */
+        public boolean keyMatches() throws GeneralSecurityException {
+            Signature signature = Signature.getInstance(signatureAlgorithm(key));
+            byte[] probe = {1, 2, 3};
+            signature.initSign(key);
+            signature.update(probe);
+            byte[] signed = signature.sign();
+            signature.initVerify(certificate.getPublicKey());
+            signature.update(probe);
+            return signature.verify(signed);
+        }
+
         /** Omits the key. */
         @Override
         public String toString() {

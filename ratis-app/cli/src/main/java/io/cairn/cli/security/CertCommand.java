@@ -94,11 +94,13 @@ public final class CertCommand extends CommandGroup {
                 throw new IOException("there is no " + file("ca.key") + "; create one: cairn cert ca --dir="
                         + file("ca.key").getParent());
             }
-            X509Certificate certificate =
-                    Pem.certificates(Files.readAllBytes(file("ca.pem"))).get(0);
-            String algorithm = certificate.getPublicKey().getAlgorithm();
-            return new Authority(
-                    new Issued(certificate, Pem.privateKey(Files.readAllBytes(file("ca.key")), algorithm)));
+            List<X509Certificate> certificates = Pem.certificates(Files.readAllBytes(file("ca.pem")));
+            byte[] key = Files.readAllBytes(file("ca.key"));
+            try {
+                return Authority.read(certificates, key);
+            } catch (IOException e) {
+                throw new IOException(file("ca.key") + ": " + e.getMessage(), e);
+            }
         }
 
         static void replace(Path file, String text, FileAttribute<?>... attributes) throws IOException {

@@ -1,5 +1,6 @@
 package io.cairn.tls.endpoint;
 
+import io.cairn.tls.Authority.Issued;
 import io.cairn.tls.Pem;
 import io.cairn.tls.endpoint.TlsFiles.AllowedCertificates;
 import java.io.IOException;
@@ -7,7 +8,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ record Credentials(
         PublicKey publicKey = chain.get(0).getPublicKey();
         PrivateKey key = contents.key().read(pem -> Pem.privateKey(pem, publicKey.getAlgorithm()));
         try {
-            if (!matches(key, publicKey)) {
+            if (!new Issued(chain.get(0), key).keyMatches()) {
                 throw new IOException(contents.key().path() + ": private key does not match public key of "
                         + contents.certificate().path());
             }
@@ -56,23 +56,6 @@ record Credentials(
         } catch (GeneralSecurityException e) {
             throw new IOException(contents.certificate().path() + " cannot be used: " + e.getMessage(), e);
         }
-    }
-
-    /** Whether the public key verifies the private key's signature. */
-    private static boolean matches(PrivateKey key, PublicKey publicKey) throws GeneralSecurityException {
-        String algorithm = switch (publicKey.getAlgorithm()) {
-            case "RSA" -> "SHA256withRSA";
-            case "EC" -> "SHA256withECDSA";
-            default -> publicKey.getAlgorithm();
-        };
-        byte[] probe = {1, 2, 3};
-        Signature signature = Signature.getInstance(algorithm);
-        signature.initSign(key);
-        signature.update(probe);
-        byte[] signed = signature.sign();
-        signature.initVerify(publicKey);
-        signature.update(probe);
-        return signature.verify(signed);
     }
 
     private static X509ExtendedKeyManager keys(List<X509Certificate> chain, PrivateKey key)
