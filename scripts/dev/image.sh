@@ -49,7 +49,7 @@ add_packages() {
 
 add_java() {
   "$JAVA_HOME/bin/jlink" --add-modules "$MODULES" --no-header-files --no-man-pages --output "$root/usr/lib/java"
-  # Before Java 25, an application's class archive builds on the JVM's base archive.
+  # Before Java 25, the image has only this archive, of the JDK's own classes.
   ((JAVA_MAJOR >= 25)) || "$root/usr/lib/java/bin/java" -Xshare:dump -Xlog:disable
 }
 
@@ -142,7 +142,8 @@ time=$(date +%s)
 find "$root" -exec touch --no-dereference --date="@$time" {} +
 if [[ -n $quick ]]; then
   GZIP_LEVEL=1
-else
+elif ((JAVA_MAJOR >= 25)); then
+  # Java 17 would reject the archive at every start, because the jars are no longer where they were when it was made.
   "$CAIRN_HOME/scripts/prepare.sh" --image "$root"
 fi
 pack
