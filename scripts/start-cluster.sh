@@ -36,9 +36,9 @@ read_arguments() {
   snapshot=
   machine=
   restore_flags=()
-  local name
-  while true; do
-    case ${1:-} in
+  local name peers=()
+  while (($# > 0)); do
+    case $1 in
       --secure) secure=yes ;;
       --state-machine=*) choose_machine "${1#*=}" ;;
       --state-machine)
@@ -51,10 +51,11 @@ read_arguments() {
         shift
         ;;
       --exact) restore_flags=(--bump-revision=0 --no-mark-compacted) ;;
-      *) break ;;
+      *) peers+=("$1") ;;
     esac
     shift
   done
+  set -- "${peers[@]}"
   ((${#restore_flags[@]} == 0)) || [[ -n $snapshot ]] || die "--exact requires --from-etcd FILE" 2
   case ${1:-} in
     -h | --help)

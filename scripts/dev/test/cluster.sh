@@ -85,6 +85,7 @@ step "invalid arguments give a one-line error"
 expect_failure "unknown flag" '^cairn: unknown flag: --nam; did you mean --name\?$' "$SCRIPTS/start-peer.sh" --nam=x
 expect_failure "unknown peer" 'unknown peer' "$SCRIPTS/start-cluster.sh" n9
 expect_failure "too many peers" 'how many peers' "$SCRIPTS/start-cluster.sh" 6
+expect_failure "a flag after the number of peers" "there is no file 'none.jar'" "$SCRIPTS/start-cluster.sh" 1 --state-machine=none.jar
 expect_failure "no such Java" 'JAVA_HOME is /nowhere' env JAVA_HOME=/nowhere "$SCRIPTS/start-peer.sh"
 
 step "a purge deletes nothing that is not Cairn's"

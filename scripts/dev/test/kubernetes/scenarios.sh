@@ -194,7 +194,7 @@ import() {
   "${attempt[@]}" --set bootstrap.from=etcd-snapshots/etcd.db >/dev/null
   eventually logged moved-0 'uninstall and install again'
   helm uninstall moved --cascade foreground --wait >/dev/null
-  documented bootstrap.method=import
+  documented bootstrap.method=import REGISTRY/cairn cairn
   # This release has neither TLS nor users, and the writers are done.
   echo http >scheme
   : >flags

@@ -137,7 +137,8 @@ final class Deployment {
             if (active != null && !active.name().equals(file.code().name())) {
                 throw new MachineStateException(
                         "the cluster runs the state machine " + active.name() + ", and " + path + " has "
-                                + file.code().name() + "; to rename the class, override name() to return the old name");
+                                + file.code().name() + "; another state machine needs a new cluster, and a renamed"
+                                + " class must override name() to return the old name");
             }
             String obstacle = upload().obstacle(file);
             if (obstacle != null) {
