@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "update",
-        description = {"Updates a member in the cluster", "Afterwards, restart its peer at the new URL"})
+        description = {"Updates a member in the cluster", "Afterwards, start its peer at the new URL"})
 final class MemberUpdateCommand extends MemberChange {
     @Option(names = "--peer-urls", split = ",", paramLabel = "URL", description = "new peer URLs of the member")
     private List<String> peerUrls = new ArrayList<>();

@@ -102,7 +102,7 @@ final class MembershipPlanner {
             return "of the " + started.voters() + " members left only " + started.responding()
                     + " have started; start or remove the unstarted members first";
         }
-        if (leaving.responsive() && then.tolerates() < 0) {
+        if (then.tolerates() < 0) {
             return "writes would stop: of the " + then.voters() + " voters left only " + then.responding()
                     + " respond; restart, replace or remove " + String.join(", ", health.down()) + " first";
         }

@@ -57,6 +57,10 @@ public final class Applier implements CommitListener {
         stopping = true;
     }
 
+    public boolean isStopping() {
+        return stopping;
+    }
+
     @Override
     public EntryId delivered() {
         return progress.delivered();

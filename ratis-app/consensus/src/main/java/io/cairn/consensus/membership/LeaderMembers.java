@@ -177,7 +177,7 @@ record LeaderMembers(
 
     /**
      * Takes two changes if a voter is replaced, in the order that never tolerates fewer failures than before: a voter
-     * that is down leaves first, and a voter that responds leaves last. A replacement therefore needs no quorum check.
+     * that is down leaves first, and a voter that responds leaves last.
      */
     private void replace(long id, long by, Set<Long> alive) {
         Configuration now = raft.configuration();
@@ -194,6 +194,7 @@ record LeaderMembers(
         if (!leaving.voter()) {
             drop(leaving);
         } else if (!alive.contains(id)) {
+            rules(alive).checkQuorumWithout(id);
             drop(leaving);
             finish(() -> makeVoter(by));
         } else {

@@ -24,7 +24,10 @@ record MemberProbe(MemberChanges raft, PeerCalls calls, long aliveMillis) {
     /** What the 7 s request timeout leaves beside one step of a change. Only a peer that hangs takes that long. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** Returns the leader and the members that respond now, at their configured addresses. Blocks, with a timeout. */
+    /**
+     * Returns the leader and the members that respond now at their configured addresses, and are not shutting down.
+     * Blocks, with a timeout.
+     */
     Set<Long> alive() {
         Configuration now = raft.configuration();
         Map<Long, CompletableFuture<Boolean>> responses = now.current().stream()
@@ -45,7 +48,8 @@ record MemberProbe(MemberChanges raft, PeerCalls calls, long aliveMillis) {
         PeerRequest.Builder request = PeerRequest.newBuilder().setTerm(TermRequest.getDefaultInstance());
         return calls.among(now)
                 .quickCall(id, request, TIMEOUT)
-                .handle((response, failure) -> failure == null)
+                .handle((response, failure) ->
+                        failure == null && !response.getTerm().getStopping())
                 .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

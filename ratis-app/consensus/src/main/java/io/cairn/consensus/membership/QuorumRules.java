@@ -33,6 +33,11 @@ record QuorumRules(MemberChanges raft, List<Member> members, Set<Long> alive) {
         if (started(id) < majority(voters(id))) {
             throw new MemberChangeException(Reason.NOT_ENOUGH_STARTED);
         }
+        checkQuorumWithout(id);
+    }
+
+    /** The voters that remain after this one has left must have a quorum. */
+    void checkQuorumWithout(long id) {
         if (aliveVoters(id) < majority(participants().size() - 1)) {
             throw new MemberChangeException(Reason.UNHEALTHY);
         }

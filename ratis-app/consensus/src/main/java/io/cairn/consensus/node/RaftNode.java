@@ -154,6 +154,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
         gate = new VersionGate(this::clusterVersion, reads::linearizable, proposer);
         listeners.add(resources.push(ticker()));
         applier = applier();
+        new ReadIndexService(core.raft(), readIndex, applier::isStopping)
+                .register(core.network().service());
         resources.push(RatisRegistries.export(core.id(), host.metrics()));
         ratis = resources.push(ratis(host.tls()));
         // The applier must be told before Ratis closes, or it treats the close as a fault.
@@ -215,7 +217,6 @@ public final class RaftNode implements Consensus, AutoCloseable {
     }
 
     private LinearizableReads reads(SlowRequests slow) {
-        new ReadIndexService(core.raft(), readIndex).register(core.network().service());
         return new LinearizableReads(
                 core.progress().appliedIndex(),
                 readIndex,

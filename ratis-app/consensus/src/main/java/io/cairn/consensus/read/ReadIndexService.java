@@ -12,15 +12,19 @@ import io.cairn.protocol.Refusal;
 import io.cairn.protocol.TermResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 
 /** Serves other peers' read barriers: reports this peer's term and, on the leader, a read index. */
 public final class ReadIndexService {
     private final RaftState raft;
     private final ReadIndex readIndex;
+    private final BooleanSupplier stopping;
 
-    public ReadIndexService(RaftState raft, ReadIndex readIndex) {
+    /** @param stopping whether this peer has begun to shut down */
+    public ReadIndexService(RaftState raft, ReadIndex readIndex, BooleanSupplier stopping) {
         this.raft = raft;
         this.readIndex = readIndex;
+        this.stopping = stopping;
     }
 
     public void register(PeerService service) {
@@ -32,7 +36,8 @@ public final class ReadIndexService {
         return CompletableFuture.completedFuture(PeerResponse.newBuilder()
                 .setTerm(TermResponse.newBuilder()
                         .setRound(request.getTerm().getRound())
-                        .setTerm(raft.term())));
+                        .setTerm(raft.term())
+                        .setStopping(stopping.getAsBoolean())));
     }
 
     private CompletableFuture<PeerResponse.Builder> barrier(PeerRequest request) {

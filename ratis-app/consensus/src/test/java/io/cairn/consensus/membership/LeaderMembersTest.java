@@ -56,6 +56,7 @@ class LeaderMembersTest {
     private final ScriptedRaft raft = new ScriptedRaft();
     private final List<String> notified = new ArrayList<>();
     private final Set<String> closedAddresses = new HashSet<>();
+    private final Set<String> stoppingAddresses = new HashSet<>();
     private AppliedEntries entries;
     private LeaderMembers leader;
     private long sequence;
@@ -86,14 +87,14 @@ class LeaderMembersTest {
         }
         try {
             PeerRequest read = PeerRequest.parseFrom(request);
-            if (!read.hasTerm()) {
+            PeerResponse.Builder response = PeerResponse.newBuilder().setResponder(read.getTarget());
+            if (read.hasTerm()) {
+                response.getTermBuilder().setStopping(stoppingAddresses.contains(address));
+            } else {
                 notified.add(address + " " + read.getTarget() + " " + read.getCallCase());
+                response.setRemoved(RemovedResponse.getDefaultInstance());
             }
-            return CompletableFuture.completedFuture(PeerResponse.newBuilder()
-                    .setResponder(read.getTarget())
-                    .setRemoved(RemovedResponse.getDefaultInstance())
-                    .build()
-                    .toByteArray());
+            return CompletableFuture.completedFuture(response.build().toByteArray());
         } catch (IOException e) {
             throw new AssertionError(e);
         }
@@ -264,9 +265,20 @@ class LeaderMembersTest {
     }
 
     @Test
+    void shouldNotCountOnAVoterThatIsShuttingDown() {
+        stoppingAddresses.add("h:3");
+        assertRejected(Reason.UNHEALTHY, new MemberChange.Remove(2));
+    }
+
+    /** The change could not commit, and would keep that voter from restoring the majority when it returns. */
+    @Test
     void shouldNotRemoveAVoterThatDoesNotRespondIfTheRestHaveNoQuorum() {
+        leader.execute(add(NEW, true));
+        have(N1, N2, N3, LEARNER);
+        publish(NEW);
         closedAddresses.addAll(List.of("h:2", "h:3"));
         assertRejected(Reason.UNHEALTHY, new MemberChange.Remove(2));
+        assertRejected(Reason.UNHEALTHY, new MemberChange.Replace(2, NEW));
     }
 
     @Test

@@ -176,6 +176,19 @@ class MembershipIT {
     }
 
     @Test
+    void shouldNotCountOnAPeerThatIsShuttingDown() {
+        Cluster cluster = clusters.of(3, directory).start();
+        PeerProcess leader = cluster.awaitLeader();
+        PeerProcess stopping = cluster.others(leader).get(0);
+        long otherId = cluster.others(leader).get(1).status().getId();
+        stopping.terminate();
+        Await.passes(() -> assertThrows(
+                StatusRuntimeException.class, () -> stopping.client().members()));
+        assertEquals("etcdserver: unhealthy cluster", error(() -> MemberRequests.remove(leader, otherId)));
+        leader.client().put("k", "v");
+    }
+
+    @Test
     void shouldMoveLeadership() {
         Cluster cluster = clusters.of(3, directory).start();
         // Retry in case a machine stall got another peer elected.
