@@ -33,8 +33,9 @@ record MemberProbe(MemberChanges raft, PeerCalls calls, long aliveMillis) {
         Map<Long, CompletableFuture<Boolean>> responses = now.current().stream()
                 .map(Participant::id)
                 .collect(Collectors.toMap(Function.identity(), id -> responds(now, id)));
-        return responses.keySet().stream()
-                .filter(id -> responses.get(id).join())
+        return responses.entrySet().stream()
+                .filter(response -> response.getValue().join())
+                .map(Map.Entry::getKey)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
