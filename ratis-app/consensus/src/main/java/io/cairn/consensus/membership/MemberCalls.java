@@ -7,6 +7,7 @@ import io.cairn.consensus.MemberControl.MemberChange;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.MemberControl.MemberProgress;
 import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.bootstrap.PeerUrls;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.raft.AppliedIndex;
@@ -18,9 +19,9 @@ import io.cairn.store.ReplicatedState;
 import io.cairn.store.cluster.ClusterState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
@@ -52,8 +53,9 @@ public record MemberCalls(
     public CompletableFuture<ClusterState> change(MemberChange change) {
         long deadline = clock.nanoTime() + RETRY_TIMEOUT.toNanos();
         CompletableFuture<ClusterState> done = new CompletableFuture<>();
-        CompletableFuture<Void> visible =
-                sendWithRetries(change, deadline).thenCompose(index -> awaitApplied(change, index));
+        boolean cutOff = cutsOffThisPeer(change);
+        CompletableFuture<Void> visible = sendWithRetries(change, deadline)
+                .thenCompose(index -> cutOff ? CompletableFuture.completedFuture(null) : applied.reach(index));
         Future<?> timer =
                 scheduler.schedule(REQUEST_TIMEOUT, () -> visible.completeExceptionally(new TimeoutException()));
         visible.whenComplete((index, failure) -> {
@@ -72,11 +74,16 @@ public record MemberCalls(
         return local.progress();
     }
 
-    private CompletionStage<Void> awaitApplied(MemberChange change, long index) {
-        // A removed peer may never receive the entry that removes it.
-        boolean leaves = change instanceof MemberChange.Remove || change instanceof MemberChange.Replace;
-        boolean leaving = leaves && change.id() == ownId;
-        return leaving ? CompletableFuture.completedFuture(null) : applied.reach(index);
+    /** A peer that is removed, or moved to another address, may never receive the entry that does so. */
+    private boolean cutsOffThisPeer(MemberChange change) {
+        if (change.id() != ownId) {
+            return false;
+        }
+        if (change instanceof MemberChange.Update update) {
+            String address = PeerUrls.address(update.peerUrls());
+            return address != null && !raft.configuration().address(ownId).equals(Optional.of(address));
+        }
+        return change instanceof MemberChange.Remove || change instanceof MemberChange.Replace;
     }
 
     private CompletableFuture<Long> sendWithRetries(MemberChange change, long deadline) {

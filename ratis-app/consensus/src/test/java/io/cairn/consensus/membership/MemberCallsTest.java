@@ -133,6 +133,19 @@ class MemberCallsTest {
     }
 
     @Test
+    void shouldWaitToApplyAnUpdateUnlessItMovesThisPeer() {
+        raft.configuration = entries.store().cluster().configuration();
+        assertTrue(update(1, "http://x:1").isDone());
+        assertFalse(update(1, "http://h:1").isDone());
+        assertFalse(update(2, "http://x:2").isDone());
+    }
+
+    private CompletableFuture<ClusterState> update(long id, String url) {
+        respond(1_000_000, "");
+        return members.change(new MemberChange.Update(id, List.of(url)));
+    }
+
+    @Test
     void shouldPassOnTheLeadersRejection() {
         for (MemberChangeException.Reason reason : MemberChangeException.Reason.values()) {
             respond(0, reason.name());

@@ -81,7 +81,8 @@ class AddressChangeIT {
         }
         assertEquals(List.of(), writers.errors(), "no write fails");
         writers.assertExactlyOnce(followers.get(0).client(), before);
-        move(cluster, leader, followers.get(0));
+        // A client with all endpoints may send the update to the peer that it moves.
+        move(cluster, followers.get(0), followers.get(0));
         Cluster.assertSameState(cluster.peers());
 
         cluster.peers().forEach(PeerProcess::kill);
