@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +44,8 @@ record LeaderMembers(
         Proposals proposals,
         PeerCalls calls,
         int learnersMax,
-        Duration electionTimeout) {
+        Duration electionTimeout,
+        BooleanSupplier stopping) {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderMembers.class);
 
     /** The timeout of one step. It leaves the rest of the 7 s request timeout for finding the leader. */
@@ -85,6 +87,10 @@ record LeaderMembers(
     private void requireStableLeadership() {
         if (!raft.leadsReady()) {
             throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "not the leader");
+        }
+        if (stopping.getAsBoolean()) {
+            // A change counts on its leader's vote, so it is left to the successor.
+            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "the leader is shutting down");
         }
         if (!raft.configuration().isStable()) {
             throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "another configuration change is in progress");

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Handles membership changes on the leader, one at a time on a dedicated thread, since each takes Raft rounds. */
 public final class MemberService implements PeerService.Call, AutoCloseable {
@@ -31,15 +32,19 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
     private final LeaderMembers leader;
     private final ThreadPoolExecutor thread;
 
-    /** @param learnersMax how many learners there may be at once */
+    /**
+     * @param learnersMax how many learners there may be at once
+     * @param stopping whether this peer has begun to shut down
+     */
     public MemberService(
             MemberChanges raft,
             ReplicatedState store,
             Proposals proposals,
             PeerCalls calls,
             int learnersMax,
-            Duration electionTimeout) {
-        this.leader = new LeaderMembers(raft, store, proposals, calls, learnersMax, electionTimeout);
+            Duration electionTimeout,
+            BooleanSupplier stopping) {
+        this.leader = new LeaderMembers(raft, store, proposals, calls, learnersMax, electionTimeout, stopping);
         this.thread = new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), DaemonThreads.named("members"));
     }

@@ -259,7 +259,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 proposer,
                 core.calls(),
                 core.options().maxLearners(),
-                silenceMax));
+                silenceMax,
+                applier::isStopping));
         core.serve(CallCase.MEMBER_CHANGE, service);
         core.serve(CallCase.JOIN, new JoinService(core.raft(), core.store(), proposer, silenceMax));
         core.serve(CallCase.REMOVED, new Removal(this::removed, SharedScheduler.newScheduler()));

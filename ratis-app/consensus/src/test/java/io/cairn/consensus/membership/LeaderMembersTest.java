@@ -73,7 +73,14 @@ class LeaderMembersTest {
             publish(id);
         }
         PeerCalls calls = new PeerCalls(this::transport, 1, () -> 0, id -> null);
-        leader = new LeaderMembers(raft, entries.store(), this::apply, calls, 1, Duration.ofSeconds(1));
+        leader = new LeaderMembers(
+                raft,
+                entries.store(),
+                this::apply,
+                calls,
+                1,
+                Duration.ofSeconds(1),
+                () -> stoppingAddresses.contains("h:1"));
     }
 
     @AfterEach
@@ -268,6 +275,13 @@ class LeaderMembersTest {
     void shouldNotCountOnAVoterThatIsShuttingDown() {
         stoppingAddresses.add("h:3");
         assertRejected(Reason.UNHEALTHY, new MemberChange.Remove(2));
+    }
+
+    @Test
+    void shouldLeaveAChangeToItsSuccessorWhileItIsShuttingDown() {
+        stoppingAddresses.add("h:1");
+        assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(2)));
+        assertEquals(List.of(), raft.reconfigured);
     }
 
     /** The change could not commit, and would keep that voter from restoring the majority when it returns. */

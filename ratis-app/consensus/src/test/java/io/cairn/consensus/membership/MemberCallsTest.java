@@ -61,7 +61,8 @@ class MemberCallsTest {
                 (command, requester) -> new CompletableFuture<>(),
                 calls,
                 1,
-                Duration.ofSeconds(1));
+                Duration.ofSeconds(1),
+                () -> false);
         members = new MemberCalls(
                 1, raft, own, calls, entries.progress().appliedIndex(), entries.store(), time, time.newScheduler());
     }
