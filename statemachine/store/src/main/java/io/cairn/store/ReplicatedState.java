@@ -66,7 +66,7 @@ public interface ReplicatedState extends AutoCloseable {
      * or a later state.
      *
      * @throws IOException on failure; an unusable directory may be left behind
-     * @throws io.cairn.store.model.FaultException if the store's list of files is damaged
+     * @throws io.cairn.store.model.FaultException if the store's list of files is damaged, or one of them is missing
      */
     void writeCheckpoint(Path directory) throws IOException;
 

@@ -178,7 +178,8 @@ final class Snapshotter implements SnapshotService.Listener {
             state.store().writeCheckpoint(directory);
         } catch (FaultException fault) {
             failStop.stop(String.valueOf(fault.getMessage()), fault);
-            throw fault;
+            // The fault is handled. To a client that asked for the snapshot, only the request has failed.
+            throw new IOException(fault.getMessage(), fault);
         }
     }
 

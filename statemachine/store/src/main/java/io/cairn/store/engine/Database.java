@@ -1,8 +1,10 @@
 package io.cairn.store.engine;
 
 import io.cairn.store.rocksdb.BlobFiles;
+import io.cairn.store.rocksdb.LiveFiles;
 import io.cairn.store.rocksdb.NativeLibrary;
 import io.cairn.store.rocksdb.RocksFailures;
+import io.cairn.store.rocksdb.RocksManifest;
 import io.cairn.store.rocksdb.RocksVersion;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.rocksdb.Tuning;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
@@ -121,6 +124,19 @@ public final class Database {
         try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true).setWaitForFlush(true)) {
             rocks.flush(flush, handles);
         }
+    }
+
+    /** Links or copies the files into a new directory. Damage that would spoil every later checkpoint is a fault. */
+    public void writeCheckpoint(Path directory) throws IOException, RocksDBException {
+        // The checkpoint's own flush waits until it would not stall writes, which may never happen under load.
+        flush();
+        try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
+            checkpoint.createCheckpoint(directory.toAbsolutePath().toString());
+        } catch (RocksDBException e) {
+            LiveFiles.verify(rocks);
+            throw e;
+        }
+        RocksManifest.verify(directory);
     }
 
     /** Rewrites the files of these families to drop deleted data, concurrently with reads and writes. */

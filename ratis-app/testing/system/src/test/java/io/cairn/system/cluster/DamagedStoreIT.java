@@ -1,6 +1,7 @@
 package io.cairn.system.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -30,6 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Flips a bit in the files of a store. */
 @Tag("slow")
@@ -104,6 +107,24 @@ class DamagedStoreIT {
 
         assertTrue(logged.contains("the store is intact"), logged);
         assertTrue(logged.contains("restoring the snapshot"), logged);
+    }
+
+    /** The open store goes on working, but no snapshot would ever succeed again. */
+    @ParameterizedTest
+    @ValueSource(strings = {"MANIFEST-", "OPTIONS-", ".sst"})
+    void shouldKeepTheDataOfAnOnlyMemberWhoseFilesAreDeleted(String kind) throws IOException {
+        PeerProcess peer = clusters.of(1, directory).start().awaitLeader();
+        putAndSnapshot(peer, "before");
+        for (Path file : Directories.files(peer.data().resolve("store"))) {
+            if (file.getFileName().toString().contains(kind)) {
+                Files.deleteIfExists(file);
+            }
+        }
+
+        String logged = assertKeptThroughSnapshotsAndAKill(peer);
+
+        assertTrue(logged.contains("repairing this peer"), logged);
+        assertFalse(logged.contains("keeps serving"), logged);
     }
 
     /** Returns what the peer logged before it was killed. */
