@@ -189,3 +189,11 @@ groups:
         annotations:
           summary: "A certificate of {{ $labels.instance }} is due for renewal."
           runbook: docs/reference/alerts.md#cairncertificateexpiring
+
+      - alert: CairnTlsReloadFailed
+        expr: max without (rule) (cairn_finding{rule="tls_reload_failed"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reload a TLS file."
+          runbook: docs/reference/alerts.md#cairntlsreloadfailed

@@ -212,6 +212,20 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'cairn_finding{rule="tls_reload_failed",job="bad",instance="a"}', values: 1+0x200}
+      - {series: 'cairn_finding{rule="tls_reload_failed",job="good",instance="a"}', values: 0+0x200}
+    alert_rule_test:
+      - {alertname: CairnTlsReloadFailed, eval_time: 9m, exp_alerts: []}
+      - alertname: CairnTlsReloadFailed
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: a cannot reload a TLS file.
+              runbook: docs/reference/alerts.md#cairntlsreloadfailed
+
+  - interval: 1m
+    input_series:
       - {series: 'cairn_finding{rule="repaired",job="bad",instance="a"}', values: 1+0x200}
       - {series: 'cairn_finding{rule="repaired",job="good",instance="a"}', values: 0+0x200}
     alert_rule_test:

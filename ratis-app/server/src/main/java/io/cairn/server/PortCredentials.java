@@ -31,9 +31,9 @@ public record PortCredentials(
         if (files != null && files.automatic()) {
             AutoTls.provide(files, config.api().clients().hosts());
         }
-        LiveCredentials client = open("client", files);
+        LiveCredentials client = files == null ? null : LiveCredentials.forClients(files);
         try {
-            LiveCredentials peer = open("peer", config.peerTls());
+            LiveCredentials peer = openPeer(config);
             return new PortCredentials(
                     client, peer, peer == null ? null : TlsEndpoint.forPeers(peer, config.tlsProtocols()));
         } catch (IOException e) {
@@ -42,11 +42,13 @@ public record PortCredentials(
         }
     }
 
-    private static @Nullable LiveCredentials open(String port, @Nullable TlsFiles files) throws IOException {
-        return files == null ? null : LiveCredentials.open(port, files);
+    private static @Nullable LiveCredentials openPeer(PeerConfig config) throws IOException {
+        TlsFiles files = config.peerTls();
+        String host = config.consensus().address().advertised().host();
+        return files == null ? null : LiveCredentials.forPeers(files, host);
     }
 
-    /** Registers certificate expiry gauges, for alerting. */
+    /** Registers the gauges of certificate expiry and failed reloads, for alerting. */
     public void register(MetricRegistry registry) {
         register(registry, "client", client);
         register(registry, "peer", peer);
@@ -58,6 +60,8 @@ public record PortCredentials(
             registry.register(MetricName.of("cairn_certificate_days_left", "port", port), days);
             Gauge<Integer> due = () -> credentials.isDueForRenewal(Instant.now()) ? 1 : 0;
             registry.register(MetricName.of("cairn_certificate_due", "port", port), due);
+            Gauge<Integer> failed = () -> credentials.reloadError().isEmpty() ? 0 : 1;
+            registry.register(MetricName.of("cairn_tls_reload_failed", "port", port), failed);
         }
     }
 

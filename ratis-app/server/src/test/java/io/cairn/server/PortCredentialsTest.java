@@ -20,7 +20,7 @@ class PortCredentialsTest {
     void shouldExportWhetherACertificateIsDue(Duration validity, int due, @TempDir Path directory) throws IOException {
         TestCertificates certificates = new TestCertificates(directory);
         certificates.renew(validity);
-        LiveCredentials client = LiveCredentials.open("client", certificates.withoutClientCertificates());
+        LiveCredentials client = LiveCredentials.forClients(certificates.withoutClientCertificates());
         MetricRegistry registry = new MetricRegistry();
 
         try (PortCredentials ports = new PortCredentials(client, null, null)) {

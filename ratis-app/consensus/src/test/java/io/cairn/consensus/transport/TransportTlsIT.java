@@ -34,8 +34,9 @@ class TransportTlsIT {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldCloseAnOpenConnectionOnRevocation(boolean portHasTheList) throws IOException {
-        try (LiveCredentials strict = LiveCredentials.open("peer", certificates.withRevocations());
-                LiveCredentials other = LiveCredentials.open("peer", certificates.withClientCertificates(false));
+        try (LiveCredentials strict = LiveCredentials.forPeers(certificates.withRevocations(), "127.0.0.1");
+                LiveCredentials other =
+                        LiveCredentials.forPeers(certificates.withClientCertificates(false), "127.0.0.1");
                 PeerPort port = echo("127.0.0.1", portHasTheList ? strict : other);
                 PeerTransport transport = new PeerTransport("test", tls(portHasTheList ? other : strict))) {
             assertTrue(reaches(transport, "127.0.0.1", port));
@@ -48,10 +49,10 @@ class TransportTlsIT {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldCloseAnOpenConnectionWhenItsAuthorityIsRemoved(boolean portRemovesIt) throws IOException {
-        LiveCredentials old = LiveCredentials.open("peer", certificates.withClientCertificates(false));
+        LiveCredentials old = LiveCredentials.forPeers(certificates.withClientCertificates(false), "127.0.0.1");
         // From here on it keeps the files as they were.
         old.close();
-        try (LiveCredentials live = LiveCredentials.open("peer", certificates.withRevocations());
+        try (LiveCredentials live = LiveCredentials.forPeers(certificates.withRevocations(), "127.0.0.1");
                 PeerPort port = echo("127.0.0.1", portRemovesIt ? live : old);
                 PeerTransport transport = new PeerTransport("test", tls(portRemovesIt ? old : live))) {
             assertTrue(reaches(transport, "127.0.0.1", port));
@@ -65,7 +66,7 @@ class TransportTlsIT {
 
     @Test
     void shouldRejectACertificateForAnotherHost() throws IOException {
-        try (LiveCredentials both = LiveCredentials.open("peer", certificates.withClientCertificates(false));
+        try (LiveCredentials both = LiveCredentials.forPeers(certificates.withClientCertificates(false), "127.0.0.1");
                 PeerPort named = echo("127.0.0.1", both);
                 PeerPort unnamed = echo("127.0.0.2", both);
                 PeerTransport transport = new PeerTransport("test", tls(both));
@@ -78,7 +79,7 @@ class TransportTlsIT {
 
     @Test
     void shouldRejectATlsVersionThatThePortDoesNotOffer() throws IOException {
-        try (LiveCredentials both = LiveCredentials.open("peer", certificates.withClientCertificates(false));
+        try (LiveCredentials both = LiveCredentials.forPeers(certificates.withClientCertificates(false), "127.0.0.1");
                 PeerPort port = echo("127.0.0.1", only("TLSv1.3", both));
                 PeerTransport same = new PeerTransport("test", only("TLSv1.3", both));
                 PeerTransport older = new PeerTransport("test", only("TLSv1.2", both))) {

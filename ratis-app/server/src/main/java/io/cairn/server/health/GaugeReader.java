@@ -29,6 +29,10 @@ public record GaugeReader(MetricRegistry metrics) {
         return read(MetricName.of("cairn_certificate_due", "port", port)).orElse(0) == 1;
     }
 
+    boolean hasTlsReloadFailed(String port) {
+        return read(MetricName.of("cairn_tls_reload_failed", "port", port)).orElse(0) == 1;
+    }
+
     private OptionalDouble read(String name) {
         return metrics.getMetrics().get(name) instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number
                 ? OptionalDouble.of(number.doubleValue())

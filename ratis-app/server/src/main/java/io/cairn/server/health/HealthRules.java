@@ -106,6 +106,8 @@ public final class HealthRules {
                         standstill(status),
                         certificate("client"),
                         certificate("peer"),
+                        tlsReload("client"),
+                        tlsReload("peer"),
                         repair(status),
                         damage(status.getChecks()),
                         suspension(status.getMachine()),
@@ -204,6 +206,12 @@ public final class HealthRules {
                 gauges.isCertificateDue(port),
                 () -> Rule.CERTIFICATE_EXPIRING.ofPeer(
                         "has a certificate that " + expiry + ", for its " + port + " port"));
+    }
+
+    private Optional<Finding> tlsReload(String port) {
+        return when(
+                gauges.hasTlsReloadFailed(port),
+                () -> Rule.TLS_RELOAD_FAILED.ofPeer("cannot reload a TLS file of its " + port + " port"));
     }
 
     private static Optional<Finding> repair(PeerStatusResponse status) {

@@ -16,6 +16,7 @@ enum Rule {
     TIME_STANDS_STILL(
             "correct the clocks that are behind, or start the members that are down. If a clock was ahead instead, the time goes on once the clocks have reached it"),
     CERTIFICATE_EXPIRING("overwrite the certificate and its key; the peer reloads them"),
+    TLS_RELOAD_FAILED("look for 'cannot reload a TLS file' in its log, and correct that file before the peer restarts"),
     REPAIRED(
             "read evidence/reason in its data directory, and check its disk and memory; then move or delete evidence. If the state machine is reported as not deterministic, that is the cause instead"),
     DAMAGED("check its disk and memory, and restore a backup: cairn backup restore --help"),

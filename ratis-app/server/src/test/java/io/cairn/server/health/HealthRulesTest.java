@@ -67,6 +67,13 @@ class HealthRulesTest {
     }
 
     @Test
+    void shouldFindATlsFileThatWasNotReloaded() {
+        gauge(MetricName.of("cairn_tls_reload_failed", "port", "client"), 1);
+        gauge(MetricName.of("cairn_tls_reload_failed", "port", "peer"), 0);
+        assertThat(problems()).containsExactly("cannot reload a TLS file of its client port");
+    }
+
+    @Test
     void shouldExportEachFindingAsAMetric() {
         rules.register(() -> rules.judge(status.setReady(true).setLag(1001).build()));
 

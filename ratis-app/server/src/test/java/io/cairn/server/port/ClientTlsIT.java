@@ -106,7 +106,7 @@ class ClientTlsIT {
     }
 
     private TestServer serve(TlsFiles files) throws IOException {
-        live = LiveCredentials.open("client", files);
+        live = LiveCredentials.forClients(files);
         run = new StoreServer(directory.resolve("store"), new TestServer(live, grpc(certificates.client("root"))));
         return run.server;
     }
@@ -326,7 +326,7 @@ class ClientTlsIT {
         put(server.channel, "k");
         assertTrue(others.stream().noneMatch(CompletableFuture::isDone));
         certificates.replace("port.key", Pem.text(port.key()));
-        LiveCredentials.open("restarted", files).close();
+        LiveCredentials.forClients(files).close();
     }
 
     /** Opens a watch over gRPC and one over HTTP. The futures complete when they end. */
@@ -354,7 +354,7 @@ class ClientTlsIT {
     @Test
     void shouldOfferOnlyTheConfiguredVersions() throws Exception {
         TlsProtocols old = new TlsProtocols(List.of("TLSv1.2"), List.of("TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"));
-        live = LiveCredentials.open("client", certificates.withoutClientCertificates());
+        live = LiveCredentials.forClients(certificates.withoutClientCertificates());
         SSLEngine engine = new TlsEndpoint(live, old)
                 .serverHandler(ByteBufAllocator.DEFAULT)
                 .engine();
@@ -369,7 +369,7 @@ class ClientTlsIT {
     @Test
     void shouldOfferEachConfiguredCipherSuite() throws Exception {
         TlsProtocols rare = new TlsProtocols(List.of("TLSv1.2"), List.of("TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA384"));
-        live = LiveCredentials.open("client", certificates.withoutClientCertificates());
+        live = LiveCredentials.forClients(certificates.withoutClientCertificates());
         SSLEngine engine = new TlsEndpoint(live, rare)
                 .serverHandler(ByteBufAllocator.DEFAULT)
                 .engine();

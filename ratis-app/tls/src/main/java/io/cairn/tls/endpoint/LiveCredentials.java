@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,7 @@ public final class LiveCredentials implements AutoCloseable {
 
     private final String port;
     private final TlsFiles files;
+    private final @Nullable PeerCertificateCheck peerCheck;
     private final Scheduler polls = new ThreadScheduler("cairn-certificates");
     private TlsContents seen;
     private volatile Credentials current;
@@ -44,25 +46,39 @@ public final class LiveCredentials implements AutoCloseable {
     private Instant warned = Instant.MIN;
     private volatile Consumer<Credentials> changed = before -> {};
 
-    private LiveCredentials(String port, TlsFiles files) throws IOException {
+    private LiveCredentials(String port, TlsFiles files, @Nullable PeerCertificateCheck peerCheck) throws IOException {
         this.port = port;
         this.files = files;
+        this.peerCheck = peerCheck;
         this.seen = TlsContents.of(files);
         this.current = Credentials.of(seen, files.allowed(), null);
+        warnOfRejection();
         warnOfExpiry(Instant.now());
     }
 
     /**
-     * Loads the files and starts polling them.
+     * Loads the files of the client port and starts polling them.
      *
-     * @param port the name used in messages: client or peer
      * @throws IOException with a one-line message for the operator when a file is missing, unreadable, or does not
      *     match the others
      */
-    public static LiveCredentials open(String port, TlsFiles files) throws IOException {
-        LiveCredentials opened = new LiveCredentials(port, files);
-        opened.polls.every(POLL_INTERVAL, opened::poll);
-        return opened;
+    public static LiveCredentials forClients(TlsFiles files) throws IOException {
+        return new LiveCredentials("client", files, null).start();
+    }
+
+    /**
+     * Like {@link #forClients}, for the peer port. It does not replace a working certificate with one that the other
+     * peers would reject.
+     *
+     * @param host the host in this peer's URL
+     */
+    public static LiveCredentials forPeers(TlsFiles files, String host) throws IOException {
+        return new LiveCredentials("peer", files, new PeerCertificateCheck(files, host)).start();
+    }
+
+    private LiveCredentials start() {
+        polls.every(POLL_INTERVAL, this::poll);
+        return this;
     }
 
     Credentials current() {
@@ -88,7 +104,7 @@ public final class LiveCredentials implements AutoCloseable {
     }
 
     /** Why the current files could not be loaded; empty if they were. */
-    String reloadError() {
+    public String reloadError() {
         return reloadError;
     }
 
@@ -127,12 +143,13 @@ public final class LiveCredentials implements AutoCloseable {
     synchronized void poll() {
         Credentials next = current;
         List<String> errors = new ArrayList<>();
+        // The certificate comes last, so that it is checked against the CAs that arrived with it.
         for (Part part : List.<Part>of(
-                TlsContents::rereadPair, TlsContents::rereadAuthorities, TlsContents::rereadRevocations)) {
+                TlsContents::rereadAuthorities, TlsContents::rereadRevocations, TlsContents::rereadPair)) {
             try {
                 TlsContents found = part.reread(seen);
                 if (!found.equals(seen)) {
-                    next = Credentials.of(found, files.allowed(), next.revocations());
+                    next = load(found, next);
                     seen = found;
                 }
             } catch (IOException | RuntimeException e) {
@@ -146,12 +163,28 @@ public final class LiveCredentials implements AutoCloseable {
         warnOfExpiry(Instant.now());
     }
 
+    private Credentials load(TlsContents contents, Credentials before) throws IOException {
+        Credentials loaded = Credentials.of(contents, files.allowed(), before.revocations());
+        // Only a certificate is ever held back. A removed CA or a revocation applies even if it cuts this peer off.
+        if (peerCheck != null && !loaded.chain().equals(before.chain())) {
+            peerCheck.checkRenewal(before, loaded);
+        }
+        return loaded;
+    }
+
     private void use(Credentials next) {
         Credentials before = current;
         current = next;
         warned = Instant.MIN;
         LOG.info("reloaded the TLS files of the {} port; its certificate expires at {}", port, expiry());
+        warnOfRejection();
         changed.accept(before);
+    }
+
+    private void warnOfRejection() {
+        if (peerCheck != null) {
+            peerCheck.rejection(current).ifPresent(reason -> LOG.warn("with this peer's TLS settings, {}", reason));
+        }
     }
 
     /** Logs the error once rather than on every poll. */

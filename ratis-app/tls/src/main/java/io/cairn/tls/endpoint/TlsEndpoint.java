@@ -53,7 +53,7 @@ public final class TlsEndpoint {
             "h2");
 
     /** The JDK's name for the key exchange of TLS 1.3, which is independent of the certificate. */
-    private static final String ANY_KEY_EXCHANGE = "UNKNOWN";
+    static final String ANY_KEY_EXCHANGE = "UNKNOWN";
 
     private static final int P_384_BITS = 384;
 

@@ -34,7 +34,7 @@ class LiveCredentialsTest {
 
     @Test
     void shouldReloadOnlyAMatchingCertificateAndKey() throws Exception {
-        try (LiveCredentials live = LiveCredentials.open("client", certificates.withClientCertificates(false))) {
+        try (LiveCredentials live = LiveCredentials.forClients(certificates.withClientCertificates(false))) {
             X509Certificate old = live.current().chain().get(0);
             assertEquals(30, live.daysLeft(), 0.1);
             Issued next = certificates.client("next");
@@ -56,7 +56,7 @@ class LiveCredentialsTest {
 
     @Test
     void shouldFindAShortLivedCertificateDueOnlyInTheLastQuarterOfItsLifetime() throws Exception {
-        try (LiveCredentials live = LiveCredentials.open("client", certificates.withClientCertificates(false))) {
+        try (LiveCredentials live = LiveCredentials.forClients(certificates.withClientCertificates(false))) {
             assertFalse(live.isDueForRenewal(Instant.now().plus(Duration.ofDays(22))));
             assertTrue(live.isDueForRenewal(Instant.now().plus(Duration.ofDays(23))));
         }
@@ -65,7 +65,7 @@ class LiveCredentialsTest {
     @Test
     void shouldFindALongLivedCertificateDueOnlyInItsLastTwoWeeks() throws Exception {
         certificates.renew(Duration.ofDays(365));
-        try (LiveCredentials live = LiveCredentials.open("client", certificates.withoutClientCertificates())) {
+        try (LiveCredentials live = LiveCredentials.forClients(certificates.withoutClientCertificates())) {
             assertFalse(live.isDueForRenewal(Instant.now().plus(Duration.ofDays(350))));
             assertTrue(live.isDueForRenewal(Instant.now().plus(Duration.ofDays(352))));
         }
@@ -76,7 +76,7 @@ class LiveCredentialsTest {
         TlsFiles files = certificates.withRevocations();
         Issued lost = certificates.client("lost");
         certificates.revoke(lost);
-        try (LiveCredentials live = LiveCredentials.open("client", files)) {
+        try (LiveCredentials live = LiveCredentials.forClients(files)) {
             Duration day = Duration.ofDays(1);
             certificates.replace(
                     "crl.pem", Pem.text(Authority.create("test", day).revoke(List.of(), day)));
@@ -106,7 +106,7 @@ class LiveCredentialsTest {
     private void assertRejected(TlsFiles files, String message) {
         assertEquals(
                 directory + "/" + message,
-                assertThrows(IOException.class, () -> LiveCredentials.open("client", files))
+                assertThrows(IOException.class, () -> LiveCredentials.forClients(files))
                         .getMessage());
     }
 }

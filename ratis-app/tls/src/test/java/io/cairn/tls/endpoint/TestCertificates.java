@@ -30,7 +30,7 @@ public final class TestCertificates {
     /** @param directory where port.pem, port.key and ca.pem are written */
     public TestCertificates(Path directory) throws IOException {
         this.directory = directory;
-        replace("ca.pem", Pem.text(List.of(authority.own().certificate())));
+        trust(authority);
         renew();
     }
 
@@ -41,15 +41,13 @@ public final class TestCertificates {
     /** Switches to a new CA; the file lists both, as during a CA rotation. */
     public void changeAuthority() throws IOException {
         Authority next = Authority.create("next", VALID);
-        replace(
-                "ca.pem",
-                Pem.text(List.of(next.own().certificate(), authority.own().certificate())));
+        trust(next, authority);
         authority = next;
     }
 
     /** Ends a CA rotation. */
     public void removeOldAuthority() throws IOException {
-        replace("ca.pem", Pem.text(List.of(authority.own().certificate())));
+        trust(authority);
     }
 
     /** A new certificate and key for the port. */
@@ -60,9 +58,22 @@ public final class TestCertificates {
     /** The same with another validity, which counts from now. */
     public Issued renew(Duration validity) throws IOException {
         Issued port = authority.issue(Profile.ofPeer("port", List.of("127.0.0.1", "localhost"), validity));
+        install(port);
+        return port;
+    }
+
+    /** Replaces the port's certificate and key. */
+    public void install(Issued port) throws IOException {
         replace("port.pem", Pem.text(List.of(port.certificate())));
         replace("port.key", Pem.text(port.key()));
-        return port;
+    }
+
+    /** Replaces the file of CAs. */
+    public void trust(Authority... authorities) throws IOException {
+        replace(
+                "ca.pem",
+                Pem.text(
+                        Stream.of(authorities).map(ca -> ca.own().certificate()).toList()));
     }
 
     /** Replaces the file atomically, so it is never seen half written. */

@@ -7,6 +7,7 @@ import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
 import io.cairn.testkit.PeerProcess;
+import io.cairn.tls.Authority;
 import io.cairn.tls.Authority.Issued;
 import io.cairn.tls.Pem;
 import io.cairn.tls.Profile;
@@ -69,6 +70,37 @@ class PeerTlsIT {
         leader.start("--listen-peer-urls=" + secure(leader));
         leader.awaitReady();
         cluster.assertSameState();
+    }
+
+    @Test
+    void shouldElectALeaderAfterARenewalWithAnAuthorityThatIsNotTrustedYet() throws Exception {
+        TestCertificates certificates = new TestCertificates(directory);
+        Cluster cluster = clusters.of(3, directory);
+        cluster.peers().forEach(peer -> peer.flags(flags(cluster)));
+        cluster.peers().forEach(peer -> peer.start("--listen-peer-urls=" + secure(peer)));
+        cluster.peers().forEach(PeerProcess::awaitReady);
+        Duration day = Duration.ofDays(1);
+        Authority next = Authority.create("next", day);
+
+        certificates.install(next.issue(Profile.ofPeer("port", List.of("127.0.0.1", "localhost"), day)));
+        Await.until("all report the file", () -> cluster.peers().stream().allMatch(PeerTlsIT::reportsFailedReload));
+        PeerProcess leader = cluster.awaitLeader();
+        leader.kill();
+        cluster.awaitLeader(cluster.others(leader).toArray(PeerProcess[]::new))
+                .client()
+                .put("old", "certificates");
+
+        leader.start("--listen-peer-urls=" + secure(leader));
+        Await.until("it warns at its start", () -> leader.logged().contains("with this peer's TLS settings"));
+        certificates.trust(certificates.authority(), next);
+        leader.awaitReady();
+        Await.until("all have reloaded", () -> cluster.peers().stream().noneMatch(PeerTlsIT::reportsFailedReload));
+        cluster.assertSameState();
+    }
+
+    private static boolean reportsFailedReload(PeerProcess peer) {
+        return peer.status().getFindingsList().stream()
+                .anyMatch(found -> found.getRule().equals("tls_reload_failed"));
     }
 
     /** It has let the others in, and they have let it in, before its certificate was revoked. */

@@ -1,0 +1,143 @@
+package io.cairn.tls.endpoint;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.tls.Authority;
+import io.cairn.tls.Authority.Issued;
+import io.cairn.tls.Profile;
+import io.cairn.tls.Profile.Use;
+import io.cairn.tls.endpoint.TlsFiles.AllowedCertificates;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PeerCertificateCheckTest {
+    private static final String HOST = "127.0.0.1";
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final Profile GOOD = Profile.ofPeer("port", List.of(HOST), DAY);
+
+    private TestCertificates certificates;
+    private TlsFiles files;
+    private Issued old;
+    private LiveCredentials live;
+
+    @BeforeEach
+    void open(@TempDir Path directory) throws IOException {
+        certificates = new TestCertificates(directory);
+        old = certificates.renew();
+        TlsFiles any = certificates.withRevocations();
+        AllowedCertificates allowed = new AllowedCertificates(Set.of("port"), Set.of());
+        files = new TlsFiles(any.certificate(), any.key(), any.authorities(), any.revocations(), true, allowed, false);
+        pollByHand(LiveCredentials.forPeers(files, HOST));
+    }
+
+    /** The trusted CA is named test, and a CA that is created again often keeps its name. */
+    @ParameterizedTest
+    @ValueSource(strings = {"test", "next"})
+    void shouldUseACertificateOfANewAuthorityOnlyOnceThatIsTrusted(String name) throws IOException {
+        Authority next = Authority.create(name, DAY);
+        Issued renewed = next.issue(GOOD);
+        assertHeldBack(renewed, "no trusted CA has signed it");
+
+        certificates.trust(certificates.authority(), next);
+
+        assertLoaded(renewed);
+    }
+
+    @Test
+    void shouldLoadAnAuthorityAndItsCertificateThatArriveTogether() throws IOException {
+        Authority next = Authority.create("next", DAY);
+        certificates.trust(next);
+        assertLoaded(next.issue(GOOD));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"port, localhost, it is not valid for 127.0.0.1", "app, 127.0.0.1, common name 'app' is not allowed"})
+    void shouldHoldBackACertificateWithOtherNames(String name, String host, String reason) throws IOException {
+        assertHeldBack(issue(Profile.ofPeer(name, List.of(host), DAY)), reason);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldHoldBackACertificateForOneSideOfAConnection(Use use) throws IOException {
+        assertHeldBack(
+                issue(new Profile(GOOD.subject(), GOOD.hosts(), Set.of(use), GOOD.from(), GOOD.until())), "key usage");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-P2D, it has expired", "P2D, it is not valid yet"})
+    void shouldHoldBackACertificateForAnotherTime(Duration shift, String reason) throws IOException {
+        assertHeldBack(
+                issue(new Profile(
+                        GOOD.subject(),
+                        GOOD.hosts(),
+                        GOOD.uses(),
+                        GOOD.from().plus(shift),
+                        GOOD.until().plus(shift))),
+                reason);
+    }
+
+    @Test
+    void shouldNeverKeepARevokedCertificate() throws IOException {
+        certificates.revoke(old);
+        assertLoaded(Authority.create("next", DAY).issue(GOOD));
+    }
+
+    @Test
+    void shouldStopTrustingARemovedAuthorityEvenIfItIssuedTheOwnCertificate() throws IOException {
+        Authority next = Authority.create("next", DAY);
+        certificates.trust(next);
+
+        live.poll();
+
+        assertEquals(
+                List.of(next.own().certificate()),
+                List.of(live.current().trust().getAcceptedIssuers()));
+    }
+
+    @Test
+    void shouldNotRequireAHostThatTheOldCertificateLacks() throws IOException {
+        pollByHand(LiveCredentials.forPeers(files, "elsewhere"));
+        assertLoaded(issue(GOOD));
+    }
+
+    /** The CAs of the client port are those of its clients, who may trust others. */
+    @Test
+    void shouldNotCheckTheClientPort() throws IOException {
+        pollByHand(LiveCredentials.forClients(files));
+        assertLoaded(Authority.create("public", DAY).issue(GOOD));
+    }
+
+    private void pollByHand(LiveCredentials opened) {
+        opened.close();
+        live = opened;
+    }
+
+    private Issued issue(Profile profile) {
+        return certificates.authority().issue(profile);
+    }
+
+    private void assertHeldBack(Issued renewed, String reason) throws IOException {
+        certificates.install(renewed);
+        live.poll();
+        assertTrue(live.reloadError().contains(reason), live.reloadError());
+        assertEquals(List.of(old.certificate()), live.current().chain());
+    }
+
+    private void assertLoaded(Issued renewed) throws IOException {
+        certificates.install(renewed);
+        live.poll();
+        assertEquals("", live.reloadError());
+        assertEquals(List.of(renewed.certificate()), live.current().chain());
+    }
+}
