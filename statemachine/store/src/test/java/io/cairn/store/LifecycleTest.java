@@ -128,7 +128,7 @@ class LifecycleTest {
         assertThrows(FaultException.class, () -> Store.open(directory, StoreOptions.DEFAULTS));
         Files.writeString(pointer, generation);
         Files.delete(directory.resolve("live-1").resolve("CURRENT"));
-        assertThrows(IOException.class, () -> Store.open(directory, StoreOptions.DEFAULTS));
+        assertThrows(FaultException.class, () -> Store.open(directory, StoreOptions.DEFAULTS));
         DurableFiles.delete(directory.resolve("live-1"));
         assertThrows(FaultException.class, () -> Store.open(directory, StoreOptions.DEFAULTS));
     }

@@ -10,6 +10,7 @@ import io.cairn.store.offline.Inspection;
 import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.SnapshotStore;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,8 +73,8 @@ public record StoreRepair(
             LOG.warn("the store may be damaged: verifying all of it");
             try {
                 Inspection.verify(Inspection.live(directory.store()));
-            } catch (FaultException fault) {
-                return String.valueOf(fault.getMessage());
+            } catch (FaultException | FileNotFoundException damage) {
+                return String.valueOf(damage.getMessage());
             }
             LOG.warn("the store is intact");
         }

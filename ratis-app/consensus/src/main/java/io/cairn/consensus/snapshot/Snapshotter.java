@@ -178,8 +178,8 @@ final class Snapshotter implements SnapshotService.Listener {
             state.store().writeCheckpoint(directory);
         } catch (FaultException fault) {
             failStop.stop(String.valueOf(fault.getMessage()), fault);
-            // The fault is handled. To a client that asked for the snapshot, only the request has failed.
-            throw new IOException(fault.getMessage(), fault);
+            // The fault is handled. To a client that asked for the snapshot, this peer is just unavailable.
+            throw new UnavailableException(UnavailableException.Reason.STOPPED);
         }
     }
 

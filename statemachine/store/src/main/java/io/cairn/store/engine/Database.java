@@ -60,7 +60,7 @@ public final class Database {
         try (Tuning tuning = new Tuning(options, create && !exists)) {
             return open(directory, tuning, new RangeCache(options.rangeCacheBytes()));
         } catch (RocksDBException e) {
-            throw RocksFailures.opening(directory, e);
+            throw create ? RocksFailures.creating(directory, e) : RocksFailures.opening(directory, e);
         }
     }
 
@@ -128,9 +128,9 @@ public final class Database {
 
     /** Links or copies the files into a new directory. Damage that would spoil every later checkpoint is a fault. */
     public void writeCheckpoint(Path directory) throws IOException, RocksDBException {
-        // The checkpoint's own flush waits until it would not stall writes, which may never happen under load.
-        flush();
         try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
+            // The checkpoint's own flush waits until it would not stall writes, which may never happen under load.
+            flush();
             checkpoint.createCheckpoint(directory.toAbsolutePath().toString());
         } catch (RocksDBException e) {
             LiveFiles.verify(rocks);

@@ -14,6 +14,7 @@ import io.cairn.store.rocksdb.RocksVersion;
 import io.cairn.store.rocksdb.TableScrub;
 import io.cairn.store.rocksdb.Tuning;
 import io.cairn.store.row.Family;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,7 +111,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
      * Finds the live database in the directory of a store that is not open.
      *
      * @throws FaultException if the live generation cannot be determined
-     * @throws IOException if there is no store
+     * @throws FileNotFoundException if there is no store
      */
     public static Path live(Path directory) throws IOException {
         return Generations.existing(directory);

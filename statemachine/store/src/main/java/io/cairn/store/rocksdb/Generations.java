@@ -2,6 +2,7 @@ package io.cairn.store.rocksdb;
 
 import io.cairn.common.DurableFiles;
 import io.cairn.store.model.FaultException;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -54,7 +55,7 @@ public final class Generations {
     public static Path existing(Path directory) throws IOException {
         Path pointer = directory.resolve(POINTER);
         if (!Files.exists(pointer)) {
-            throw new IOException("there is no store in " + directory);
+            throw new FileNotFoundException("there is no store in " + directory);
         }
         return read(directory).live();
     }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -21,12 +22,21 @@ public final class RocksFailures {
         return new IOException("cannot open the store in " + directory + ": " + e.getMessage(), e);
     }
 
+    /** For a failed open that may have been the first. It can fail before it has written CURRENT, as on a full disk. */
+    public static IOException creating(Path directory, RocksDBException e) {
+        return isCorrupt(e) || Files.exists(directory.resolve("CURRENT"))
+                ? opening(directory, e)
+                : new IOException("cannot create the store in " + directory + ": " + e.getMessage(), e);
+    }
+
     /** RocksDB's CURRENT file has no checksum, so a flipped digit in it is reported as a missing file. */
     private static boolean namesNoManifest(Path directory) {
         try {
             String manifest = Files.readString(directory.resolve("CURRENT"), StandardCharsets.ISO_8859_1)
                     .strip();
             return Files.notExists(directory.resolve(manifest));
+        } catch (NoSuchFileException deleted) {
+            return true;
         } catch (IOException | InvalidPathException unreadable) {
             return false;
         }

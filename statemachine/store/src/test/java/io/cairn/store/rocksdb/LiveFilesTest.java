@@ -45,6 +45,13 @@ class LiveFilesTest {
     }
 
     @Test
+    void shouldFindADeletedDirectoryWhenTheFlushFails() throws IOException {
+        peer.apply(Fixture.put("key", "unflushed"));
+        DurableFiles.delete(directory.resolve("store"));
+        assertDamaged("is missing");
+    }
+
+    @Test
     void shouldFindATruncatedManifest() throws IOException {
         Files.write(newest("MANIFEST-"), new byte[0]);
         assertDamaged("is truncated");

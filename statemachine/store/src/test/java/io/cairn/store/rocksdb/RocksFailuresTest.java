@@ -26,6 +26,22 @@ class RocksFailuresTest {
     }
 
     @Test
+    void shouldTreatADeletedCurrentFileAsDamage() throws IOException {
+        Database.open(directory, StoreOptions.DEFAULTS, true).release();
+        Files.delete(directory.resolve("CURRENT"));
+        FaultException fault =
+                assertThrows(FaultException.class, () -> Database.open(directory, StoreOptions.DEFAULTS, false));
+        assertTrue(fault.isDamage());
+    }
+
+    @Test
+    void shouldNotTreatAStoreThatCannotBeCreatedAsDamaged() {
+        assertThrows(
+                IOException.class,
+                () -> Database.open(directory.resolve("missing/store"), StoreOptions.DEFAULTS, true));
+    }
+
+    @Test
     void shouldNotTreatALockedStoreAsDamaged() throws IOException {
         Database first = Database.open(directory, StoreOptions.DEFAULTS, true);
         assertThrows(IOException.class, () -> Database.open(directory, StoreOptions.DEFAULTS, false));

@@ -111,12 +111,12 @@ class DamagedStoreIT {
 
     /** The open store goes on working, but no snapshot would ever succeed again. */
     @ParameterizedTest
-    @ValueSource(strings = {"MANIFEST-", "OPTIONS-", ".sst"})
-    void shouldKeepTheDataOfAnOnlyMemberWhoseFilesAreDeleted(String kind) throws IOException {
+    @ValueSource(strings = {"MANIFEST-.*", "OPTIONS-.*", ".*sst", "CURRENT|MANIFEST-.*", ".*"})
+    void shouldKeepTheDataOfAnOnlyMemberWhoseFilesAreDeleted(String names) throws IOException {
         PeerProcess peer = clusters.of(1, directory).start().awaitLeader();
         putAndSnapshot(peer, "before");
         for (Path file : Directories.files(peer.data().resolve("store"))) {
-            if (file.getFileName().toString().contains(kind)) {
+            if (file.getFileName().toString().matches(names)) {
                 Files.deleteIfExists(file);
             }
         }
