@@ -13,7 +13,7 @@ find_java java
 CAIRN_DATA=$(realpath "$(mktemp -d)")
 export CAIRN_DATA
 unset CAIRN_ENDPOINTS CAIRN_USER CAIRN_CACERT CAIRN_CERT CAIRN_KEY
-readonly CERTS=$CAIRN_DATA/tls
+readonly CERTS=$CAIRN_DATA/tls NEW_CERTS=$CAIRN_DATA/new
 load=
 
 clean_up() {
@@ -38,6 +38,9 @@ tops() { cairn top --once --interval=500ms | grep -E "^$1 +[1-9]" >/dev/null; }
 
 # True once all three peers have loaded the new certificate.
 renewed() { (($(cat "$CAIRN_DATA"/n?.log | grep -c 'reloaded the TLS files of the client port') == 3)); }
+
+# True once doctor reports both ports of all three peers.
+held_back() { (($(cairn doctor | grep -cE 'cannot reload a TLS file of its (client|peer) port') == 6)); }
 
 step "one command creates it, and root authenticates with a certificate"
 "$SCRIPTS/start-cluster.sh" --secure
@@ -98,6 +101,20 @@ until renewed; do
   expect "put during the renewal" '^OK$' cairn put /app/renewed yes
 done
 cairn member list >/dev/null
+
+step "the CA is changed, at first in the wrong order"
+cairn cert ca --dir="$NEW_CERTS" >/dev/null
+cairn cert peer --dir="$NEW_CERTS" --hosts=127.0.0.1,::1,localhost >/dev/null
+cairn cert client --dir="$NEW_CERTS" --for-user=root >/dev/null
+cp "$NEW_CERTS"/peer.{pem,key} "$CERTS"
+eventually held_back
+expect "put with the old certificates" '^OK$' cairn put /app/renewed yes
+expect_failure "doctor with the new CA alone" 'no member responds' cairn doctor --cacert="$NEW_CERTS/ca.pem"
+cat "$NEW_CERTS/ca.pem" >>"$CERTS/ca.pem"
+cp "$NEW_CERTS"/client.{pem,key} "$CERTS"
+eventually cairn doctor --cacert="$NEW_CERTS/ca.pem"
+cp "$NEW_CERTS"/ca.{pem,key} "$CERTS"
+eventually cairn put /app/renewed yes
 
 step "a restart needs no flag, and nothing goes back to plain"
 "$SCRIPTS/stop-cluster.sh" >/dev/null

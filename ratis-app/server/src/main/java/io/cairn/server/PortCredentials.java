@@ -31,15 +31,20 @@ public record PortCredentials(
         if (files != null && files.automatic()) {
             AutoTls.provide(files, config.api().clients().hosts());
         }
-        LiveCredentials client = files == null ? null : LiveCredentials.forClients(files);
+        LiveCredentials peer = openPeer(config);
         try {
-            LiveCredentials peer = openPeer(config);
             return new PortCredentials(
-                    client, peer, peer == null ? null : TlsEndpoint.forPeers(peer, config.tlsProtocols()));
+                    files == null ? null : openClient(files, peer),
+                    peer,
+                    peer == null ? null : TlsEndpoint.forPeers(peer, config.tlsProtocols()));
         } catch (IOException e) {
-            close(client);
+            close(peer);
             throw e;
         }
+    }
+
+    private static LiveCredentials openClient(TlsFiles files, @Nullable LiveCredentials peer) throws IOException {
+        return peer == null ? LiveCredentials.forClients(files) : peer.openClientPort(files);
     }
 
     private static @Nullable LiveCredentials openPeer(PeerConfig config) throws IOException {

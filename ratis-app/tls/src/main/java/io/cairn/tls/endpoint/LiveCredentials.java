@@ -73,7 +73,19 @@ public final class LiveCredentials implements AutoCloseable {
      * @param host the host in this peer's URL
      */
     public static LiveCredentials forPeers(TlsFiles files, String host) throws IOException {
-        return new LiveCredentials("peer", files, new PeerCertificateCheck(files, host)).start();
+        return new LiveCredentials("peer", files, new PeerCertificateCheck(files, host, Credentials::trust)).start();
+    }
+
+    /**
+     * Like {@link #forClients}, beside these credentials of the peer port. If both ports have the same certificate file,
+     * both hold back the same certificates, so that the mistake does not lock out the clients either.
+     */
+    public LiveCredentials openClientPort(TlsFiles clientFiles) throws IOException {
+        if (peerCheck == null || !clientFiles.certificate().equals(files.certificate())) {
+            return forClients(clientFiles);
+        }
+        PeerCertificateCheck shared = new PeerCertificateCheck(files, peerCheck.host(), client -> current.trust());
+        return new LiveCredentials("client", clientFiles, shared).start();
     }
 
     private LiveCredentials start() {

@@ -11,14 +11,18 @@ import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * Verifies a peer's own certificate as the other peers would, assuming that they have the same TLS settings. Open
  * connections outlive a renewal, so a bad certificate would otherwise go unnoticed until the next election.
  *
+ * @param files the files of the peer port
  * @param host the host in this peer's URL
+ * @param trust returns the peer port's CAs and rules, given the credentials that are being checked
  */
-record PeerCertificateCheck(TlsFiles files, String host) {
+record PeerCertificateCheck(TlsFiles files, String host, Function<Credentials, X509TrustManager> trust) {
     /**
      * Requires of a new certificate only what the old one satisfies: the other peers may have other settings, or know
      * this peer under another host. An old certificate that has expired or was revoked gives way to any new one.
@@ -26,25 +30,27 @@ record PeerCertificateCheck(TlsFiles files, String host) {
      * @throws IOException if the old certificate should stay in use, with the file and a human-readable reason
      */
     void checkRenewal(Credentials old, Credentials renewed) throws IOException {
-        if (rejection(old).isPresent()) {
+        if (verify(old).isPresent()) {
             return;
         }
-        Optional<String> rejection = rejection(renewed);
+        Optional<String> rejection = namesHost(old) ? rejection(renewed) : verify(renewed);
         if (rejection.isPresent()) {
             throw new IOException(rejection.get());
         }
-        if (namesHost(old) && !namesHost(renewed)) {
-            throw new IOException(describe("it is not valid for " + host));
-        }
     }
 
-    /** Why the certificate fails the CAs, revocation lists or allowed names that were loaded with it, if it does. */
+    /** Why other peers would reject the certificate; empty if they would accept it. */
     Optional<String> rejection(Credentials credentials) {
+        return namesHost(credentials) ? verify(credentials) : Optional.of(describe("it is not valid for " + host));
+    }
+
+    /** Like {@link #rejection}, but for any host. */
+    private Optional<String> verify(Credentials credentials) {
         X509Certificate[] chain = credentials.chain().toArray(X509Certificate[]::new);
         try {
-            credentials.trust().checkServerTrusted(chain, TlsEndpoint.ANY_KEY_EXCHANGE);
+            trust.apply(credentials).checkServerTrusted(chain, TlsEndpoint.ANY_KEY_EXCHANGE);
             if (files.requiresCertificate()) {
-                credentials.trust().checkClientTrusted(chain, TlsEndpoint.ANY_KEY_EXCHANGE);
+                trust.apply(credentials).checkClientTrusted(chain, TlsEndpoint.ANY_KEY_EXCHANGE);
             }
             return Optional.empty();
         } catch (CertificateException e) {

@@ -113,9 +113,30 @@ class PeerCertificateCheckTest {
 
     /** The CAs of the client port are those of its clients, who may trust others. */
     @Test
-    void shouldNotCheckTheClientPort() throws IOException {
-        pollByHand(LiveCredentials.forClients(files));
+    void shouldNotCheckAClientPortWithACertificateOfItsOwn(@TempDir Path other) throws IOException {
+        certificates = new TestCertificates(other);
+        pollByHand(live.openClientPort(certificates.withClientCertificates(true)));
         assertLoaded(Authority.create("public", DAY).issue(GOOD));
+    }
+
+    @Test
+    void shouldHoldBackOnAClientPortThatSharesTheCertificate() throws IOException {
+        LiveCredentials peer = live;
+        pollByHand(peer.openClientPort(certificates.withoutClientCertificates()));
+        Authority next = Authority.create("next", DAY);
+        Issued renewed = next.issue(GOOD);
+        assertHeldBack(renewed, "no trusted CA has signed it");
+
+        certificates.trust(certificates.authority(), next);
+        peer.poll();
+
+        assertLoaded(renewed);
+    }
+
+    @Test
+    void shouldWarnOfACertificateInUseThatLacksTheHost() {
+        PeerCertificateCheck check = new PeerCertificateCheck(files, "elsewhere", Credentials::trust);
+        assertTrue(check.rejection(live.current()).orElseThrow().endsWith("it is not valid for elsewhere"));
     }
 
     private void pollByHand(LiveCredentials opened) {
