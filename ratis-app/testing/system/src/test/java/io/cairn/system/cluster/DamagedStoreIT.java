@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Flips a bit in the files of a store. */
+/** Flips bits in the files of a store, or deletes them. */
 @Tag("slow")
 @Tag("storage")
 class DamagedStoreIT {
@@ -115,16 +115,42 @@ class DamagedStoreIT {
     void shouldKeepTheDataOfAnOnlyMemberWhoseFilesAreDeleted(String names) throws IOException {
         PeerProcess peer = clusters.of(1, directory).start().awaitLeader();
         putAndSnapshot(peer, "before");
-        for (Path file : Directories.files(peer.data().resolve("store"))) {
-            if (file.getFileName().toString().matches(names)) {
-                Files.deleteIfExists(file);
-            }
-        }
+        deleteStoreFiles(peer, names);
 
         String logged = assertKeptThroughSnapshotsAndAKill(peer);
 
         assertTrue(logged.contains("repairing this peer"), logged);
         assertFalse(logged.contains("keeps serving"), logged);
+    }
+
+    @Test
+    void shouldKeepAcknowledgedWritesWhenTheLeaderLosesItsStoreUnderLoad() throws IOException {
+        Cluster cluster = clusters.of(3, directory).start();
+        PeerProcess leader = cluster.awaitLeader();
+        long id = leader.status().getId();
+        Writers writers = Writers.start(2, cluster.peers());
+        try (writers) {
+            writers.awaitMore(20);
+            snapshot(leader);
+            writers.awaitMore(20);
+            deleteStoreFiles(leader, ".*");
+            writers.awaitMore(20);
+            snapshot(leader);
+            writers.awaitMore(20);
+        }
+
+        assertTrue(leader.logged().contains("the store was repaired"), leader::tail);
+        assertEquals(id, leader.status().getId(), "it keeps its member id");
+        writers.assertKept(leader.client());
+        cluster.assertSameState();
+    }
+
+    private static void deleteStoreFiles(PeerProcess peer, String names) throws IOException {
+        for (Path file : Directories.files(peer.data().resolve("store"))) {
+            if (file.getFileName().toString().matches(names)) {
+                Files.deleteIfExists(file);
+            }
+        }
     }
 
     /** Returns what the peer logged before it was killed. */
@@ -148,6 +174,10 @@ class DamagedStoreIT {
 
     private static void putAndSnapshot(PeerProcess peer, String key) {
         peer.client().put(key, "1");
+        snapshot(peer);
+    }
+
+    private static void snapshot(PeerProcess peer) {
         Await.response(
                 "a snapshot", () -> peer.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance()));
     }
