@@ -24,6 +24,9 @@ import java.util.stream.Stream;
 
 /** Finds peers and calls them. Reads only their local state, so it works without a majority. */
 public final class Peers {
+    /** What to do about a peer that {@linkplain Peer#lacksClientPort lacks a client port}. */
+    public static final String CLIENT_PORT_ADVICE = "restart it with the setting listen-client-urls";
+
     private static final int HEX = 16;
 
     private Peers() {}
@@ -101,10 +104,14 @@ public final class Peers {
     public static Peer leading(CairnClient client) {
         List<Peer> peers = all(client);
         long id = leader(client, client.endpoints());
-        return peers.stream()
-                .filter(peer -> id != 0 && peer.id() == id && !peer.endpoint().isEmpty())
+        Peer leader = peers.stream()
+                .filter(peer -> id != 0 && peer.id() == id && peer.started())
                 .findFirst()
                 .orElseThrow(() -> new CliException("no leader known at " + String.join(", ", client.endpoints())));
+        if (leader.lacksClientPort()) {
+            throw new CliException("the leader, " + leader.label() + ", has no client port; " + CLIENT_PORT_ADVICE);
+        }
+        return leader;
     }
 
     /** Calls all endpoints at once. Responses are in the order of the endpoints. */
@@ -136,7 +143,7 @@ public final class Peers {
 
     private static <T> Supplier<Response<T>> start(String endpoint, Function<String, CompletableFuture<T>> call) {
         if (endpoint.isEmpty()) {
-            return () -> new Response.Failure<>("it has never started");
+            return () -> new Response.Failure<>("it has never started, or has no client port");
         }
         try {
             CompletableFuture<T> response = call.apply(endpoint);
@@ -177,7 +184,8 @@ public final class Peers {
     private static Peer peer(Member member) {
         String endpoint =
                 member.clientUrls().isEmpty() ? "" : member.clientUrls().get(0);
-        return new Peer(member.label(), member.id(), endpoint.replaceFirst("^http://", ""));
+        boolean started = !member.name().isEmpty();
+        return new Peer(member.label(), member.id(), endpoint.replaceFirst("^http://", ""), started);
     }
 
     /**
@@ -205,8 +213,7 @@ public final class Peers {
             return named.get(0).id();
         }
         // A member may be added under the name of the one that it is to replace.
-        List<Peer> started =
-                named.stream().filter(peer -> !peer.endpoint().isEmpty()).toList();
+        List<Peer> started = named.stream().filter(Peer::started).toList();
         if (started.size() == 1) {
             return started.get(0).id();
         }
@@ -226,9 +233,20 @@ public final class Peers {
      *
      * @param name the member's name; empty if unknown
      * @param id the member ID; 0 if unknown
-     * @param endpoint the member's client endpoint; empty if its peer has never started
+     * @param endpoint the member's client endpoint; empty if its peer has never started, or has no client port
+     * @param started whether its peer is known to have started in this cluster
      */
-    public record Peer(String name, long id, String endpoint) {
+    public record Peer(String name, long id, String endpoint, boolean started) {
+        /** For a member that is not taken from a member list. */
+        public Peer(String name, long id, String endpoint) {
+            this(name, id, endpoint, !endpoint.isEmpty());
+        }
+
+        /** Whether it was started without a client port, as an embedded peer may be. */
+        public boolean lacksClientPort() {
+            return started && endpoint.isEmpty();
+        }
+
         /** The display name; the id if the peer has never started. */
         public String label() {
             if (!name.isEmpty()) {

@@ -97,7 +97,7 @@ public final class SnapshotCommand extends CommandGroup {
             Set<Long> named =
                     names.stream().map(name -> Peers.memberId(client, name)).collect(Collectors.toSet());
             List<Peer> chosen = Peers.all(client).stream()
-                    .filter(peer -> named.isEmpty() ? !peer.endpoint().isEmpty() : named.contains(peer.id()))
+                    .filter(peer -> named.isEmpty() ? peer.started() : named.contains(peer.id()))
                     .toList();
             if (chosen.size() < named.size()) {
                 throw badArguments("not all of these are members: " + String.join(", ", names));

@@ -245,11 +245,15 @@ record ClusterDiagnosis(
     }
 
     private Finding missing(Peer peer, String why) {
-        if (peer.endpoint().isEmpty() && hasLeader()) {
+        if (!peer.started() && hasLeader()) {
             return new Finding(
                     peer.label(),
                     "has never started in this cluster" + connectivity.failureToReach(peer),
                     "start its peer, or read its log if it runs; or remove it: cairn member remove " + peer.label());
+        }
+        if (peer.lacksClientPort() && connectivity.isReached(peer)) {
+            return new Finding(
+                    peer.label(), "is running, but cannot be checked without a client port", Peers.CLIENT_PORT_ADVICE);
         }
         if (connectivity.isReached(peer)) {
             return new Finding(

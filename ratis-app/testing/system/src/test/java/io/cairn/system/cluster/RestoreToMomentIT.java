@@ -8,7 +8,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.cairn.api.archive.ArchiveFile;
 import io.cairn.api.etcd.HashRequest;
-import io.cairn.cli.Cairn;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Log;
 import io.cairn.client.Start;
@@ -21,7 +20,6 @@ import io.cairn.testkit.Await;
 import io.cairn.testkit.ChildProcess;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
-import io.cairn.testkit.PeerJvm;
 import io.cairn.testkit.PeerProcess;
 import io.cairn.testkit.Shell;
 import java.io.IOException;
@@ -247,7 +245,8 @@ class RestoreToMomentIT {
 
     private void startArchiving() {
         schedule.start(
-                command(List.of("backup", "schedule", backups.toString(), "--continuous", "--endpoints=" + endpoint())),
+                CliProcess.command(
+                        List.of("backup", "schedule", backups.toString(), "--continuous", "--endpoints=" + endpoint())),
                 folder.resolve("schedule.out"));
     }
 
@@ -339,18 +338,6 @@ class RestoreToMomentIT {
     }
 
     private String cairn(int exitCode, String... args) throws IOException {
-        Path output = Files.createTempFile(folder, "cairn", ".out");
-        try (ChildProcess process = new ChildProcess("cairn")) {
-            process.start(command(List.of(args)), output);
-            int actual = process.exitCode(Await.LONG);
-            assertEquals(exitCode, actual, Files.readString(output));
-        }
-        return Files.readString(output);
-    }
-
-    private static ProcessBuilder command(List<String> args) {
-        List<String> command = new ArrayList<>(PeerJvm.command(Cairn.class.getName()));
-        command.addAll(args);
-        return new ProcessBuilder(command);
+        return CliProcess.run(folder, exitCode, args);
     }
 }
