@@ -96,7 +96,6 @@ final class Snapshotter implements SnapshotService.Listener {
                         "the Raft log was deleted under the running peer",
                         new NoSuchFileException(raftLog.files().directory().toString()));
             }
-            failures = 0;
         } catch (IOException | RuntimeException | Error e) {
             // The next poll retries; if it keeps failing, the Raft log fills up and writes are rejected.
             if (failures++ % FAILURES_PER_LOG_LINE == 0) {
@@ -144,6 +143,7 @@ final class Snapshotter implements SnapshotService.Listener {
         if (snapshot == null) {
             return null;
         }
+        failures = 0;
         schedule.taken(applied);
         state.snapshots().retire();
         long took = clock.nanoTime() - start;
@@ -157,8 +157,7 @@ final class Snapshotter implements SnapshotService.Listener {
     }
 
     private @Nullable Snapshot write(EntryId lastIncluded, int abandonedBefore) throws IOException {
-        long revision;
-        revision = state.store().cluster().revision();
+        long revision = state.store().cluster().revision();
         SnapshotInfo info = new SnapshotInfo(
                 lastIncluded,
                 revision,

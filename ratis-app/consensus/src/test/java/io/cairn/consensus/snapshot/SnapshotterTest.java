@@ -11,6 +11,7 @@ import io.cairn.consensus.SnapshotControl.SnapshotResult;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.ratis.RatisLog;
+import io.cairn.consensus.ratis.storage.Warnings;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.store.snapshot.Snapshot;
@@ -326,6 +327,22 @@ class SnapshotterTest {
 
         assertAfterAWhile("nothing is purged", () -> firstIndex() == 1);
         assertEquals("retained", admin.explainRaftLog().get(0).heldBy());
+    }
+
+    @Test
+    void shouldNotLogEveryFailureOfAPeerThatWaitsForItsTurnInBetween() {
+        start(100, NEVER, NOT_TODAY);
+        duringSnapshot = () -> {
+            throw new IllegalStateException("the snapshot fails");
+        };
+        try (Warnings logged = new Warnings(Snapshotter.class)) {
+            for (int poll = 0; poll < 10; poll++) {
+                entries.put();
+                turns.mine = !turns.mine;
+                time.advance(SnapshotSchedule.POLL_INTERVAL);
+            }
+            assertEquals(1, logged.count());
+        }
     }
 
     /** A large snapshot takes seconds, and the purge follows it at once. */

@@ -6,20 +6,20 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import org.slf4j.LoggerFactory;
 
-/** Counts the warnings that a class logs until this is closed. */
-final class Warnings implements AutoCloseable {
+/** Counts the warnings and errors that a class logs until this is closed. */
+public final class Warnings implements AutoCloseable {
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
     private final Logger logger;
 
-    Warnings(Class<?> source) {
+    public Warnings(Class<?> source) {
         logger = (Logger) LoggerFactory.getLogger(source);
         logged.start();
         logger.addAppender(logged);
     }
 
-    long count() {
+    public long count() {
         return logged.list.stream()
-                .filter(event -> event.getLevel().equals(Level.WARN))
+                .filter(event -> event.getLevel().isGreaterOrEqual(Level.WARN))
                 .count();
     }
 
