@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership before this peer stops, so that the cluster need not wait for an election timeout.
+ * Transfers leadership to the best successor, so that the cluster need not wait for an election timeout.
  *
  * @param hasSpace whether a peer has enough disk space; peers without it are tried last
  * @param electionTimeout timeout per attempt; followers silent for this long are skipped

@@ -36,6 +36,7 @@ import io.cairn.consensus.membership.LeaderHandover;
 import io.cairn.consensus.membership.LeaderMoves;
 import io.cairn.consensus.membership.MemberCalls;
 import io.cairn.consensus.membership.MemberService;
+import io.cairn.consensus.membership.ReachabilityWatchdog;
 import io.cairn.consensus.membership.Removal;
 import io.cairn.consensus.metrics.SlowRequests;
 import io.cairn.consensus.peer.HelloClient;
@@ -105,6 +106,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
     private final Storage storage;
     private final MemberFeatures features;
     private final ClusterClock clock;
+    private final ReachabilityWatchdog reachability;
+    private final Scheduler reachabilityPolls;
     private final Proposer proposer;
     private final VersionGate gate;
     private final ReadIndex readIndex;
@@ -146,7 +149,12 @@ public final class RaftNode implements Consensus, AutoCloseable {
         listeners = new ConsensusListeners(core.raft(), core.metrics(), core.proposerLoop());
         clock = resources.push(new ClusterClock(
                 core.id(), core.raft()::configuration, core.calls(), core.clock(), SharedScheduler.newScheduler()));
-        core.serve(CallCase.CLOCK, clock);
+        reachability = new ReachabilityWatchdog(
+                core.raft(), core.options().electionTimeout(), () -> DaemonThreads.start("handover", this::handOver));
+        core.serve(CallCase.CLOCK, request -> {
+            reachability.calledBy(request.getSender());
+            return clock.handle(request);
+        });
         proposer = resources.push(proposer(lag, slow));
         readIndex = new ReadIndex(core.id(), core.raft(), core.progress(), core.calls());
         reads = resources.push(reads(slow));
@@ -164,6 +172,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         members = memberCalls();
         bootstrap = bootstrap();
         memberWatch = resources.push(memberWatch());
+        reachabilityPolls = resources.push(SharedScheduler.newScheduler());
         replica = new LocalReplica(
                 core,
                 storage,
@@ -337,6 +346,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         bootstrap.run();
         storage.start();
         clock.start();
+        reachabilityPolls.every(ClusterClock.SAMPLE_INTERVAL, reachability::poll);
         memberWatch.start(core.directory().identity(), storedIndex);
         joined = true;
         core.proposerLoop().wake();
@@ -461,12 +471,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
     public void leave(boolean graceful) {
         applier.stopping();
         if (graceful) {
-            new LeaderHandover(
-                            core.id(),
-                            core.raft(),
-                            storage.pressure()::hasSpace,
-                            core.options().electionTimeout())
-                    .run();
+            handOver();
         } else {
             refuse(sender -> true);
         }
@@ -476,9 +481,13 @@ public final class RaftNode implements Consensus, AutoCloseable {
         }
     }
 
+    private void handOver() {
+        Duration timeout = core.options().electionTimeout();
+        new LeaderHandover(core.id(), core.raft(), storage.pressure()::hasSpace, timeout).run();
+    }
+
     /** Fails the pending commands and takes a last snapshot, so that the next start has nothing to replay. Blocks. */
     public void stop() {
-
         CloseStack.inOrder(storage.disk(), proposer, storage.snapshots()::stop);
     }
 

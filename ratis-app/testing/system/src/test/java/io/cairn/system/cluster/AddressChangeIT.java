@@ -2,6 +2,7 @@ package io.cairn.system.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.api.etcd.Member;
 import io.cairn.api.etcd.MemberUpdateRequest;
@@ -88,6 +89,32 @@ class AddressChangeIT {
         cluster.peers().forEach(PeerProcess::kill);
         cluster.start();
         cluster.awaitLeader().client().put("k", "written after the move");
+        Cluster.assertSameState(cluster.peers());
+    }
+
+    @Test
+    void shouldServeClientsAfterAPeerThatMovedUnannouncedWasElected() {
+        Cluster cluster = clusters.of(3, directory).start();
+        cluster.awaitLeader().client().put("before", "1");
+        Cluster.assertSameState(cluster.peers());
+        PeerProcess moved = cluster.awaitLeader();
+        long id = moved.status().getId();
+        List<PeerProcess> others = cluster.others(moved);
+        others.forEach(PeerProcess::kill);
+        moved.kill();
+
+        String url = moved.newPeerUrl();
+        moved.flags(cluster.joinerFlags(moved));
+        moved.start();
+        Await.response("its status", moved::status);
+        // The moved peer is to win the election.
+        others.forEach(peer -> peer.start("--election-timeout=10000"));
+
+        others.forEach(PeerProcess::awaitReady);
+        assertTrue(moved.logged().contains("does not reach its peer port"), moved::tail);
+        others.forEach(peer -> peer.client().put(peer.name(), "1"));
+        update(others.get(0), id, url);
+        moved.awaitReady();
         Cluster.assertSameState(cluster.peers());
     }
 
