@@ -98,7 +98,7 @@ change_leader() {
 
 # load KIND SECONDS: only to load classes. On a busy machine no request may complete in that time, which is not an error.
 load() {
-  "$cli" --endpoints="http://127.0.0.1:${clients[0]},http://127.0.0.1:${clients[1]}" bench "$1" --duration="$2s" "${LOAD[@]}" &>/dev/null || true
+  "${client[@]}" --endpoints="http://127.0.0.1:${clients[0]},http://127.0.0.1:${clients[1]}" bench "$1" --duration="$2s" "${LOAD[@]}" &>/dev/null || true
 }
 
 # use_logs CAIRN...: appends and reads, a few dozen times each.
@@ -116,7 +116,7 @@ use_logs() {
 run() {
   start_peers
   await_ready || return 1
-  local cairn=("$cli" --endpoints="http://127.0.0.1:${clients[0]}")
+  local cairn=("${client[@]}" --endpoints="http://127.0.0.1:${clients[0]}")
   load mixed 2
   load watch 1
   # The archive is for followers and leaders; one of a follower alone is better than none.
@@ -153,5 +153,7 @@ fi
 trap clean_up EXIT
 # Beside the archive: moving it must not copy it.
 dir=$(mktemp -d "${PEER_ARCHIVE%/*}/prepare.XXXXXX")
+# The caller's certificates and login are for another cluster.
+client=(env -i PATH="$PATH" JAVA_HOME="$JAVA_HOME" CAIRN_DATA="$dir" "$cli")
 say "creating the class archive for Java $JAVA_MAJOR (once per build, about half a minute) ..."
 run || die "could not create the class archive, so peers will start more slowly: $(tail -n 3 "$dir/${NAMES[0]}.out" | cut -c 1-200)"

@@ -47,6 +47,10 @@ step "one command creates it, and root authenticates with a certificate"
 expect "put as root" '^OK$' cairn put /app/greeting hello
 expect "who is root" '^Authentication Status: true$' cairn auth status
 
+step "the cluster that makes the class archive is called without these certificates"
+prepared=$("$SCRIPTS/prepare.sh" 2>&1) || die "prepare.sh failed: $prepared"
+[[ $prepared != *TLS* ]] || die "prepare.sh used TLS: $prepared"
+
 step "a start that cannot add root says why, and the next one completes the setup"
 cairn auth disable >/dev/null
 cairn user delete root >/dev/null
