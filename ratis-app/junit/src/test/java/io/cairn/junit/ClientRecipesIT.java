@@ -160,15 +160,20 @@ class ClientRecipesIT {
         Txn take = Txn.when(Compare.missing("seats/" + seat))
                 .then(Op.put("seats/" + seat, booking))
                 .otherwise(Op.get("seats/" + seat));
-        while (true) {
+        boolean inDoubt = false;
+        for (int attempt = 1; ; attempt++) {
             try {
                 TxnResult result = client.kv().commit(take);
                 return result.succeeded() || isOurs((GetResult) result.results().get(0), booking);
             } catch (CairnException e) {
-                if (e.applied() == Applied.NO) {
+                // A NO covers only its own attempt. After an UNKNOWN, only a response settles the outcome.
+                inDoubt |= e.applied() != Applied.NO;
+                if (!inDoubt) {
                     throw e;
                 }
-                // It may have been applied: the next attempt finds out.
+                if (attempt == 10) {
+                    throw new IllegalStateException("the seat may be booked; repeat this booking later", e);
+                }
             }
         }
     }
