@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 /** Finds peers and calls them. Reads only their local state, so it works without a majority. */
 public final class Peers {
     /** What to do about a peer that {@linkplain Peer#lacksClientPort lacks a client port}. */
-    public static final String CLIENT_PORT_ADVICE = "restart it with the setting listen-client-urls";
+    public static final String CLIENT_PORT_ADVICE =
+            "unless it is still starting, restart it with the setting listen-client-urls";
 
     private static final int HEX = 16;
 
@@ -234,7 +235,7 @@ public final class Peers {
      * @param name the member's name; empty if unknown
      * @param id the member ID; 0 if unknown
      * @param endpoint the member's client endpoint; empty if its peer has never started, or has no client port
-     * @param started whether its peer is known to have started in this cluster
+     * @param started whether its peer is known to have started in this cluster, or was restored from a backup
      */
     public record Peer(String name, long id, String endpoint, boolean started) {
         /** For a member that is not taken from a member list. */
@@ -242,7 +243,7 @@ public final class Peers {
             this(name, id, endpoint, !endpoint.isEmpty());
         }
 
-        /** Whether it was started without a client port, as an embedded peer may be. */
+        /** True of an embedded peer without a client port, and of a restored peer until its first start. */
         public boolean lacksClientPort() {
             return started && endpoint.isEmpty();
         }

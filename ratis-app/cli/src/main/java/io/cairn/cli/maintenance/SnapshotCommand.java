@@ -92,7 +92,7 @@ public final class SnapshotCommand extends CommandGroup {
             return exitCode;
         }
 
-        /** Leaves out members whose peers have never started, unless they are named. */
+        /** Leaves out added members whose peers have never started, unless they are named. */
         private List<Peer> members(CairnClient client) {
             Set<Long> named =
                     names.stream().map(name -> Peers.memberId(client, name)).collect(Collectors.toSet());

@@ -56,7 +56,7 @@ public final class StatusCommand extends ClientCommand {
                 warnIfNotReady(given.value());
             } else {
                 String why = responses.get(i).error();
-                String role = responses.get(i).isRejection() || peer.lacksClientPort() ? UNKNOWN : UNREACHABLE;
+                String role = responses.get(i).isRejection() ? UNKNOWN : UNREACHABLE;
                 table.row(unreachableCells(peer, role));
                 list.add(unreachableJson(peer, role, why));
                 console().error(peer.label() + ": " + responses.get(i).errorWithAdvice());
@@ -87,7 +87,7 @@ public final class StatusCommand extends ClientCommand {
 
     private static final String UNREACHABLE = "unreachable";
 
-    /** The role of a peer that has no client port or rejects the call, for example without a login. */
+    /** The role of a peer that runs but rejects the call, for example without a login. */
     private static final String UNKNOWN = "unknown";
 
     private static final String[] HEADINGS = {

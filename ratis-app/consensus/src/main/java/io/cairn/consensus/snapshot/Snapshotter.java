@@ -38,8 +38,8 @@ final class Snapshotter implements SnapshotService.Listener {
     /** Time to finish a snapshot in progress and take a final snapshot. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-    /** With this ratio, a failure that recurs ten times a second is logged only every ten seconds. */
-    private static final int FAILURES_PER_LOG_LINE = 100;
+    /** A failure can recur ten times a second, and its stack trace is long. */
+    private static final Duration FAILURE_LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** @param gaps how long work waited for the apply thread while the snapshot was written */
     record Taken(Snapshot snapshot, long tookMicros, ApplyGaps gaps) {}
@@ -52,7 +52,7 @@ final class Snapshotter implements SnapshotService.Listener {
     private final Clock clock;
     private final Scheduler scheduler;
     private final AtomicInteger abandoned = new AtomicInteger();
-    private int failures;
+    private long nextFailureLogNanos;
 
     /** The result of the final task; null until shutdown begins. */
     private @Nullable CompletableFuture<Boolean> stopped;
@@ -76,6 +76,7 @@ final class Snapshotter implements SnapshotService.Listener {
         this.failStop = failStop;
         this.clock = clock;
         this.scheduler = scheduler;
+        this.nextFailureLogNanos = clock.nanoTime();
     }
 
     /** Call once the Raft log exists. */
@@ -98,8 +99,9 @@ final class Snapshotter implements SnapshotService.Listener {
             }
         } catch (IOException | RuntimeException | Error e) {
             // The next poll retries; if it keeps failing, the Raft log fills up and writes are rejected.
-            if (failures++ % FAILURES_PER_LOG_LINE == 0) {
-                LOG.error("snapshot or Raft log purge failed (attempt {}): {}", failures, e.toString(), e);
+            if (clock.nanoTime() - nextFailureLogNanos >= 0) {
+                nextFailureLogNanos = clock.nanoTime() + FAILURE_LOG_INTERVAL.toNanos();
+                LOG.error("snapshot or Raft log purge failed: {}", e.toString(), e);
             }
         }
     }
@@ -143,7 +145,6 @@ final class Snapshotter implements SnapshotService.Listener {
         if (snapshot == null) {
             return null;
         }
-        failures = 0;
         schedule.taken(applied);
         state.snapshots().retire();
         long took = clock.nanoTime() - start;

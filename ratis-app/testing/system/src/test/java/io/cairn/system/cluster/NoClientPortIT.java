@@ -60,7 +60,7 @@ class NoClientPortIT {
                 () -> assertThat(cairn(1, "doctor"))
                         .contains("n3 is running, but cannot be checked without a client port")
                         .doesNotContain("member remove"),
-                () -> assertThat(cairn(1, "status")).containsPattern("n3 +- +unknown"),
+                () -> assertThat(cairn(1, "status")).containsPattern("n3: .*no client port"),
                 () -> assertThat(cairn(1, "snapshot create"))
                         .contains("n1: snapshot at", "n2: snapshot at")
                         .containsPattern("Error: n3: .*no client port"));
