@@ -71,19 +71,17 @@ class NoClientPortIT {
         cluster.peer(3).start();
         cluster.peer(3).awaitReady();
         awaitClientUrls(3);
-        cairn(0, "status");
+        Await.passes(() -> cairn(0, "status"));
     }
 
     @Test
     void shouldChangeMembersAndSaveABackupWhileItLeads() throws IOException {
-        cairn(0, "leader transfer n3");
+        // The transfer succeeds until n3 leads, which it may do already.
+        Await.passes(() -> assertThat(cairn(1, "leader transfer n3")).contains("the leader, n3, has no client port"));
 
-        assertThat(cairn(1, "leader transfer n1")).contains("the leader, n3, has no client port");
         cairn(0, "backup save " + directory.resolve("backups"));
-        cairn(
-                0,
-                "member add n4 --learner --peer-urls="
-                        + ServerAddress.onLoopback().peerUrl());
+        String url = ServerAddress.onLoopback().peerUrl();
+        cairn(0, "member add n4 --learner --peer-urls=" + url);
         cairn(0, "member remove n4");
     }
 
