@@ -23,8 +23,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -56,6 +58,7 @@ class ReplicatorIT {
     private final Delivered delivered = new Delivered();
     private final Follower follower = new Follower();
     private final BlockingQueue<AppendEntriesRequestProto> appends = new LinkedBlockingQueue<>();
+    private final Set<Long> receivedIndices = ConcurrentHashMap.newKeySet();
     private final AtomicInteger heartbeats = new AtomicInteger();
 
     /** The number of replies to entries that will be lost. */
@@ -121,8 +124,14 @@ class ReplicatorIT {
                 () -> commit.get() == server.raft().lastIndex() - 1);
     }
 
-    /** A distant follower learns of a commit before the leader has its reply. */
+    /**
+     * A distant follower learns of a commit before the leader has its reply. Unlike a real follower, this one also
+     * acknowledges a request while it is still parsing an earlier one.
+     */
     private void awaitCommit() {
+        Await.until(
+                "the follower has every entry",
+                () -> receivedIndices.size() == server.raft().lastIndex());
         awaitFollowerCommit();
         Await.until(
                 "the leader has committed",
@@ -281,6 +290,7 @@ class ReplicatorIT {
     private void beginInstall() throws Exception {
         append(5 << 20);
         append(5 << 20);
+        awaitCommit();
         Await.until("both are applied", () -> delivered.batches.size() == 2);
         delivered.purgeable = true;
         server.raft().purge(Await.LONG).join();
@@ -334,6 +344,7 @@ class ReplicatorIT {
                 heartbeats.incrementAndGet();
             } else {
                 appends.add(request);
+                request.getEntriesList().forEach(entry -> receivedIndices.add(entry.getIndex()));
                 if (losses.getAndDecrement() > 0) {
                     throw new IOException("lost");
                 }
