@@ -39,16 +39,31 @@ class ReachabilityWatchdogTest {
     }
 
     @Test
-    void shouldCountAgainAfterACallAndAfterAHandoverThatFailed() {
+    void shouldCountAgainAfterACall() {
         lead("leader blocked blocked");
         poll(MISSED_CALLS_MAX);
         watchdog.calledBy(2);
-        for (int expected = 0; expected < 2; expected++) {
-            poll(MISSED_CALLS_MAX);
-            assertEquals(expected, handovers);
-            poll(1);
-            assertEquals(expected + 1, handovers);
-        }
+        assertHandoverAfter(MISSED_CALLS_MAX);
+    }
+
+    @Test
+    void shouldBackOffUntilTheFollowersCallAgain() {
+        lead("leader blocked blocked");
+        List.of(4, 8, 16, 32, 64, 64).forEach(this::assertHandoverAfter);
+        watchdog.calledBy(2);
+        watchdog.calledBy(3);
+        assertHandoverAfter(MISSED_CALLS_MAX);
+    }
+
+    /** A successor that reaches nobody still ends the term, and only the former leader can win the next one. */
+    @Test
+    void shouldBackOffIfItIsElectedAgain() {
+        lead("leader blocked blocked");
+        assertHandoverAfter(MISSED_CALLS_MAX);
+        raft.ready = false;
+        poll(1);
+        raft.ready = true;
+        assertHandoverAfter(2 * MISSED_CALLS_MAX);
     }
 
     @Test
@@ -60,6 +75,14 @@ class ReachabilityWatchdogTest {
         raft.ready = true;
         poll(MISSED_CALLS_MAX);
         assertEquals(0, handovers);
+    }
+
+    private void assertHandoverAfter(int missedCalls) {
+        int before = handovers;
+        poll(missedCalls);
+        assertEquals(before, handovers);
+        poll(1);
+        assertEquals(before + 1, handovers);
     }
 
     private void lead(String roles) {
