@@ -93,6 +93,9 @@ timers() {
   local taken
   start jobs
   step "a job that is not done is handed out again, and not early"
+  # A slow worker can finish a job that is ready again. Unless that removes it, "again" is taken before "late".
+  cairn submit add again >/dev/null
+  cairn submit 'done' again >/dev/null
   cairn submit add late >/dev/null
   taken=$SECONDS
   expect "take" '^late$' cairn submit take

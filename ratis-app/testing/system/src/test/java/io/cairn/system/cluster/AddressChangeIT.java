@@ -25,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 class AddressChangeIT {
     private static final int MORE_WRITES = 100;
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration HANDOVER_DELAY = Duration.ofSeconds(10);
+    private static final String HANDOVER_WARNING = "does not reach its peer port";
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -111,11 +113,20 @@ class AddressChangeIT {
         others.forEach(peer -> peer.start("--election-timeout=10000"));
 
         others.forEach(PeerProcess::awaitReady);
-        assertTrue(moved.logged().contains("does not reach its peer port"), moved::tail);
+        assertTrue(moved.logged().contains(HANDOVER_WARNING), moved::tail);
         others.forEach(peer -> peer.client().put(peer.name(), "1"));
         update(others.get(0), id, url);
         moved.awaitReady();
         Cluster.assertSameState(cluster.peers());
+    }
+
+    @Test
+    void shouldNotHandOverWhileTheFollowersCanCallTheLeader() {
+        PeerProcess leader = clusters.of(3, directory).start().awaitLeader();
+        Await.holds(
+                "it does not hand over",
+                HANDOVER_DELAY.multipliedBy(2),
+                () -> !leader.logged().contains(HANDOVER_WARNING));
     }
 
     @Test
