@@ -160,6 +160,7 @@ class ClientRecipesIT {
         Txn take = Txn.when(Compare.missing("seats/" + seat))
                 .then(Op.put("seats/" + seat, booking))
                 .otherwise(Op.get("seats/" + seat));
+        int maxAttempts = 10;
         boolean inDoubt = false;
         for (int attempt = 1; ; attempt++) {
             try {
@@ -171,7 +172,7 @@ class ClientRecipesIT {
                 if (!inDoubt) {
                     throw e;
                 }
-                if (attempt == 10) {
+                if (attempt == maxAttempts) {
                     throw new IllegalStateException("the seat may be booked; repeat this booking later", e);
                 }
             }
