@@ -46,6 +46,12 @@ expect "to recover with one" 'valid: 7 objects' check Job stateMachine.configMap
 expect_failure "nonsense" 'StatefulSet.*many' check StatefulSet resources.limits=many
 expect_failure "nonsense for cert-manager" 'Certificate.*colour' check Certificate tls.issuer.name=ca tls.issuer.colour=red
 
+step "every pod requests CPU, so that a busy node does not starve it"
+for template in peers backup bootstrap test; do
+  expect "$template" 'cpu: [0-9]+m' helm template shop "$CHART" --show-only="templates/$template.yaml" \
+    --set=backup.enabled=true,bootstrap.method=restore,bootstrap.from=s3://backups/shop
+done
+
 step "the peers and a recovery get the state machine"
 for template in peers bootstrap; do
   for line in '(CAIRN_STATE_MACHINE, value: |--state-machine=)/machine/machine.jar' 'name: machine, mountPath: /machine,' 'name: machine, configMap: .name: "jobs-1"'; do

@@ -15,7 +15,11 @@ spec:
   containers:
     - name: health
       image: {{ include "cairn.image" . }}
-      command: [/usr/bin/cairn, endpoint, health, --cluster]
+      # On a busy node, the first connection of a new JVM can take longer than the default timeouts.
+      command: [/usr/bin/cairn, endpoint, health, --cluster, --dial-timeout=30s, --command-timeout=30s]
+      resources:
+        requests: {cpu: 100m, memory: 128Mi}
+        limits: {memory: 512Mi}
       securityContext: {{- include "cairn.confined" . | nindent 8 }}
       env:
         - name: CAIRN_ENDPOINTS
