@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
-import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.ChildProcess;
+import io.cairn.testkit.Directories;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -65,7 +65,10 @@ class ProgramIT {
             assertFalse(program.exited(Duration.ofMillis(300)), output());
             assertEquals(List.of(), listeningSockets(program.pid()));
 
-            DurableFiles.delete(directory.resolve("data/raft"));
+            // The commit index stays, or a pending sync of it could stop the peer first, with another message.
+            Directories.files(directory.resolve("data/raft")).stream()
+                    .filter(file -> !file.endsWith("commit-index"))
+                    .forEach(Directories::delete);
 
             assertTrue(program.exited(Await.LONG), output());
             assertTrue(output().matches("(?s).*\ncairn: n1 stopped: the Raft log was deleted.*"), output());

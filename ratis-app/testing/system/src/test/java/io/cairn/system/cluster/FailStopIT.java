@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cairn.api.etcd.AuthGrpc;
+import io.cairn.api.etcd.AuthRoleAddRequest;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -58,6 +60,10 @@ class FailStopIT {
     void shouldExitSoonWhenItsLogIsDeletedWhileIdle() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess broken = cluster.others(cluster.awaitLeader()).get(0);
+        // An auth command syncs the commit index at once. A pending sync would stop the peer with another message.
+        AuthGrpc.newBlockingStub(broken.client().channel())
+                .withDeadlineAfter(SOON)
+                .roleAdd(AuthRoleAddRequest.newBuilder().setName("any").build());
         Directories.delete(broken.data().resolve("raft"));
         assertEquals(FAULT, broken.exitCode(SOON), "exit code of the peer whose log is gone");
         String line = assertOneLine(broken);
