@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Assertions on command output. Sourced after common.sh.
 
-readonly SETTLE_SECONDS=60
+SETTLE_SECONDS=60
 
 step() { say "- $*"; }
 

@@ -12,6 +12,8 @@ source "$CAIRN_HOME/scripts/dev/test/bank.sh"
 readonly SELF=$CAIRN_HOME/scripts/dev/test/image.sh
 readonly DOMAIN=cairn-peers.test.svc
 readonly STOP_SECONDS=30
+# A pod that joins starts several JVMs in turn, which takes over a minute on a busy machine.
+SETTLE_SECONDS=180
 
 if [[ ${1:-} != --inside ]]; then
   "$CAIRN_HOME/scripts/dev/test/chart.sh" &
