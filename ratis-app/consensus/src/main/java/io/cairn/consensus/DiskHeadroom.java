@@ -5,6 +5,12 @@ public interface DiskHeadroom {
     /** Whether the store must not grow, because this peer and too many other peers are low on disk space. */
     boolean rejectsWrites();
 
+    /**
+     * Whether the store is known to have space to grow. After a start on a nearly full disk, neither this nor {@link
+     * #rejectsWrites} is true until the leader has decided.
+     */
+    boolean isSufficient();
+
     /** Whether this peer's free disk space is at the warning level or worse. */
     boolean isLow();
 

@@ -62,6 +62,9 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     /** Whether the cluster depends on this peer although its disk is nearly full. */
     private volatile boolean needed;
 
+    /** Whether {@link #needed} has been set since this peer started. */
+    private volatile boolean decided;
+
     /** The leader as known to this peer, and since when. */
     private volatile Leader leader;
 
@@ -91,6 +94,11 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     }
 
     @Override
+    public boolean isSufficient() {
+        return decided && !needed;
+    }
+
+    @Override
     public boolean isLow() {
         return space.level() != Level.OK;
     }
@@ -102,7 +110,7 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
 
     @Override
     public boolean isSpared(long member) {
-        return hasAllReports() && isFull(member) && hasHealthyMajority();
+        return isFull(member) && hasHealthyMajority() && canDecide();
     }
 
     /** Whether this peer currently rejects entries. Thread-safe. */
@@ -134,7 +142,7 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
             nextReport = now;
         }
         if (!measured.isNearlyFull()) {
-            needed = false;
+            setNeeded(false);
             return;
         }
         boolean full = measured.level() == Level.FULL;
@@ -150,13 +158,18 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
         }
     }
 
+    private void setNeeded(boolean needed) {
+        this.needed = needed;
+        decided = true;
+    }
+
     private void report(long to, boolean full) {
         PeerRequest.Builder request =
                 PeerRequest.newBuilder().setDisk(DiskRequest.newBuilder().setFull(full));
         calls.call(to, request, REPORT_INTERVAL).whenComplete((response, failure) -> {
             if (failure == null) {
                 // A stale response is corrected by the next one.
-                needed = response.getDisk().getNeeded() && space.isNearlyFull();
+                setNeeded(response.getDisk().getNeeded() && space.isNearlyFull());
             } else {
                 LOG.debug("could not report to the leader that the disk is nearly full: {}", failure.toString());
             }
@@ -169,25 +182,32 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
         boolean full = request.getDisk().getFull();
         Report before = lastReport(sender);
         reports.put(sender, new Report(clock.nanoTime(), full, before != null && before.needed()));
-        if (!hasAllReports()) {
+        boolean senderNeeded = !hasHealthyMajority();
+        if (!canDecide()) {
             throw new PeerRefusalException(Refusal.Reason.NOT_READY, "not the leader, or elected too recently");
         }
-        boolean senderNeeded = !hasHealthyMajority();
         reports.put(sender, new Report(clock.nanoTime(), full, senderNeeded));
         return CompletableFuture.completedFuture(
                 PeerResponse.newBuilder().setDisk(DiskResponse.newBuilder().setNeeded(senderNeeded)));
     }
 
-    private boolean hasAllReports() {
+    /**
+     * Whether this peer leads and has all reports. Call it after {@link #hasHealthyMajority()}: to a leader that has
+     * stepped down meanwhile, all followers look unresponsive.
+     */
+    private boolean canDecide() {
         Leader current = leader;
-        return current.id() == ownId && clock.nanoTime() - current.sinceNanos() >= REPORT_TIMEOUT.toNanos();
+        return raft.leads()
+                && current.id() == ownId
+                && clock.nanoTime() - current.sinceNanos() >= REPORT_TIMEOUT.toNanos();
     }
 
     private void lead(long now) {
-        if (!hasAllReports()) {
+        boolean healthy = hasHealthyMajority();
+        if (!canDecide()) {
             return;
         }
-        needed = !hasHealthyMajority();
+        setNeeded(!healthy);
         if (!needed && now - nextTransfer >= 0) {
             nextTransfer = now + TRANSFER_INTERVAL.toNanos();
             raft.configuration().current().stream()

@@ -10,6 +10,9 @@ public interface RaftState {
     /** Raft id of the current leader, or 0 if unknown. */
     long leader();
 
+    /** Whether this peer is the leader. After it has stepped down, {@link #leader} may still name it. */
+    boolean leads();
+
     /** Whether this peer is the leader and has applied an entry of its term, so its commit index is up to date. */
     boolean leadsReady();
 

@@ -126,6 +126,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
         return leader == null ? 0 : RaftIds.id(leader);
     }
 
+    @Override
     public boolean leads() {
         Division current = division();
         return current != null && current.getInfo().isLeader();

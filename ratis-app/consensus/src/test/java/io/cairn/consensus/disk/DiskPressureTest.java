@@ -79,6 +79,7 @@ class DiskPressureTest {
 
     private void led(long leader) {
         members.forEach(m -> m.raft.leader = leader);
+        members.forEach(m -> m.raft.leads = m.id == leader);
     }
 
     private void pass(Duration time) {
@@ -180,6 +181,34 @@ class DiskPressureTest {
         pass(Duration.ofSeconds(4));
         assertFalse(member(3).pressure.rejectsEntries());
         assertFalse(member(1).pressure.rejectsEntries(3));
+    }
+
+    @Test
+    void shouldNotRejectWritesBecauseTheLeaderHasSteppedDown() {
+        cluster(5, 0);
+        disk(1, Level.REFUSING);
+        disk(3, Level.FULL);
+        pass(Duration.ofSeconds(2));
+
+        member(1).raft.leads = false;
+        member(1).raft.silentMillis.replaceAll((peer, millis) -> Long.MAX_VALUE);
+        pass(Duration.ofSeconds(2));
+
+        assertEquals(List.of(), rejectingWrites());
+    }
+
+    @Test
+    void shouldNotReportSufficientSpaceAfterAStartUntilTheLeaderHasDecided() {
+        members.set(2, new Member(3));
+        assertFalse(member(3).pressure.isSufficient());
+        disk(3, Level.REFUSING);
+        pass(Duration.ofSeconds(2));
+        assertFalse(member(3).pressure.isSufficient());
+        assertTrue(member(2).pressure.isSufficient());
+
+        led(1);
+        pass(Duration.ofSeconds(2));
+        assertTrue(member(3).pressure.isSufficient());
     }
 
     @Test

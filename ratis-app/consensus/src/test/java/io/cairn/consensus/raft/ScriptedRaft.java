@@ -17,6 +17,7 @@ public final class ScriptedRaft implements MemberChanges, ProposalTarget {
 
     public volatile long term;
     public volatile long leader;
+    public volatile boolean leads;
     public volatile boolean ready;
     public volatile long commit;
     public volatile long earlyCommit;
@@ -46,6 +47,11 @@ public final class ScriptedRaft implements MemberChanges, ProposalTarget {
     @Override
     public long leader() {
         return leader;
+    }
+
+    @Override
+    public boolean leads() {
+        return leads;
     }
 
     @Override

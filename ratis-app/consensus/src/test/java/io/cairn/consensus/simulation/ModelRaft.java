@@ -85,7 +85,8 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
         return leader;
     }
 
-    boolean leads() {
+    @Override
+    public boolean leads() {
         return leading != null;
     }
 

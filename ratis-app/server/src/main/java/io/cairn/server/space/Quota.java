@@ -203,7 +203,7 @@ final class Quota implements Proposals, AutoCloseable {
     }
 
     private void reclaimSpace() throws InterruptedException {
-        if (rule.isClear(used) && !inputs.disk().rejectsWrites()) {
+        if (rule.isClear(used) && inputs.disk().isSufficient()) {
             LOG.warn(
                     "the store has {} bytes of its quota of {}, and the disk has free space: clearing the NOSPACE alarm",
                     used,

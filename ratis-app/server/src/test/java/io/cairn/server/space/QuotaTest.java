@@ -45,6 +45,7 @@ class QuotaTest {
     private volatile int defragmented;
     private volatile CompletableFuture<Void> defragmentation = CompletableFuture.completedFuture(null);
     private volatile boolean diskRefuses;
+    private volatile boolean diskDecided = true;
     private volatile long diskFree = 1 << 20;
     private volatile int polls;
     private volatile long compacted;
@@ -73,6 +74,11 @@ class QuotaTest {
         @Override
         public boolean rejectsWrites() {
             return diskRefuses;
+        }
+
+        @Override
+        public boolean isSufficient() {
+            return diskDecided && !diskRefuses;
         }
 
         @Override
@@ -269,6 +275,16 @@ class QuotaTest {
         assertSoon(alarms::isEmpty);
         assertTrue(takes(PUT));
         assertEquals(0, defragmented, "rewriting files would have taken up more");
+    }
+
+    @Test
+    void shouldKeepTheAlarmAfterAStartUntilTheDiskIsKnownToHaveSpace() throws Exception {
+        diskDecided = false;
+        alarms.add(new Alarm(ME, Alarm.Type.NOSPACE, true));
+        quota.poll();
+        assertFalse(takes(PUT));
+        diskDecided = true;
+        assertSoon(alarms::isEmpty);
     }
 
     @Test
