@@ -153,8 +153,9 @@ class AllBudgetsIT {
             try {
                 writer.kv(ROUND).put(put);
             } catch (StatusRuntimeException overloaded) {
-                assertThat(overloaded.getStatus().getCode())
-                        .isIn(Status.Code.RESOURCE_EXHAUSTED, Status.Code.DEADLINE_EXCEEDED);
+                if (overloaded.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED) {
+                    assertThat(overloaded).hasMessage("UNKNOWN: etcdserver: too many requests");
+                }
             }
         }
     }
