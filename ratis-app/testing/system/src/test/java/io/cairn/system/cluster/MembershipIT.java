@@ -176,6 +176,20 @@ class MembershipIT {
     }
 
     @Test
+    void shouldTellAnUnknownPeerHowToJoin() {
+        Cluster cluster = clusters.of(1, directory).start();
+        PeerProcess leader = cluster.awaitLeader();
+        PeerProcess unknown = cluster.joiner(directory);
+        unknown.start("--initial-cluster-state=new", "--initial-cluster=" + cluster.initialCluster());
+        assertEquals(EXIT_REFUSED, unknown.exitCode(Await.LONG));
+        assertTrue(unknown.errors().contains("has no member named 'n2'"), unknown.errors());
+
+        MemberRequests.whenHealthy(() -> MemberRequests.add(leader, unknown, false));
+        unknown.start("--initial-cluster-state=existing", "--initial-cluster=" + cluster.initialCluster());
+        Await.until("it has joined", () -> unknown.status().getReady());
+    }
+
+    @Test
     void shouldNotCountOnAPeerThatIsShuttingDown() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
