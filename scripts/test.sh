@@ -115,8 +115,8 @@ part_scripts() {
 }
 
 part_recovery() {
-  start_beside script_tests outage undo orders
-  script_tests backup continuous-backup memory
+  start_beside script_tests outage undo
+  script_tests backup continuous-backup memory orders
   await_beside
 }
 
