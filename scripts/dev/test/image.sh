@@ -78,6 +78,9 @@ inside() {
   env -i "${variables[@]}" nsenter --target "${pid[$name]}" --mount --uts --net --pid --root --wd --setuid "${user%:*}" --setgid "${user#*:}" "$@"
 }
 
+# cairn_in NAME ARGUMENT...: on a busy machine, a cold CLI can exceed the default timeouts.
+cairn_in() { inside "$1" cairn --dial-timeout=30s --command-timeout=30s "${@:2}"; }
+
 # stop NAME: expects a clean stop within the Kubernetes grace period.
 stop() {
   local code=0 since=$SECONDS
@@ -100,7 +103,7 @@ serving() {
 # expect_voters COUNT
 expect_voters() {
   local list
-  list=$(inside cairn-0 cairn member list)
+  list=$(cairn_in cairn-0 member list)
   (($(grep -c ', started, .*, false$' <<<"$list") == $1)) || die "there should be $1 voters: $list"
 }
 
@@ -140,9 +143,9 @@ mkdir "$root/machine"
 bank_jar "$root/machine/machine.jar"
 contain single CAIRN_STATE_MACHINE=/machine/machine.jar "${run[@]}"
 serving single
-expect "a command" '"balance":10' inside single cairn submit '{"Deposit": {"account": "ana", "amount": 10}}'
-expect "put" '^OK$' inside single cairn put greeting hello
-expect "a backup, as the chart makes it" verified inside single cairn backup schedule /var/lib/cairn/backups --once
+expect "a command" '"balance":10' cairn_in single submit '{"Deposit": {"account": "ana", "amount": 10}}'
+expect "put" '^OK$' cairn_in single put greeting hello
+expect "a backup, as the chart makes it" verified cairn_in single backup schedule /var/lib/cairn/backups --once
 expect_failure "the library for S3" 'cannot reach' inside single bash -c \
   'AWS_ENDPOINT_URL=http://127.0.0.1:1 AWS_REGION=none AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b cairn backup list s3://backups/cairn'
 stop single
@@ -175,11 +178,11 @@ step "one that lost its volume rejoins automatically"
 kill -KILL "${pid[cairn-1]}"
 wait "${outer[cairn-1]}" || true
 rm -rf "$work/volumes/cairn-1"
-expect "put without it" '^OK$' inside cairn-0 cairn put greeting "hello again"
+expect "put without it" '^OK$' cairn_in cairn-0 put greeting "hello again"
 pod 1
 serving cairn-1
 expect_voters 5
-expect "what it missed" '^hello again$' inside cairn-1 cairn get greeting
+expect "what it missed" '^hello again$' cairn_in cairn-1 get greeting
 stop cairn-1
 
 say "passed: the container image"
