@@ -40,7 +40,8 @@ run() { cairn --command-timeout=30s --dial-timeout=30s "$@"; }
 invoices() { curl -sf "127.0.0.1:${1:-2379}/v3/log/info" -d '{"log": "invoices"}' | grep -oP '"next":"\K[0-9]+'; }
 has_billed() { (($(invoices "${2:-}" || echo 0) > $1)); }
 has_ended() { ! kill -0 "$1" 2>/dev/null; }
-has_totals() { [[ $(run get totals --print-value-only) == "{\"placed\":$ORDERS,\"billed\":$ORDERS,\"cents\":$((100 * ORDERS))}" ]]; }
+totals() { run get totals --print-value-only; }
+has_projected() { [[ $(totals) =~ \"placed\":([0-9]+),\"billed\":([0-9]+) ]] && ((BASH_REMATCH[1] + BASH_REMATCH[2] >= $1)); }
 # supervised COMMAND...: a consumer that was reading during a restore ends and says why. One that was acquiring or committing its
 # cursor goes on.
 supervised() {
@@ -84,7 +85,9 @@ start-cluster.sh >/dev/null
 
 step "each order is billed once"
 for part in 1 2 3 4; do eventually supervised has_billed $((ORDERS * part / 4)); done
-eventually supervised has_totals
+# The projection reads both the orders and the invoices, so it may still be far behind.
+for part in {1..8}; do eventually supervised has_projected $((ORDERS * part / 4)); done
+expect "the totals" "^\\{\"placed\":$ORDERS,\"billed\":$ORDERS,\"cents\":$((100 * ORDERS))}$" totals
 expect "the invoices" "^$ORDERS orders, $ORDERS invoices for $ORDERS of them$" "${PROGRAM[@]}" check
 expect "the lag" 'billing +order/\* +[0-9]+ +0 +caught up' run log cursor list
 eventually bash -c "curl -s 127.0.0.1:2379/metrics | grep -qx 'cairn_cursor_lag_records{cursor=\"billing\"} 0'"
