@@ -18,7 +18,7 @@ find_java javac
 
 clean_up() {
   local code=$?
-  ((code == 0)) || { warn "failed; the last lines of each log:"; tail -n 20 "$work"/*.out "$CAIRN_DATA"/*.log >&2 || true; }
+  ((code == 0)) || { warn "failed with the totals $(totals 2>&1); the last lines of each log:"; tail -n 20 "$work"/*.out "$CAIRN_DATA"/*.log >&2 || true; }
   kill -KILL "${pids[@]}" 2>/dev/null || true
   stop-cluster.sh --purge >/dev/null || true
   rm -rf "$work"
