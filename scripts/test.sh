@@ -107,7 +107,7 @@ part_libraries() { slow_tests '!ratis-app/testing/system,!ratis-app/testing/conf
 part_conformance() { maven_tests verify -DskipPackages --projects ratis-app/testing/conformance; }
 
 part_scripts() {
-  start_beside script_tests secure disk host-names logs state-machines
+  start_beside script_tests secure to-tls disk host-names logs state-machines
   # Not in a network of its own: Maven may have to download what the projects need.
   "$DEV/test/embedded.sh" --installed
   script_tests cluster page tutorial
