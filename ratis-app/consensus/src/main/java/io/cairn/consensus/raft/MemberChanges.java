@@ -20,6 +20,12 @@ public interface MemberChanges extends RaftState {
     /** Transfers leadership to a voter; completes when that voter is the leader. */
     CompletableFuture<?> transfer(@Nullable Long target, Duration timeout);
 
+    /**
+     * Whether a member, voter or learner, can take the next entry. This is the one definition that membership changes,
+     * leadership transfers, failure tolerance and diagnostics share.
+     */
+    ReplicationState replication(long member);
+
     /** Commit index that a peer has reported to this leader; 0 when it never did. */
     long commitOf(long peer);
 

@@ -5,6 +5,7 @@ import io.cairn.consensus.Role;
 import io.cairn.consensus.raft.LeaderRaftLog;
 import io.cairn.consensus.raft.MemberChanges;
 import io.cairn.consensus.raft.RefusedException;
+import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.ratis.convert.RaftGroups;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.LeaderContact;
@@ -345,6 +346,17 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
         if (changed.size() > 1) {
             throw new IllegalArgumentException("more than one voter changes from " + from + " to " + to);
         }
+    }
+
+    @Override
+    public ReplicationState replication(long member) {
+        Running current = running;
+        if (current == null || !leads()) {
+            return ReplicationState.UNKNOWN;
+        }
+        return member == RaftIds.id(current.division().getId())
+                ? ReplicationState.IN_SYNC
+                : current.replicators().state(member);
     }
 
     @Override

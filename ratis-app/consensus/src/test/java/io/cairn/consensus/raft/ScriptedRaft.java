@@ -33,6 +33,7 @@ public final class ScriptedRaft implements MemberChanges, ProposalTarget {
     public volatile boolean reconfigures;
 
     public final Map<Long, Long> silentMillis = new ConcurrentHashMap<>();
+    public final Map<Long, ReplicationState> replication = new ConcurrentHashMap<>();
     public final Map<Long, Long> commits = new ConcurrentHashMap<>();
     public final List<Long> transferred = new CopyOnWriteArrayList<>();
     public volatile CompletableFuture<?> transfer = CompletableFuture.completedFuture(null);
@@ -115,6 +116,13 @@ public final class ScriptedRaft implements MemberChanges, ProposalTarget {
     public CompletableFuture<?> transfer(@Nullable Long target, Duration timeout) {
         transferred.add(target);
         return transfer;
+    }
+
+    /** Unless a test says otherwise, the leader and the peers that have ever responded are in sync. */
+    @Override
+    public ReplicationState replication(long member) {
+        boolean responds = member == leader || silentMillis.containsKey(member);
+        return replication.getOrDefault(member, responds ? ReplicationState.IN_SYNC : ReplicationState.UNREACHABLE);
     }
 
     @Override

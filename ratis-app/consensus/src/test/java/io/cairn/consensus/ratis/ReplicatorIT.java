@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.common.Bytes;
 import io.cairn.consensus.raft.Pipelining;
 import io.cairn.consensus.raft.RefusedException;
+import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchCodec;
 import io.cairn.store.command.Entry;
@@ -278,6 +279,37 @@ class ReplicatorIT {
                 .setNextIndex(0)
                 .setFollowerCommit(kept);
         assertEquals(kept + 1, appends.poll(1, TimeUnit.MINUTES).getEntries(0).getIndex());
+    }
+
+    private void awaitState(ReplicationState expected) {
+        Await.until("the follower is " + expected, () -> server.raft().replication(FOLLOWER) == expected);
+    }
+
+    @Test
+    void shouldSayWhyAFollowerCannotTakeTheNextEntry() throws Exception {
+        assertEquals(ReplicationState.IN_SYNC, server.raft().replication(1));
+        assertEquals(ReplicationState.IN_SYNC, server.raft().replication(FOLLOWER));
+        assertEquals(ReplicationState.UNKNOWN, server.raft().replication(FOLLOWER + 1));
+
+        delivered.paused = FOLLOWER;
+        assertEquals(ReplicationState.NO_SPACE, server.raft().replication(FOLLOWER));
+        delivered.paused = 0;
+
+        beginInstall();
+        assertEquals(ReplicationState.NEEDS_SNAPSHOT, server.raft().replication(FOLLOWER));
+
+        follower.close();
+        awaitState(ReplicationState.UNREACHABLE);
+    }
+
+    @Test
+    void shouldNotCountAFollowerThatAnswersOnlyHeartbeats() throws Exception {
+        holdReplies();
+        append(1);
+        awaitState(ReplicationState.STALLED);
+
+        replies.complete(null);
+        awaitState(ReplicationState.IN_SYNC);
     }
 
     @Test

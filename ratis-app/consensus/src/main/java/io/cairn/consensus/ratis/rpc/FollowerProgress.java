@@ -39,7 +39,7 @@ final class FollowerProgress {
     private final AppendEntriesRequestProto template;
 
     /** A follower that has begun to fetch a snapshot installs it only when it is asked again. */
-    private @Nullable InstallSnapshotRequestProto unfinishedInstall;
+    private volatile @Nullable InstallSnapshotRequestProto unfinishedInstall;
 
     /** The highest index from {@link EarlyCommit}. */
     private volatile long offered = RaftLog.INVALID_LOG_INDEX;
@@ -87,6 +87,11 @@ final class FollowerProgress {
         return unfinishedInstall == null
                 ? null
                 : unfinishedInstall.toBuilder().setServerRequest(nextHeader()).build();
+    }
+
+    /** Whether the follower was asked to fetch a snapshot, and has not installed it yet. Thread-safe. */
+    boolean needsSnapshot() {
+        return unfinishedInstall != null;
     }
 
     private RaftRpcRequestProto nextHeader() {

@@ -2,6 +2,7 @@ package io.cairn.consensus.ratis.rpc;
 
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.raft.Pipelining;
+import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.EntryPause;
 import io.cairn.consensus.ratis.repair.StagedListener;
@@ -57,6 +58,7 @@ public final class Replicator extends LogAppenderBase {
 
     private final FollowerLink link;
     private final FollowerProgress progress;
+    private final FollowerLag lag;
     private final Shared shared;
     private final long id;
     private final AppendWindow window = new AppendWindow();
@@ -88,6 +90,10 @@ public final class Replicator extends LogAppenderBase {
         this.link = link;
         this.timing = new CommitTiming(shared.clock());
         this.progress = new FollowerProgress(this, timing::limit);
+        this.lag = new FollowerLag(
+                shared.clock(),
+                Duration.ofMillis(division.properties().minRpcTimeoutMs()),
+                getRaftLog().getNextIndex() - 1);
         this.shared = shared;
         this.id = RaftIds.id(follower.getId());
     }
@@ -128,6 +134,22 @@ public final class Replicator extends LogAppenderBase {
     void expediteRead(long index) {
         timing.read(index);
         notifyLogAppender();
+    }
+
+    /** Thread-safe. */
+    ReplicationState state() {
+        if (!isRunning()) {
+            return ReplicationState.UNKNOWN;
+        }
+        if (!reachable || lag.isSilent()) {
+            return ReplicationState.UNREACHABLE;
+        }
+        if (shared.pause().isPaused(id)) {
+            return ReplicationState.NO_SPACE;
+        }
+        return progress.needsSnapshot()
+                ? ReplicationState.NEEDS_SNAPSHOT
+                : lag.state(getFollower().getMatchIndex());
     }
 
     /** In nanoseconds, or {@link #UNKNOWN}. Thread-safe. */
@@ -193,6 +215,7 @@ public final class Replicator extends LogAppenderBase {
         long period = getServer().properties().minRpcTimeoutMs() / 2;
         link.schedule(Duration.ofMillis(reachable ? period : Math.min(period, RETRY_AFTER.toMillis())), this::tick);
         getLeaderState().checkHealth(getFollower());
+        lag.sample(getRaftLog().getFlushIndex(), getFollower().getMatchIndex());
         timing.expedite(getRaftLog().getLastCommittedIndex());
         sendHeartbeat();
     }
@@ -413,6 +436,7 @@ public final class Replicator extends LogAppenderBase {
                 : CompletableFuture.failedFuture(new IOException("no longer the leader"));
         return sent.thenApply(reply -> {
             getFollower().updateLastRpcResponseTime();
+            lag.responded();
             return reply;
         });
     }

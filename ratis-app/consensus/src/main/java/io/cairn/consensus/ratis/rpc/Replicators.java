@@ -1,6 +1,7 @@
 package io.cairn.consensus.ratis.rpc;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.EntryPause;
 import io.cairn.store.command.Entry;
@@ -58,6 +59,12 @@ public final class Replicators {
         if (replicator != null) {
             replicator.expediteRead(index - 1);
         }
+    }
+
+    /** See {@link io.cairn.consensus.raft.MemberChanges#replication}. */
+    public ReplicationState state(long follower) {
+        Replicator replicator = byFollower.get(follower);
+        return replicator == null ? ReplicationState.UNKNOWN : replicator.state();
     }
 
     /** See {@link io.cairn.consensus.raft.RaftState#earlyCommit}. */
