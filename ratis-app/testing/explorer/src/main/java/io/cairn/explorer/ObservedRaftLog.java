@@ -119,11 +119,8 @@ final class ObservedRaftLog {
         if (files.damage() != null) {
             observations.violation("logs differ: that of " + peer + " is unreadable: " + files.damage());
         }
-        if (!isCommitted(new EntryId(files.term(applied), applied))) {
-            // The peer stopped during a snapshot install, or has purged all entries that it applied.
-            return;
-        }
-        for (long index = files.first(); index <= applied; index++) {
+        // An install or a purge may have deleted applied entries, but those that remain must be the committed ones.
+        for (long index = files.first(); index <= Math.min(applied, files.last().index()); index++) {
             Committed known = committed.get(index);
             if (known != null) {
                 compare(peer + " keeps", new EntryId(files.term(index), index), known);

@@ -71,6 +71,24 @@ class ObservedRaftLogTest {
     }
 
     @Test
+    void shouldReportAPeerWhoseLastAppliedEntryWasNeverCommitted() {
+        raftLog.accepted(append("n2", 2, 2, entry(1, 1), entry(2, 2)));
+        RaftLogContents files = new RaftLogContents(1, new EntryId(1, 2), new TreeMap<>(Map.of(1L, 1L)), null);
+        raftLog.checkFiles("n1", files, 1);
+        assertEquals(List.of(), observations.violations(), "an entry that was not applied may differ");
+        raftLog.checkFiles("n1", files, 2);
+        expectViolation("n1 keeps");
+    }
+
+    @Test
+    void shouldAcceptFilesThatAnInstallHasDeleted() {
+        raftLog.accepted(append("n2", 2, 2, entry(1, 1), entry(2, 2)));
+        raftLog.checkFiles("n1", new RaftLogContents(1, new EntryId(1, 1), new TreeMap<>(Map.of(1L, 1L)), null), 2);
+        raftLog.checkFiles("n1", new RaftLogContents(0, EntryId.START, new TreeMap<>(), null), 2);
+        assertEquals(List.of(), observations.violations());
+    }
+
+    @Test
     void shouldReportAConfigurationOlderThanThatOfTheStore() {
         append("n1", 1, 0, entry(1, THREE), entry(2, JOINT), entry(3, FOUR));
         raftLog.checkConfiguration("n2", FOUR, THREE, 1);
