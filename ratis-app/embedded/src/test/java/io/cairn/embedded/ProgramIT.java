@@ -65,9 +65,9 @@ class ProgramIT {
             assertFalse(program.exited(Duration.ofMillis(300)), output());
             assertEquals(List.of(), listeningSockets(program.pid()));
 
-            // The commit index stays, or a pending sync of it could stop the peer first, with another message.
+            // The index files stay, or a pending sync of them could stop the peer first, with another message.
             Directories.files(directory.resolve("data/raft")).stream()
-                    .filter(file -> !file.endsWith("commit-index"))
+                    .filter(file -> !file.endsWith("commit-index") && !file.endsWith("synced-index"))
                     .forEach(Directories::delete);
 
             assertTrue(program.exited(Await.LONG), output());

@@ -19,7 +19,8 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedRaftLog.class);
 
     /**
-     * Truncates an unacknowledged torn tail, completes an interrupted purge, and rejects any other corruption.
+     * Truncates an unacknowledged torn tail, completes an interrupted purge, and rejects any other corruption. The entries
+     * that remain are durable on return.
      *
      * @param covered the last index in the store or in a snapshot
      */
@@ -32,9 +33,17 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
         RaftLogDamage damage = contents.damage();
         long start = files.exists() ? files.firstIndex() : 0;
         long end = Math.max(contents.last().index(), start - 1);
-        if (damage == null) {
-            return new CheckedRaftLog(contents, end);
+        if (damage != null) {
+            cutTornTail(directory, files, damage, covered);
         }
+        if (files.exists()) {
+            files.sync(end);
+        }
+        return new CheckedRaftLog(contents, end);
+    }
+
+    private static void cutTornTail(DataDirectory directory, RaftLogFiles files, RaftLogDamage damage, long covered)
+            throws IOException, StartRefusedException {
         // A committed entry was synced, so damage to it cannot be a torn write.
         if (!damage.torn() || damage.index() <= Math.max(covered, files.commitIndex())) {
             throw new StartRefusedException("the Raft log is damaged where it may have been acknowledged: " + damage
@@ -42,7 +51,6 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
         }
         LOG.warn("truncating a torn, unacknowledged write left by a power loss or a kill: {}", damage);
         files.cut(damage);
-        return new CheckedRaftLog(contents, end);
     }
 
     /**

@@ -59,13 +59,12 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
             CrashPoint.INSTALL_STORED.reached();
         }
         if (files.exists()) {
-            requireCommitted(files, raftLog);
+            requireAcknowledged(files, raftLog);
             if (!raftLog.leadsTo(store.lastEntry())) {
                 files.discard(store.lastEntry().index());
                 CrashPoint.INSTALL_LOG_CUT.reached();
             }
             files.startFrom(store.cluster().configuration(), store.lastEntry().index());
-            files.sync();
         }
         return snapshotBefore(files.exists() ? files.firstIndex() : 0);
     }
@@ -74,12 +73,13 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
         return RatisLog.files(directory.raft(), directory.identity().clusterId());
     }
 
-    private void requireCommitted(RaftLogFiles files, CheckedRaftLog raftLog)
+    private void requireAcknowledged(RaftLogFiles files, CheckedRaftLog raftLog)
             throws IOException, StartRefusedException {
         long last = Math.max(raftLog.end(), store.lastEntry().index());
-        if (files.commitIndex() > last) {
-            throw new StartRefusedException("the Raft log ends at " + last + ", but entry " + files.commitIndex()
-                    + " was committed here: this peer has lost entries that it acknowledged. " + directory.remedy());
+        long acknowledged = Math.max(files.commitIndex(), files.syncedIndex());
+        if (acknowledged > last) {
+            throw new StartRefusedException("the Raft log ends at " + last + ", but entry " + acknowledged
+                    + " was stored here: this peer has lost entries that it acknowledged. " + directory.remedy());
         }
     }
 

@@ -53,12 +53,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns Ratis' callbacks into calls to a {@link CommitListener} and to Cairn's workarounds for Ratis. */
 final class RatisStateMachine extends BaseStateMachine {
-    private static final CompletableFuture<Void> FLUSHED = CompletableFuture.completedFuture(null);
     private static final CompletableFuture<Message> DONE = CompletableFuture.completedFuture(Message.EMPTY);
 
     /**
-     * Bounds how much of its commit index a peer can lose in a power loss. The loss lasts until the peer reaches a
-     * majority.
+     * Bounds how much of its commit index and its synced index a peer can lose in a power loss. The loss lasts until the
+     * peer reaches a majority.
      */
     private static final Duration COMMIT_SYNC_INTERVAL = Duration.ofSeconds(1);
 
@@ -66,10 +65,10 @@ final class RatisStateMachine extends BaseStateMachine {
     private final RaftState raft;
     private final TermDurability durability;
     private final GrantedVotes votes;
-    private final RaftLogDurability raftLogFiles;
     private final InstallRequests install;
     private final Scheduler commitSync = new ThreadScheduler("commit-sync");
     private volatile @Nullable CommitIndexFile commitIndex;
+    private volatile @Nullable RaftLogDurability raftLogFiles;
     private volatile @Nullable Preallocation preallocation;
     private volatile boolean closing;
 
@@ -83,7 +82,6 @@ final class RatisStateMachine extends BaseStateMachine {
         this.raft = raft;
         this.durability = durability;
         this.votes = votes;
-        this.raftLogFiles = new RaftLogDurability(durability.sync());
         this.install = install;
     }
 
@@ -105,8 +103,8 @@ final class RatisStateMachine extends BaseStateMachine {
         super.initialize(server, groupId, storage);
         Path current = storage.getStorageDir().getCurrentDir().toPath();
         commitIndex = CommitIndexFile.open(current);
-        commitSync.every(COMMIT_SYNC_INTERVAL, this::syncCommitIndex);
-        raftLogFiles.watch(current);
+        raftLogFiles = new RaftLogDurability(current, durability.sync());
+        commitSync.every(COMMIT_SYNC_INTERVAL, this::syncIndexes);
         preallocation = new Preallocation(
                 new RaftLogFiles(current),
                 Log.segmentSizeMax(server.getProperties()).getSize());
@@ -122,9 +120,14 @@ final class RatisStateMachine extends BaseStateMachine {
         return Objects.requireNonNull(commitIndex, "the Raft log has not been opened");
     }
 
-    private void syncCommitIndex() {
+    private RaftLogDurability raftLogFiles() {
+        return Objects.requireNonNull(raftLogFiles, "the Raft log has not been opened");
+    }
+
+    private void syncIndexes() {
         try {
             commitIndex().sync();
+            raftLogFiles().syncIndex();
         } catch (IOException e) {
             // Closing interrupts a sync in progress, which is not a failure.
             if (!closing) {
@@ -164,19 +167,24 @@ final class RatisStateMachine extends BaseStateMachine {
     public CompletableFuture<Void> flush(long index) {
         ReplyExecutor.replyOnLogThread();
         try {
-            if (raftLogFiles.ensure()) {
+            if (raftLogFiles().ensure()) {
                 Objects.requireNonNull(preallocation).extendOpenSegment();
                 SegmentChannel.install(division().getRaftLog());
             }
-            return FLUSHED;
+            return raftLogFiles().flush(index + 1);
         } catch (IOException failure) {
             return CompletableFuture.failedFuture(failure);
         }
     }
 
+    /** Ratis counts from 0, so the first index that it deletes is the last one that stays in Cairn's numbering. */
     @Override
     public CompletableFuture<Void> truncate(long index) {
-        return raftLogFiles.truncation();
+        try {
+            return raftLogFiles().truncation(index);
+        } catch (IOException e) {
+            throw fatal("truncation of the Raft log", e);
+        }
     }
 
     @Override
@@ -320,6 +328,10 @@ final class RatisStateMachine extends BaseStateMachine {
         CommitIndexFile file = commitIndex;
         if (file != null) {
             file.close();
+        }
+        RaftLogDurability files = raftLogFiles;
+        if (files != null) {
+            files.close();
         }
     }
 }

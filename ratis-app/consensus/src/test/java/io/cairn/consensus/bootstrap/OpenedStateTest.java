@@ -488,7 +488,42 @@ class OpenedStateTest {
         storeAt(9, 5);
         log(1, 12, 1);
         RatisLog.files(directory.raft(), CLUSTER).startFrom(new Configuration(TWO, List.of()), 13);
-        refuses("entry 13 was committed here");
+        refuses("entry 13 was stored here");
+    }
+
+    @Test
+    void shouldRejectALogThatEndsBeforeItsSyncedIndex() throws Exception {
+        storeAt(9, 5);
+        log(1, 12, 1);
+        new WrittenRaftLog(directory.raft(), CLUSTER).synced(13);
+        refuses("entry 13 was stored here");
+    }
+
+    /** Ratis acknowledges whatever it finds. */
+    @Test
+    void shouldRecordTheEntriesThatItFindsAsSynced() throws Exception {
+        storeAt(9, 5);
+        log(1, 12, 1);
+        new WrittenRaftLog(directory.raft(), CLUSTER).truncating(10);
+        opensAt(9, 5);
+        assertEquals(12, RatisLog.files(directory.raft(), CLUSTER).syncedIndex());
+    }
+
+    @Test
+    void shouldNotMissTheEntriesOfALogThatItHasDiscarded() throws Exception {
+        storeAt(9, 9);
+        new WrittenRaftLog(directory.raft(), CLUSTER)
+                .term(2)
+                .synced(12)
+                .from(9)
+                .other(2)
+                .other(2)
+                .other(2)
+                .other(2)
+                .open(0);
+        opensAt(9, 9);
+        assertEquals(0, RatisLog.files(directory.raft(), CLUSTER).firstIndex());
+        opensAt(9, 9);
     }
 
     @Test

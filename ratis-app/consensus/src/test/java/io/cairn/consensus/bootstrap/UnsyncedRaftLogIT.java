@@ -1,6 +1,7 @@
 package io.cairn.consensus.bootstrap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.ratis.RatisLog;
@@ -11,7 +12,11 @@ import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.testkit.LossyDisk;
 import io.cairn.testkit.LossyDisks;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("root")
 class UnsyncedRaftLogIT {
     private static final long CLUSTER = 9;
+    private static final int PREALLOCATED = 8192;
 
     @RegisterExtension
     final LossyDisks disks = new LossyDisks();
@@ -42,6 +48,38 @@ class UnsyncedRaftLogIT {
         }
         disk.powerOn();
         assertEquals(2, files.read(0, null).last().index());
+    }
+
+    /** The entry stays in the page cache, where another fsync finds nothing to write. */
+    @Test
+    void shouldWriteAnEntryAgainWhoseFsyncFailed(@TempDir Path folder) throws Exception {
+        LossyDisk disk = disks.on(folder.resolve("disk"));
+        RaftLogFiles files;
+        try (DataDirectory directory = DataDirectory.open(disk.directory().resolve("n1"), "n1", "t")) {
+            directory.adopt(CLUSTER, List.of(new Participant(1, "1", true)));
+            files = RatisLog.files(directory.raft(), CLUSTER);
+            Path segment = new WrittenRaftLog(directory.raft(), CLUSTER)
+                    .term(1)
+                    .put(1, 1, "a")
+                    .open(PREALLOCATED);
+            open(directory);
+            disk.sync();
+            appendAndFailToSync(disk, segment, WrittenRaftLog.putBytes(1, 2, "b"));
+            open(directory);
+            disk.cut();
+        }
+        disk.powerOn();
+        assertEquals(2, files.read(0, null).last().index());
+    }
+
+    private static void appendAndFailToSync(LossyDisk disk, Path segment, byte[] entry) throws IOException {
+        try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.wrap(entry), file.size() - PREALLOCATED);
+            disk.failWrites(true);
+            assertThrows(IOException.class, () -> file.force(false));
+        } finally {
+            disk.failWrites(false);
+        }
     }
 
     private static void open(DataDirectory directory) throws StartRefusedException {

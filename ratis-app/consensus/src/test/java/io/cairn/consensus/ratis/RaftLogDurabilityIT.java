@@ -1,18 +1,24 @@
 package io.cairn.consensus.ratis;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import io.cairn.consensus.ratis.storage.TermDurability;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.testkit.Await;
 import io.cairn.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -39,6 +45,7 @@ class RaftLogDurabilityIT {
     private final Delivered delivered = new Delivered();
     private volatile Set<String> durable = Set.of();
     private volatile int syncs;
+    private volatile long syncedIndexAtLastSync;
     private int port;
     private RatisServer server;
 
@@ -68,6 +75,7 @@ class RaftLogDurabilityIT {
     private synchronized void sync(Path current) throws IOException {
         durable = names(current);
         syncs++;
+        syncedIndexAtLastSync = new RaftLogFiles(current).syncedIndex();
     }
 
     private static Set<String> names(Path current) throws IOException {
@@ -80,6 +88,12 @@ class RaftLogDurabilityIT {
 
     /** @param before term of the entry before it */
     private void append(long term, long before, long index) throws Exception {
+        assertTrue(ForgedHeartbeat.isTaken(request(term, before, index), port));
+        assertEquals(names(server.raft().files().directory()), durable);
+        assertEquals(index + 1, server.raft().files().syncedIndex());
+    }
+
+    private static AppendEntriesRequestProto request(long term, long before, long index) {
         AppendEntriesRequestProto heartbeat = new ForgedHeartbeat(CLUSTER, term, LEADER, FOLLOWER, 0).request();
         AppendEntriesRequestProto.Builder append = heartbeat.toBuilder()
                 .addEntries(LogEntryProto.newBuilder()
@@ -89,8 +103,7 @@ class RaftLogDurabilityIT {
         if (index > 0) {
             append.setPreviousLog(TermIndexProto.newBuilder().setTerm(before).setIndex(index - 1));
         }
-        assertTrue(ForgedHeartbeat.isTaken(append.build(), port));
-        assertEquals(names(server.raft().files().directory()), durable);
+        return append.build();
     }
 
     /** The term is synced as well, before the follower names it, which it does from the second answer on. */
@@ -118,6 +131,38 @@ class RaftLogDurabilityIT {
         append(3, 1, 1);
         assertEquals(Set.of("log_0-0", "log_inprogress_1"), durable);
         assertTrue(syncs > before, "the file that has the name now was never synced");
+    }
+
+    /** The directory is synced just before the first entry of a segment is. */
+    @Test
+    void shouldLowerTheSyncedIndexBeforeATruncationAndRaiseItOnlyAfterTheFsync() throws Exception {
+        append(1, 0, 0);
+        append(1, 1, 1);
+        append(1, 1, 2);
+        settle(2);
+        append(2, 1, 1);
+        assertEquals(1, syncedIndexAtLastSync);
+    }
+
+    /** Ratis gives up between shortening the segment and renaming it if the new name is taken, and leaves what a kill would. */
+    @Test
+    void shouldRecoverFromAKillBetweenShorteningAClosedSegmentAndRenamingIt() throws Exception {
+        append(1, 0, 0);
+        append(1, 1, 1);
+        append(2, 1, 2);
+        RaftLogFiles files = server.raft().files();
+        Path segment = files.directory().resolve("log_0-1");
+        long length = Files.size(segment);
+        Path obstacle = Files.createFile(files.directory().resolve("log_0-0"));
+
+        CompletableFuture.runAsync(() -> assertDoesNotThrow(() -> ForgedHeartbeat.isTaken(request(3, 1, 1), port)));
+        Await.until("the segment is shortened", () -> segment.toFile().length() < length);
+        server.close();
+        Files.delete(obstacle);
+        files.cut(Objects.requireNonNull(files.read(0, null).damage()));
+
+        assertEquals(Set.of("log_0-0"), names(files.directory()));
+        assertNull(files.read(0, null).damage());
     }
 
     @Test

@@ -90,6 +90,14 @@ public final class LossyDisk implements AutoCloseable {
                 () -> !Shell.tryRun("touch '" + directory.resolve(FILL) + "'").succeeded());
     }
 
+    /**
+     * While set, the device fails all writes, as one that has lost its connection does. The file system survives that as
+     * long as nothing commits its journal.
+     */
+    public synchronized void failWrites(boolean failing) {
+        Shell.run("chattr " + (failing ? "+i" : "-i") + " '" + image + "'");
+    }
+
     /** Syncs the disk, then blocks all writes and syncs until it is thawed. */
     public synchronized void freeze() {
         if (!closed) {

@@ -37,7 +37,8 @@ public record RaftLogContents(
      * @param offset offset of the first invalid byte
      * @param index 1-based index of the entry expected there
      * @param reason a human-readable description
-     * @param torn whether this is a write torn by a power loss, which was never acknowledged
+     * @param torn whether a crash during a write or a truncation explains the damage, so that the Raft log may be cut
+     *     here without losing an acknowledged entry
      */
     public record RaftLogDamage(Path file, long offset, long index, String reason, boolean torn) {
         @Override

@@ -6,19 +6,20 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes operations on log files durable. Ratis fsyncs file contents, but not a truncated file, nor the directory after
  * a create, rename or delete. With only POSIX guarantees, a power loss could drop acknowledged entries along with their
  * directory entry, or bring back entries that another leader replaced. Called by Ratis' log thread before it
- * acknowledges entries.
+ * acknowledges entries. It also keeps the {@link SyncedIndexFile} up to date.
  */
-public final class RaftLogDurability {
+public final class RaftLogDurability implements AutoCloseable {
     private final TermDurability.Sync sync;
-    private @Nullable RaftLogFiles files;
+    private final RaftLogFiles files;
+    private final SyncedIndexFile synced;
 
     /**
      * The open segment, once its name is durable. Ratis keeps that name until it closes or truncates the segment, so
@@ -26,13 +27,11 @@ public final class RaftLogDurability {
      */
     private @Nullable Path durable;
 
-    public RaftLogDurability(TermDurability.Sync sync) {
+    /** @param current Ratis' "current" directory of the group */
+    public RaftLogDurability(Path current, TermDurability.Sync sync) throws IOException {
         this.sync = sync;
-    }
-
-    /** @param current Ratis' "current" directory of the group; set before the log thread starts */
-    public void watch(Path current) {
-        files = new RaftLogFiles(current);
+        this.files = new RaftLogFiles(current);
+        this.synced = SyncedIndexFile.open(current);
     }
 
     /**
@@ -44,11 +43,11 @@ public final class RaftLogDurability {
         if (durable != null && Files.exists(durable)) {
             return false;
         }
-        durable = sync(Objects.requireNonNull(files, "the Raft log was written before it was opened"));
+        durable = syncFiles();
         return true;
     }
 
-    private @Nullable Path sync(RaftLogFiles files) throws IOException {
+    private @Nullable Path syncFiles() throws IOException {
         List<Segment> segments = files.segments(0);
         Path open = null;
         for (Segment segment : segments.subList(Math.max(0, segments.size() - 2), segments.size())) {
@@ -63,17 +62,49 @@ public final class RaftLogDurability {
         return open;
     }
 
+    /** A future that Ratis awaits on its log thread after it has synced the entries up to the index. */
+    public CompletableFuture<Void> flush(long index) {
+        return whenAwaited(() -> synced.record(index));
+    }
+
     /**
-     * A future that Ratis awaits on its log thread after a truncation. It clears the cached name, because the next
-     * segment may reuse the name of a deleted one.
+     * Announces a truncation, which blocks for one fsync, and returns a future that Ratis awaits on its log thread after
+     * the truncation. That clears the cached name, because the next segment may reuse the name of a deleted one.
      */
-    public CompletableFuture<Void> truncation() {
+    public CompletableFuture<Void> truncation(long lastKept) throws IOException {
+        synced.beginTruncation(lastKept);
+        return whenAwaited(() -> {
+            durable = null;
+            synced.endTruncation();
+        });
+    }
+
+    private interface Action {
+        void run() throws IOException;
+    }
+
+    /** Ratis has no callback after an fsync or a truncation, but it does wait for a future there. */
+    private static CompletableFuture<Void> whenAwaited(Action action) {
         return new CompletableFuture<>() {
             @Override
-            public @Nullable Void get() {
-                durable = null;
-                return null;
+            public @Nullable Void get() throws ExecutionException {
+                try {
+                    action.run();
+                    return null;
+                } catch (IOException e) {
+                    throw new ExecutionException(e);
+                }
             }
         };
+    }
+
+    /** Blocks until the synced index is durable. Thread-safe. */
+    public void syncIndex() throws IOException {
+        synced.sync();
+    }
+
+    @Override
+    public void close() throws IOException {
+        synced.close();
     }
 }

@@ -5,9 +5,11 @@ import io.cairn.consensus.SnapshotControl.RaftLogExtent;
 import io.cairn.consensus.raft.EntryConsumer;
 import io.cairn.consensus.ratis.storage.HardStateFile.HardState;
 import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;
+import io.cairn.consensus.ratis.storage.SyncedIndexFile.Synced;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -112,7 +114,8 @@ public record RaftLogFiles(Path directory) {
      */
     public RaftLogContents read(long covered, @Nullable EntryConsumer consumer) throws IOException {
         List<Segment> all = exists() ? segments(0) : List.of();
-        return new RaftLogReader(this, consumer).read(all.subList(purged(all, covered), all.size()));
+        return new RaftLogReader(this, SyncedIndexFile.read(directory), consumer)
+                .read(all.subList(purged(all, covered), all.size()));
     }
 
     /**
@@ -146,12 +149,29 @@ public record RaftLogFiles(Path directory) {
         return 0;
     }
 
-    /** Truncates a torn, unacknowledged entry left by a power loss. Durable on return. */
+    /** Ends the Raft log before a write or a truncation that a crash has interrupted. Durable on return. */
     public void cut(RaftLogDamage tail) throws IOException {
         if (!tail.torn()) {
             throw new IllegalArgumentException("cannot truncate what may have been acknowledged: " + tail);
         }
-        DurableFiles.truncate(tail.file(), tail.offset());
+        for (Segment segment : newestFirst()) {
+            RaftLogExtent extent = segment.extent();
+            if (extent.firstIndex() > tail.index()) {
+                Files.delete(file(segment));
+            } else if (segment.open() && file(segment).equals(tail.file())) {
+                DurableFiles.truncate(tail.file(), tail.offset());
+            } else if (extent.lastIndex() >= tail.index()) {
+                RaftLogExtent kept = new RaftLogExtent(extent.firstIndex(), tail.index() - 1, extent.bytes());
+                DurableFiles.rename(file(segment), file(new Segment(kept, false)));
+            }
+        }
+        DurableFiles.sync(directory);
+    }
+
+    private List<Segment> newestFirst() throws IOException {
+        List<Segment> segments = segments(0);
+        Collections.reverse(segments);
+        return segments;
     }
 
     /**
@@ -161,13 +181,13 @@ public record RaftLogFiles(Path directory) {
      * @param lastIncluded index of the snapshot, which covers all committed entries of the log
      */
     public void discard(long lastIncluded) throws IOException {
-        List<Segment> segments = segments(0);
+        List<Segment> segments = newestFirst();
         if (segments.isEmpty()) {
             return;
         }
         LOG.info("deleting the log in {}: it does not lead to the snapshot at index {}", directory, lastIncluded);
+        recordSynced(0);
         // Newest first, so that a crash leaves no log that begins after the snapshot.
-        Collections.reverse(segments);
         for (Segment segment : segments) {
             Files.delete(file(segment));
         }
@@ -220,6 +240,11 @@ public record RaftLogFiles(Path directory) {
         return CommitIndexFile.read(directory);
     }
 
+    /** The last index that this peer has recorded as durable, and may have acknowledged; 0 if there is none. */
+    public long syncedIndex() throws IOException {
+        return SyncedIndexFile.read(directory).index();
+    }
+
     /**
      * Makes Ratis start with the store's configuration, and count the store's entries as committed. It then accepts no
      * append that could bring back an older configuration. Ratis must not be running.
@@ -231,16 +256,44 @@ public record RaftLogFiles(Path directory) {
         try (CommitIndexFile commit = CommitIndexFile.open(directory)) {
             commit.raise(index);
         }
+        DurableFiles.sync(directory);
     }
 
     /**
-     * Makes all files durable. Ratis counts whatever it finds as synced, and would acknowledge entries that a killed process
-     * has left in the page cache. Ratis must not be running.
+     * Makes all entries durable. Ratis counts whatever it finds as synced, and would acknowledge entries that an earlier
+     * process has left in the page cache. Ratis must not be running.
+     *
+     * @param lastIndex the index of the last entry
      */
-    public void sync() throws IOException {
+    public void sync(long lastIndex) throws IOException {
+        Synced synced = SyncedIndexFile.read(directory);
         for (Segment segment : segments(0)) {
+            if (segment.open() && lastIndex > synced.index()) {
+                rewrite(file(segment));
+            }
             DurableFiles.sync(file(segment));
         }
         DurableFiles.sync(directory);
+        if (lastIndex > synced.index() || synced.truncating()) {
+            recordSynced(Math.max(lastIndex, synced.index()));
+        }
+    }
+
+    /**
+     * After a failed fsync, Linux keeps the pages in its cache but marks them as clean, so that a later fsync succeeds
+     * without writing them. Writing the same bytes again makes them dirty.
+     */
+    private static void rewrite(Path segment) throws IOException {
+        byte[] bytes = Files.readAllBytes(segment);
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+            file.write(bytes, 0, TornTail.dataEnd(bytes));
+        }
+    }
+
+    private void recordSynced(long index) throws IOException {
+        try (SyncedIndexFile synced = SyncedIndexFile.open(directory)) {
+            synced.record(index);
+            synced.sync();
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.cairn.consensus.raft.EntryConsumer;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;
 import io.cairn.consensus.ratis.storage.RaftLogFiles.Segment;
+import io.cairn.consensus.ratis.storage.SyncedIndexFile.Synced;
 import io.cairn.store.command.BatchCodec.MalformedBatchException;
 import io.cairn.store.command.EntryCodec;
 import io.cairn.store.model.EntryId;
@@ -28,14 +29,16 @@ final class RaftLogReader {
     static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
 
     private final RaftLogFiles files;
+    private final Synced synced;
     private final @Nullable EntryConsumer consumer;
     private final NavigableMap<Long, Long> terms = new TreeMap<>();
     private long first;
     private EntryId last = EntryId.START;
 
     /** @param consumer receives the entries; may be null */
-    RaftLogReader(RaftLogFiles files, @Nullable EntryConsumer consumer) {
+    RaftLogReader(RaftLogFiles files, Synced synced, @Nullable EntryConsumer consumer) {
         this.files = files;
+        this.synced = synced;
         this.consumer = consumer;
     }
 
@@ -46,8 +49,9 @@ final class RaftLogReader {
             Path file = files.file(segment);
             long begin = segment.extent().firstIndex();
             if (first != 0 && begin != last.index() + 1) {
-                damage =
-                        new RaftLogDamage(file, 0, last.index() + 1, "the Raft log continues at entry " + begin, false);
+                long next = last.index() + 1;
+                boolean torn = begin > next && wasBeingTruncated(next);
+                damage = new RaftLogDamage(file, 0, next, "the Raft log continues at entry " + begin, torn);
             } else {
                 damage = read(file, segment, i == segments.size() - 1);
             }
@@ -59,18 +63,19 @@ final class RaftLogReader {
         byte[] file = Files.readAllBytes(path);
         RaftLogExtent extent = segment.extent();
         long next = extent.firstIndex();
-        boolean mayBeTorn = segment.open() && newest;
         int at = HEADER.length;
         if (!Arrays.equals(file, 0, Math.min(at, file.length), HEADER, 0, at)) {
             // A new segment contains only zeros until its header is written.
-            boolean begun = mayBeTorn && TornTail.isZero(file, commonWithHeader(file), file.length);
+            boolean begun = segment.open() && newest && TornTail.isZero(file, commonWithHeader(file), file.length);
             return begun ? null : new RaftLogDamage(path, 0, next, "it has no header", false);
         }
         while (segment.open() ? !TornTail.isZero(file, at, file.length) : next <= extent.lastIndex()) {
             SegmentEntry frame = SegmentEntry.at(file, at);
             String defect = defect(frame, file, next);
             if (frame == null || defect != null) {
-                boolean torn = mayBeTorn && new TornTail(file, last.term(), next).at(at);
+                boolean torn = segment.open()
+                        ? newest && next > synced.index() && new TornTail(file, last.term(), next).at(at)
+                        : at == file.length && next > extent.firstIndex() && wasBeingTruncated(next);
                 return new RaftLogDamage(path, at, next, defect == null ? "there is no entry" : defect, torn);
             }
             deliver(frame.entry(file), new EntryId(frame.term(), next));
@@ -78,6 +83,14 @@ final class RaftLogReader {
             next++;
         }
         return null;
+    }
+
+    /**
+     * Ratis truncates in several steps: it deletes the later closed segments, then the open segment, then shortens the
+     * segment that stays, and renames it. A crash in between leaves a gap, or a name that promises too many entries.
+     */
+    private boolean wasBeingTruncated(long index) {
+        return synced.truncating() && index > synced.index();
     }
 
     private @Nullable String defect(@Nullable SegmentEntry frame, byte[] file, long expected) {

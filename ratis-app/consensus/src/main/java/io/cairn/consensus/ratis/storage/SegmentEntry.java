@@ -2,6 +2,7 @@ package io.cairn.consensus.ratis.storage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 record SegmentEntry(int begin, int entryBegin, int entryEnd, long term, long index, boolean complete) {
     static final int CHECKSUM_BYTES = Integer.BYTES;
+
+    /** The generator polynomial of CRC-32C, with its bits reversed. */
+    private static final int POLYNOMIAL = 0x82F63B78;
 
     private static final int TERM = LogEntryProto.TERM_FIELD_NUMBER;
     private static final int INDEX = LogEntryProto.INDEX_FIELD_NUMBER;
@@ -74,8 +78,34 @@ record SegmentEntry(int begin, int entryBegin, int entryEnd, long term, long ind
         return sum(file) == ByteBuffer.wrap(file).getInt(entryEnd);
     }
 
+    /** Whether the bytes of the checksum before this offset are right. Everything before it must be present. */
+    boolean hasChecksumUpTo(byte[] file, int offset) {
+        byte[] expected = ByteBuffer.allocate(CHECKSUM_BYTES).putInt(sum(file)).array();
+        return Arrays.equals(file, entryEnd, offset, expected, 0, offset - entryEnd);
+    }
+
+    /**
+     * The offset of the byte in which one flipped bit would account for a wrong checksum, or -1 if there is none. A CRC
+     * is linear, so the difference between the two checksums depends only on the distance of that bit from the end. The
+     * entire frame must be present.
+     */
+    int flippedByte(byte[] file) {
+        int difference = sum(file) ^ ByteBuffer.wrap(file).getInt(entryEnd);
+        if (Integer.bitCount(difference) == 1) {
+            return entryEnd + Integer.numberOfLeadingZeros(difference) / Byte.SIZE;
+        }
+        int effect = 1;
+        for (int bit = 0; bit < (entryEnd - begin) * Byte.SIZE; bit++) {
+            effect = (effect >>> 1) ^ ((effect & 1) * POLYNOMIAL);
+            if (effect == difference) {
+                return entryEnd - 1 - bit / Byte.SIZE;
+            }
+        }
+        return -1;
+    }
+
     /** Computes the checksum. The entire entry must be present. */
-    int sum(byte[] file) {
+    private int sum(byte[] file) {
         CRC32C sum = new CRC32C();
         sum.update(file, begin, entryEnd - begin);
         return (int) sum.getValue();

@@ -1,18 +1,19 @@
 package io.cairn.consensus.ratis.storage;
 
-import org.jspecify.annotations.Nullable;
-
 /**
- * Distinguishes a torn write (never fsynced, so never acknowledged) from corruption of durable entries. Segments start
- * out as zeros, and a torn write is only partly present. So an entry is torn if its start is valid and either its end
- * including the checksum, or the part of the checksum in the next sector, is still zero. It is also torn if its first
- * sector, which is written atomically, is zero. Anything else is corruption of once-valid data.
+ * Decides whether an invalid entry in the open segment looks like part of a torn write.
+ *
+ * <p>A segment starts out as zeros, and a disk may store any subset of the sectors of a write that was not synced. The
+ * first invalid entry of a torn write therefore reaches into a sector that is still blank, whatever follows it. A write
+ * can also stop short, which leaves nothing but zeros from within the entry on. Any other damage is corruption.
+ *
+ * <p>A sector that was lost after its fsync looks the same. Only {@link SyncedIndexFile} tells the two apart.
  */
 final class TornTail {
     /** The smallest unit that a disk writes. */
     private static final int SECTOR_BYTES = 512;
 
-    /** Every entry is longer than this, so shorter data is a partial entry. */
+    /** Every entry is longer than this, and its length, term and index fit into it. */
     private static final int SHORTEST_ENTRY = 24;
 
     private final byte[] file;
@@ -20,8 +21,8 @@ final class TornTail {
     private final long index;
 
     /**
-     * @param term the term of the entry before the bad one
-     * @param index the index of the bad one
+     * @param term the term of the entry before the invalid one
+     * @param index the index of the invalid one
      */
     TornTail(byte[] file, long term, long index) {
         this.file = file;
@@ -31,57 +32,55 @@ final class TornTail {
 
     /** @param begin offset of the first invalid entry in the log's last, open segment */
     boolean at(int begin) {
-        int dataEnd = dataEnd();
-        if (precedesIntactEntry(begin, dataEnd)) {
+        int dataEnd = dataEnd(file);
+        int blank = firstBlankSector(begin);
+        if (Math.min(blank, dataEnd) - begin < SHORTEST_ENTRY) {
+            return true;
+        }
+        SegmentEntry frame = SegmentEntry.at(file, begin);
+        if (frame == null || !frame.complete() || frame.index() != index || frame.term() < term) {
             return false;
         }
-        if (file[begin] == 0) {
-            int sectorEnd = (begin / SECTOR_BYTES + 1) * SECTOR_BYTES;
-            return isZero(file, begin, Math.min(sectorEnd, file.length));
+        if (dataEnd <= frame.entryEnd()) {
+            return true;
         }
-        return dataEnd - begin < SHORTEST_ENTRY || endsEarly(SegmentEntry.at(file, begin), dataEnd);
-    }
-
-    private boolean endsEarly(@Nullable SegmentEntry frame, int dataEnd) {
-        return frame != null
-                && frame.complete()
-                && frame.index() == index
-                && frame.term() >= term
-                && (dataEnd <= frame.entryEnd() || endsWithinSum(frame));
+        if (blank >= frame.entryEnd()) {
+            return blank < frame.end() && frame.hasChecksumUpTo(file, blank);
+        }
+        return !isExplainedByFlippedBit(frame, begin);
     }
 
     /**
-     * Whether the checksum spans a sector boundary and the second sector was not written. If a single flipped bit would
-     * look the same, it is treated as corruption instead.
+     * A value may contain blank sectors of its own, so that bit rot elsewhere in its entry looks like a tear. The checksum
+     * shows whether one flipped bit accounts for the damage.
      */
-    private boolean endsWithinSum(SegmentEntry frame) {
-        int sectorEnd = (frame.end() - 1) / SECTOR_BYTES * SECTOR_BYTES;
-        if (sectorEnd <= frame.entryEnd() || !isZero(file, Math.min(sectorEnd, file.length), file.length)) {
+    private boolean isExplainedByFlippedBit(SegmentEntry frame, int begin) {
+        if (frame.end() > file.length) {
             return false;
         }
-        int missing = frame.end() - sectorEnd;
-        int sum = frame.sum(file);
-        int written = Math.min(file.length, sectorEnd) - frame.entryEnd();
-        for (int i = 0; i < written; i++) {
-            if (file[frame.entryEnd() + i] != (byte) (sum >>> Byte.SIZE * (SegmentEntry.CHECKSUM_BYTES - 1 - i))) {
-                return false;
-            }
-        }
-        return written + missing == SegmentEntry.CHECKSUM_BYTES && Integer.bitCount(sum << Byte.SIZE * written) > 1;
+        int flipped = frame.flippedByte(file);
+        return flipped >= 0 && !isBlank(Math.max(begin, flipped - flipped % SECTOR_BYTES));
     }
 
-    /** Whether a valid entry follows, in which case everything before it may have been fsynced. */
-    private boolean precedesIntactEntry(int begin, int dataEnd) {
-        for (int at = begin + 1; at < dataEnd; at++) {
-            SegmentEntry frame = file[at] == 0 ? null : SegmentEntry.at(file, at);
-            if (frame != null && frame.complete() && frame.index() > index && frame.isIntact(file)) {
-                return true;
-            }
+    /** The first offset from which the rest of a sector is blank. Everything beyond the end of the file is blank. */
+    private int firstBlankSector(int begin) {
+        int at = begin;
+        while (!isBlank(at)) {
+            at = sectorEnd(at);
         }
-        return false;
+        return Math.min(at, file.length);
     }
 
-    private int dataEnd() {
+    private boolean isBlank(int from) {
+        return isZero(file, from, Math.min(sectorEnd(from), file.length));
+    }
+
+    private static int sectorEnd(int offset) {
+        return (offset / SECTOR_BYTES + 1) * SECTOR_BYTES;
+    }
+
+    /** The length of a segment without the zeros at its end. */
+    static int dataEnd(byte[] file) {
         int end = file.length;
         while (end > 0 && file[end - 1] == 0) {
             end--;

@@ -122,94 +122,6 @@ class RaftLogReaderTest {
         }
     }
 
-    /**
-     * Its checksum lies across the end of a sector, and the second one was not written: cut, unless one flipped bit of a
-     * whole entry looks the same. Within a sector it is all or nothing.
-     */
-    @Test
-    void shouldCutAnEntryThatWasTornWithinItsChecksumWhereSectorsMeet() throws IOException {
-        int cut = 0;
-        for (int length = 300; length < 480; length++) {
-            raftLog.from(4).put(2, 3, "c").other(TERM).put(TERM, 4, "d".repeat(length));
-            byte[] whole = Files.readAllBytes(raftLog.open(ZEROS));
-            int end = whole.length - ZEROS;
-            for (int kept = 1; kept < SegmentEntry.CHECKSUM_BYTES; kept++) {
-                int tornAt = end - SegmentEntry.CHECKSUM_BYTES + kept;
-                byte[] torn = whole.clone();
-                Arrays.fill(torn, tornAt, end, (byte) 0);
-                if (Arrays.equals(torn, whole)) {
-                    continue;
-                }
-                boolean atSectorEnd = tornAt % 512 == 0 && flippedBits(torn, whole) > 1;
-                boolean nothingOfTheSum = isZero(torn, end - SegmentEntry.CHECKSUM_BYTES);
-                Files.write(open, torn);
-                assertEquals(
-                        atSectorEnd || nothingOfTheSum,
-                        damage("torn at " + tornAt).torn(),
-                        "torn at " + tornAt);
-                Files.write(open, Arrays.copyOf(whole, tornAt));
-                assertEquals(
-                        atSectorEnd || nothingOfTheSum,
-                        damage("ends at " + tornAt).torn(),
-                        "ends at " + tornAt);
-                cut += atSectorEnd ? 1 : 0;
-            }
-        }
-        assertTrue(cut > 0, "no entry ended where sectors meet");
-    }
-
-    private static boolean isZero(byte[] bytes, int from) {
-        for (int at = from; at < bytes.length; at++) {
-            if (bytes[at] != 0) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static int flippedBits(byte[] one, byte[] other) {
-        int bits = 0;
-        for (int i = 0; i < one.length; i++) {
-            bits += Integer.bitCount((one[i] ^ other[i]) & 0xff);
-        }
-        return bits;
-    }
-
-    /** Also where its checksum lies across the end of a sector. */
-    @Test
-    void shouldNeverTakeAFlippedBitOfTheLastEntryForATornTail() throws IOException {
-        for (int length = 300; length < 480; length++) {
-            raftLog.from(4).put(2, 3, "c").other(TERM).put(TERM, 4, "d".repeat(length));
-            byte[] whole = Files.readAllBytes(raftLog.open(ZEROS));
-            int end = whole.length - ZEROS;
-            if (end / 512 == (end - SegmentEntry.CHECKSUM_BYTES) / 512 || end % 512 == 0) {
-                continue;
-            }
-            for (int bit = (end - SegmentEntry.CHECKSUM_BYTES) * Byte.SIZE; bit < end * Byte.SIZE; bit++) {
-                byte[] flipped = whole.clone();
-                flipped[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
-                Files.write(open, flipped);
-                assertFalse(damage("bit " + bit).torn());
-            }
-        }
-    }
-
-    /** The first sector of an entry that spans two was not written. */
-    @Test
-    void shouldCutAnEntryOfWhichTheBeginningIsMissing() throws IOException {
-        raftLog.from(4).put(2, 3, "c").other(TERM).put(TERM, 4, "d".repeat(1500));
-        Files.delete(open);
-        open = raftLog.open(ZEROS);
-        byte[] bytes = Files.readAllBytes(open);
-        int begin = bytes.length - ZEROS - WrittenRaftLog.putBytes(TERM, 6, "d".repeat(1500)).length;
-        assertTrue(begin < 512, "the others fit into the first sector");
-        Arrays.fill(bytes, begin, 512, (byte) 0);
-        Files.write(open, bytes);
-        RaftLogDamage tail = damage("hole");
-        assertTrue(tail.torn(), tail::toString);
-        assertEquals(begin, tail.offset());
-    }
-
     /** Also of the very last entry: it was whole once, so somebody may have been told of it. */
     @Test
     void shouldNeverTakeAChangedByteForATornTail() throws IOException {
@@ -260,6 +172,42 @@ class RaftLogReaderTest {
         raftLog.open(0);
         raftLog.from(1).put(1, 1, "a").close();
         assertTrue(damage("a gap").reason().contains("continues at entry 7"), damage("a gap")::toString);
+    }
+
+    /** Ratis deletes the later closed segments before the open one. */
+    @Test
+    void shouldCutAtAGapOnlyIfATruncationHasLeftIt() throws IOException {
+        Files.delete(open);
+        raftLog.from(7).other(TERM).close();
+        raftLog.other(TERM).open(ZEROS);
+        assertFalse(damage("a lost file").torn());
+        raftLog.truncating(4);
+        assertFalse(damage("a lost file that the truncation keeps").torn());
+
+        raftLog.truncating(2);
+        raftLog.files().cut(damage("an interrupted truncation"));
+
+        assertNull(read().damage());
+        assertEquals(3, read().last().index());
+    }
+
+    @Test
+    void shouldRenameAShortSegmentOnlyIfATruncationHasLeftIt() throws IOException {
+        Files.delete(open);
+        Path overstated = Files.move(closed, closed.resolveSibling("log_0-4"));
+        assertFalse(damage("lost entries").torn());
+        raftLog.truncating(4);
+        assertFalse(damage("lost entries that the truncation keeps").torn());
+        raftLog.truncating(2);
+        byte[] bytes = Files.readAllBytes(overstated);
+        Files.write(overstated, Arrays.copyOf(bytes, bytes.length - 1));
+        assertFalse(damage("a truncation never ends within an entry").torn());
+        Files.write(overstated, bytes);
+
+        raftLog.files().cut(damage("an interrupted truncation"));
+
+        assertNull(read().damage());
+        assertEquals(3, read().last().index());
     }
 
     @Test

@@ -53,6 +53,34 @@ public final class WrittenRaftLog {
         return this;
     }
 
+    public WrittenRaftLog synced(long index) throws IOException {
+        try (SyncedIndexFile file = SyncedIndexFile.open(current)) {
+            file.record(index);
+        }
+        return this;
+    }
+
+    /** As if a truncation of the entries after this one had begun. */
+    public WrittenRaftLog truncating(long lastKept) throws IOException {
+        try (SyncedIndexFile file = SyncedIndexFile.open(current)) {
+            file.record(lastKept);
+            file.beginTruncation(lastKept);
+        }
+        return this;
+    }
+
+    /** An entry with arbitrary contents, which can be read only without a consumer. */
+    WrittenRaftLog data(long term, byte[] data) {
+        return entry(entry(term, next)
+                .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(data))));
+    }
+
+    /** The offset at which the next entry will begin. */
+    int offset() {
+        return RaftLogReader.HEADER.length
+                + entries.stream().mapToInt(entry -> entry.length).sum();
+    }
+
     /** Of peer 2, whose batches must come in order. */
     public WrittenRaftLog put(long term, long sequence, String key) {
         Batch batch = new Batch(2, 1, 1, sequence, List.of(Put.of(Bytes.utf8(key), Bytes.utf8("v"))));

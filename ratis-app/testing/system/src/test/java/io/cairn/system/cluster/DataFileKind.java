@@ -27,6 +27,7 @@ enum DataFileKind {
     HARD_STATE_COPY("raft/.*/raft-meta\\.copy"),
     CONFIGURATION("raft/.*/raft-meta\\.conf"),
     COMMIT_INDEX("raft/.*/commit-index"),
+    SYNCED_INDEX("raft/.*/synced-index"),
     CLOSED_LOG("raft/.*/log_\\d+-\\d+"),
     OPEN_LOG("raft/.*/log_inprogress_\\d+"),
     /** Linked into all snapshots that have it. */

@@ -1,0 +1,68 @@
+package io.cairn.consensus.ratis.storage;
+
+import io.cairn.common.DurableFiles;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * A file that holds one number and its complement, each in eight big-endian bytes. It is overwritten in place, which is
+ * atomic because it fits into one sector.
+ *
+ * <p>A write survives the death of the process at once, and a power loss after the next {@link #sync}. One thread at a
+ * time writes; any may sync.
+ */
+final class IndexFile implements AutoCloseable {
+    private static final int BYTES = 2 * Long.BYTES;
+
+    private final Path path;
+
+    /** Not a channel, which an interrupt would close. */
+    private final RandomAccessFile file;
+
+    private final ByteBuffer buffer = ByteBuffer.allocate(BYTES);
+    private volatile long value;
+    private volatile long writes;
+    private long syncedWrites;
+
+    /** Creates the file if it is missing. */
+    IndexFile(Path path) throws IOException {
+        this.path = path;
+        this.value = read(path);
+        this.file = new RandomAccessFile(path.toFile(), "rw");
+    }
+
+    /** Returns 0 if the file is missing or damaged. */
+    static long read(Path path) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(Files.exists(path) ? Files.readAllBytes(path) : new byte[0]);
+        return bytes.limit() >= BYTES && bytes.getLong(0) == ~bytes.getLong(Long.BYTES) ? bytes.getLong(0) : 0;
+    }
+
+    long value() {
+        return value;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // There is only one writer at a time.
+    void write(long next) throws IOException {
+        file.seek(0);
+        file.write(buffer.putLong(0, next).putLong(Long.BYTES, ~next).array());
+        value = next;
+        writes++;
+    }
+
+    /** Blocks until what has been written is durable. */
+    synchronized void sync() throws IOException {
+        long written = writes;
+        if (written > syncedWrites) {
+            DurableFiles.sync(path);
+            syncedWrites = written;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}
