@@ -116,7 +116,11 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
                 store.cluster().revision(),
                 System.currentTimeMillis(),
                 directory.identity().clusterId());
-        snapshots.create(info, store::writeCheckpoint, () -> false);
+        SnapshotStore.SnapshotSource checkpoint = files -> {
+            store.writeCheckpoint(files);
+            Inspection.requireIncluded(files, lastIncluded);
+        };
+        snapshots.create(info, checkpoint, () -> false);
         return lastIncluded;
     }
 }

@@ -10,6 +10,7 @@ import io.cairn.consensus.snapshot.SnapshotSchedule.ApplyPoint;
 import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.offline.Inspection;
 import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
@@ -164,8 +165,8 @@ final class Snapshotter implements SnapshotService.Listener {
                 revision,
                 clock.currentTimeMillis(),
                 state.clusterId().getAsLong());
-        Snapshot snapshot =
-                state.snapshots().create(info, this::writeCheckpoint, () -> abandoned.get() != abandonedBefore);
+        Snapshot snapshot = state.snapshots()
+                .create(info, files -> writeCheckpoint(files, lastIncluded), () -> abandoned.get() != abandonedBefore);
         if (snapshot == null) {
             LOG.info("snapshot {} abandoned for an install or a shutdown", lastIncluded);
         }
@@ -173,9 +174,10 @@ final class Snapshotter implements SnapshotService.Listener {
     }
 
     /** Damage stops the peer while its earlier snapshots and its Raft log can still rebuild the store. */
-    private void writeCheckpoint(Path directory) throws IOException {
+    private void writeCheckpoint(Path directory, EntryId lastIncluded) throws IOException {
         try {
             state.store().writeCheckpoint(directory);
+            Inspection.requireIncluded(directory, lastIncluded);
         } catch (FaultException fault) {
             failStop.stop(String.valueOf(fault.getMessage()), fault);
             // The fault is handled. To a client that asked for the snapshot, this peer is just unavailable.

@@ -13,6 +13,7 @@ import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.consensus.ratis.storage.Warnings;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.EntryId;
 import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.SnapshotStore;
@@ -138,6 +139,18 @@ class SnapshotterTest {
         start(NEVER, NEVER, NOT_TODAY);
         admin.create().get(60, TimeUnit.SECONDS);
         return snapshots.newest();
+    }
+
+    /** The peer believes that it has applied more than the checkpoint holds, as after an incomplete flush. */
+    @Test
+    void shouldTakeNoSnapshotThatItsCheckpointDoesNotCover() {
+        entries.put();
+        start(NEVER, NEVER, NOT_TODAY);
+        entries.progress().installed(new EntryId(1, entries.store().lastEntry().index() + 1));
+
+        assertThrows(IOException.class, snapshotter::take);
+
+        assertEquals(List.of(), snapshots.list());
     }
 
     @Test

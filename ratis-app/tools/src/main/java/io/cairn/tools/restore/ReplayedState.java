@@ -87,6 +87,7 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
                 Objects.requireNonNull(made, "never aborted"),
                 Instant.ofEpochMilli(store.timeMillis()),
                 store.usage().logs() > 0);
+        Inspection.requireIncluded(recovered.files(), info.lastEntry());
         Inspection.verify(recovered.files());
         return recovered;
     }

@@ -12,6 +12,7 @@ import io.cairn.store.row.Family;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,6 +25,8 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -32,6 +35,9 @@ public final class Database {
     static {
         NativeLibrary.load();
     }
+
+    /** Each attempt outlasts at least one flush, and writes stall long before this many flushes are waiting. */
+    private static final int FLUSH_ATTEMPTS_MAX = 32;
 
     private final RocksDB rocks;
     private final List<ColumnFamilyHandle> handles;
@@ -119,10 +125,44 @@ public final class Database {
         return keys;
     }
 
-    /** Flushes the memtables and waits for completion. Closing also flushes, but does not report failures. */
+    /**
+     * Blocks until everything that was written before the call is in the tables. Writes may continue meanwhile. Closing also
+     * flushes, but does not report failures.
+     *
+     * <p>RocksDB 11.8.1 can return from a flush of several families when only an earlier flush has ended, so its result is
+     * checked. Under continuous writes there may always be an immutable memtable. Flushes end in order, so it is also
+     * enough that an entry which was applied after the call has reached the tables.
+     */
     public void flush() throws RocksDBException {
+        requestFlush();
+        if (!hasImmutableMemtable()) {
+            return;
+        }
+        long applied = appliedIndex(ReadTier.READ_ALL_TIER);
+        for (int attempt = 0; attempt < FLUSH_ATTEMPTS_MAX; attempt++) {
+            requestFlush();
+            if (!hasImmutableMemtable() || appliedIndex(ReadTier.PERSISTED_TIER) > applied) {
+                return;
+            }
+        }
+        throw new RocksDBException("a memtable is still unwritten after " + FLUSH_ATTEMPTS_MAX + " flushes");
+    }
+
+    private void requestFlush() throws RocksDBException {
         try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true).setWaitForFlush(true)) {
             rocks.flush(flush, handles);
+        }
+    }
+
+    private boolean hasImmutableMemtable() throws RocksDBException {
+        return sum("rocksdb.num-immutable-mem-table", EnumSet.allOf(Family.class)) > 0;
+    }
+
+    private long appliedIndex(ReadTier tier) throws RocksDBException {
+        try (ReadOptions options = new ReadOptions().setReadTier(tier)) {
+            return MetaRows.state(rocks.get(handle(Family.META), options, MetaRows.APPLIED))
+                    .lastEntry()
+                    .index();
         }
     }
 
@@ -200,7 +240,7 @@ public final class Database {
         }
     }
 
-    /** RocksDB's own flush on close sometimes leaves out the last write. */
+    /** RocksDB's own flush on close can leave out a memtable, as {@link #flush} describes. */
     private void flushBeforeClose() {
         try {
             flush();

@@ -4,6 +4,7 @@ import io.cairn.common.Bytes;
 import io.cairn.store.cluster.ClusterMetadata;
 import io.cairn.store.engine.MetaRows;
 import io.cairn.store.model.Configuration;
+import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.Member;
 import io.cairn.store.model.StoredState;
@@ -61,6 +62,20 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
             ClusterMetadata clusterMetadata = MetaRows.clusterMetadata(rocks.get(meta, MetaRows.MEMBERSHIP));
             return new Inspection(state, clusterMetadata.configuration(), clusterMetadata.members());
         });
+    }
+
+    /**
+     * Reads the last entry from the files of a checkpoint, and checks that they include the entry that its snapshot is to
+     * be named after. The Raft log is purged up to that entry, so the files become its only copy.
+     *
+     * @throws IOException if the files end earlier or cannot be read
+     * @throws FaultException if the files are corrupt
+     */
+    public static void requireIncluded(Path checkpoint, EntryId entryId) throws IOException {
+        EntryId last = of(checkpoint).state().lastEntry();
+        if (last.index() < entryId.index()) {
+            throw new IOException("the checkpoint in " + checkpoint + " ends at " + last + " instead of " + entryId);
+        }
     }
 
     /** The cluster version that the files were written at. Fails as {@link #of} does. */

@@ -1,18 +1,29 @@
 package io.cairn.store.engine;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.store.model.EntryId;
 import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.row.Family;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
+import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 class FlushTest {
@@ -63,6 +74,100 @@ class FlushTest {
         } finally {
             database.rocks().continueBackgroundWork();
             database.release();
+        }
+    }
+
+    /**
+     * One family is only in the earlier flush, and RocksDB waits for its memtable's number in the other family. The later
+     * memtable is large, so that it is still being written when the earlier flush ends.
+     */
+    @Test
+    void shouldWaitForItsOwnMemtablesWhileAnEarlierFlushIsRunning() throws Exception {
+        Database database = Database.open(directory, StoreOptions.DEFAULTS, true);
+        try (FlushOptions background =
+                new FlushOptions().setAllowWriteStall(true).setWaitForFlush(false)) {
+            database.rocks().pauseBackgroundWork();
+            applyEntry(database, 1, 1);
+            database.rocks().put(database.handle(Family.LATEST), new byte[] {1}, new byte[] {2});
+            database.rocks().flush(background, database.handles());
+            applyEntry(database, 2, 4 << 20);
+
+            Future<Long> unwritten = flushInBackground(database);
+            awaitTwoImmutableMemtables(database);
+            database.rocks().continueBackgroundWork();
+
+            assertEquals(0, unwritten.get(WITHIN_SECONDS, TimeUnit.SECONDS));
+        } finally {
+            database.release();
+        }
+    }
+
+    /** Writes come faster than they are flushed, so that there is always an immutable memtable. */
+    @Test
+    void shouldEndUnderContinuousWrites() throws Exception {
+        Database database = Database.open(directory, StoreOptions.DEFAULTS, true);
+        AtomicBoolean writing = new AtomicBoolean(true);
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+            for (long index = 1; writing.get(); index++) {
+                applyEntry(database, index, 0);
+                assertDoesNotThrow(() -> switchMemtables(database));
+            }
+        });
+        try {
+            awaitTwoImmutableMemtables(database);
+            assertDoesNotThrow(database::flush);
+        } finally {
+            writing.set(false);
+            writer.join();
+            database.release();
+        }
+    }
+
+    private static void switchMemtables(Database database) throws RocksDBException {
+        try (FlushOptions background =
+                new FlushOptions().setAllowWriteStall(true).setWaitForFlush(false)) {
+            database.rocks().flush(background, database.handles());
+        } catch (RocksDBException e) {
+            assertEquals(Status.Code.TryAgain, e.getStatus().getCode(), "only a write stall may refuse it");
+        }
+    }
+
+    /** Completes with the number of memtables that were unwritten when the flush returned. */
+    private static Future<Long> flushInBackground(Database database) {
+        FutureTask<Long> flush = new FutureTask<>(() -> {
+            database.flush();
+            return immutableMemtables(database);
+        });
+        new Thread(flush).start();
+        return flush;
+    }
+
+    private static void awaitTwoImmutableMemtables(Database database) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WITHIN_SECONDS);
+        while (immutableMemtables(database) < 2) {
+            assertTrue(System.nanoTime() - deadline < 0, "no two flushes are waiting");
+            Thread.yield();
+        }
+    }
+
+    private static long immutableMemtables(Database database) {
+        return assertDoesNotThrow(() -> database.sum("rocksdb.num-immutable-mem-table", Set.of(Family.META)));
+    }
+
+    private static void applyEntry(Database database, long index, int bytes) {
+        byte[] value = new byte[bytes];
+        new Random(index).nextBytes(value);
+        try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+                WriteBatch batch = new WriteBatch()) {
+            batch.put(database.handle(Family.META), new byte[] {1}, value);
+            MetaRows.write(
+                    batch,
+                    database.handle(Family.META),
+                    StoreMetadata.EMPTY,
+                    StoreMetadata.EMPTY.at(new EntryId(1, index)));
+            database.rocks().write(unlogged, batch);
+        } catch (RocksDBException e) {
+            throw new AssertionError(e);
         }
     }
 
