@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delays opening the client port at startup. Clients must not see state older than what was acknowledged before, so the
- * peer first gets the leader's commit index and applies up to it. Only a peer that cannot reach a majority serves the
- * state that it had before it stopped. Blocks.
+ * peer first gets the leader's commit index and applies up to it. Only a peer that neither reaches a majority nor hears
+ * from a leader serves the state that it had before it stopped. Blocks.
  */
 public final class StartBarrier {
     private static final Logger LOG = LoggerFactory.getLogger(StartBarrier.class);
@@ -34,21 +34,26 @@ public final class StartBarrier {
 
     private final Supplier<CompletableFuture<Long>> committed;
     private final Supplier<CompletableFuture<Boolean>> reachesMajority;
+    private final BooleanSupplier hearsLeader;
     private final LongSupplier applied;
     private final Clock clock;
 
     /**
      * @param committed requests an index that covers every write acknowledged so far
      * @param reachesMajority probes whether a majority responds
+     * @param hearsLeader whether a leader has recently contacted this peer. That counts as reaching a majority, because a
+     *     leader without one steps down, and because probes can time out on an overloaded machine
      * @param applied last index applied here
      */
     public StartBarrier(
             Supplier<CompletableFuture<Long>> committed,
             Supplier<CompletableFuture<Boolean>> reachesMajority,
+            BooleanSupplier hearsLeader,
             LongSupplier applied,
             Clock clock) {
         this.committed = committed;
         this.reachesMajority = reachesMajority;
+        this.hearsLeader = hearsLeader;
         this.applied = applied;
         this.clock = clock;
     }
@@ -76,7 +81,7 @@ public final class StartBarrier {
             }
             now = clock.nanoTime();
             if (now - nextProbe >= 0) {
-                if (Boolean.TRUE.equals(resultOrNull(reachesMajority.get()))) {
+                if (findsMajority()) {
                     target = lowerTarget(target);
                     reached = clock.nanoTime();
                 } else if (now - reached >= ALONE_AFTER.toNanos() && applied.getAsLong() >= storedCommit) {
@@ -92,6 +97,13 @@ public final class StartBarrier {
             }
             clock.sleep(POLL_INTERVAL);
         }
+    }
+
+    /** A probe that fails takes long, so the leader may have been heard only before it or only after it. */
+    private boolean findsMajority() throws InterruptedException {
+        return hearsLeader.getAsBoolean()
+                || Boolean.TRUE.equals(resultOrNull(reachesMajority.get()))
+                || hearsLeader.getAsBoolean();
     }
 
     /**

@@ -373,7 +373,11 @@ public final class RaftNode implements Consensus, AutoCloseable {
     private boolean awaitBarrier(BooleanSupplier awaitsOperator) throws InterruptedException {
         QuorumProbe probe = new QuorumProbe(core.id(), core.raft(), core.calls());
         return new StartBarrier(
-                        readIndex::fromLeader, probe::reachesMajority, replica.appliedIndex()::get, core.clock())
+                        readIndex::fromLeader,
+                        probe::reachesMajority,
+                        core.raft()::hearsLeader,
+                        replica.appliedIndex()::get,
+                        core.clock())
                 .await(storedCommit, awaitsOperator);
     }
 

@@ -8,6 +8,7 @@ import io.cairn.common.concurrent.SimulatedTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,7 @@ class StartBarrierTest {
             CompletableFuture.failedFuture(new IllegalStateException("no leader"));
     private static final CompletableFuture<Boolean> YES = CompletableFuture.completedFuture(true);
     private static final CompletableFuture<Boolean> NO = CompletableFuture.completedFuture(false);
+    private static final BooleanSupplier SILENCE = () -> false;
 
     private final SimulatedTime time = new SimulatedTime();
 
@@ -26,6 +28,7 @@ class StartBarrierTest {
         StartBarrier barrier = new StartBarrier(
                 () -> CompletableFuture.completedFuture(committed.getAndAdd(1000)),
                 () -> YES,
+                SILENCE,
                 applied::incrementAndGet,
                 time);
         assertTrue(barrier.await(0, () -> false));
@@ -40,6 +43,7 @@ class StartBarrierTest {
         StartBarrier barrier = new StartBarrier(
                 () -> CompletableFuture.completedFuture(index.getAndSet(95)),
                 () -> YES,
+                SILENCE,
                 () -> {
                     assertTrue(time.nanoTime() - began < StartBarrier.ALONE_AFTER.toNanos(), "still waiting");
                     return 95;
@@ -59,6 +63,7 @@ class StartBarrierTest {
                         ? NO_LEADER
                         : CompletableFuture.completedFuture(requests.incrementAndGet()),
                 () -> YES,
+                SILENCE,
                 () -> 5,
                 time);
         assertTrue(barrier.await(0, () -> false));
@@ -78,14 +83,36 @@ class StartBarrierTest {
                     time.advance(StartBarrier.ALONE_AFTER);
                     return NO;
                 },
+                SILENCE,
                 () -> 5,
                 time);
         assertTrue(barrier.await(0, () -> false));
     }
 
+    /** On an overloaded machine, every probe can time out while the leader's heartbeats and entries arrive. */
+    @Test
+    void shouldCatchUpWhileItHearsALeaderAlthoughItsProbesFail() throws Exception {
+        long began = time.nanoTime();
+        LongSupplier applied = () -> Duration.ofNanos(time.nanoTime() - began).toSeconds();
+        StartBarrier barrier =
+                new StartBarrier(() -> CompletableFuture.completedFuture(60L), () -> NO, () -> true, applied, time);
+
+        assertTrue(barrier.await(0, () -> false));
+        assertEquals(60, applied.getAsLong());
+    }
+
+    @Test
+    void shouldGiveUpOnlyAfterTheLeaderHasFallenSilent() throws Exception {
+        long silentFrom = time.nanoTime() + 3 * StartBarrier.ALONE_AFTER.toNanos();
+        BooleanSupplier hearsLeader = () -> time.nanoTime() - silentFrom < 0;
+
+        assertFalse(new StartBarrier(() -> NO_LEADER, () -> NO, hearsLeader, () -> 5, time).await(0, () -> false));
+        assertFalse(hearsLeader.getAsBoolean());
+    }
+
     @Test
     void shouldGiveUpWhenNoMajorityCanBeReached() throws Exception {
-        StartBarrier barrier = new StartBarrier(() -> NO_LEADER, () -> NO, () -> 5, time);
+        StartBarrier barrier = new StartBarrier(() -> NO_LEADER, () -> NO, SILENCE, () -> 5, time);
         assertFalse(barrier.await(0, () -> false));
     }
 
@@ -93,7 +120,7 @@ class StartBarrierTest {
     void shouldReplayItsOwnCommitsEvenWithoutAMajority() throws Exception {
         long began = time.nanoTime();
         LongSupplier applied = () -> Duration.ofNanos(time.nanoTime() - began).toSeconds();
-        assertFalse(new StartBarrier(() -> NO_LEADER, () -> NO, applied, time).await(60, () -> false));
+        assertFalse(new StartBarrier(() -> NO_LEADER, () -> NO, SILENCE, applied, time).await(60, () -> false));
         assertTrue(applied.getAsLong() >= 60);
     }
 }
