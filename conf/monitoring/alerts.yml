@@ -29,6 +29,54 @@ groups:
           summary: "Writes to {{ $labels.job }} stop when one more peer fails."
           runbook: docs/reference/alerts.md#cairnnofailuretolerated
 
+      - alert: CairnMemberOutOfSync
+        expr: max without (rule) (cairn_finding{rule="member_out_of_sync"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A member led by {{ $labels.instance }} cannot take new entries."
+          runbook: docs/reference/alerts.md#cairnmemberoutofsync
+
+      - alert: CairnDiskStalled
+        expr: max without (rule) (cairn_finding{rule="disk_stalled"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} does not respond."
+          runbook: docs/reference/alerts.md#cairndiskstalled
+
+      - alert: CairnDiskSlow
+        expr: max without (rule) (cairn_finding{rule="disk_slow"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is slow to sync."
+          runbook: docs/reference/alerts.md#cairndiskslow
+
+      - alert: CairnApplyStalled
+        expr: max without (rule) (cairn_finding{rule="apply_stalled"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has stopped applying committed entries."
+          runbook: docs/reference/alerts.md#cairnapplystalled
+
+      - alert: CairnNoSpaceForSnapshot
+        expr: max without (rule) (cairn_finding{rule="snapshot_no_space"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no space for the snapshot that it needs."
+          runbook: docs/reference/alerts.md#cairnnospaceforsnapshot
+
+      - alert: CairnSnapshotFetchFailing
+        expr: max without (rule) (cairn_finding{rule="snapshot_failed"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps failing to fetch the snapshot that it needs."
+          runbook: docs/reference/alerts.md#cairnsnapshotfetchfailing
+
       - alert: CairnPeerLagging
         expr: max without (rule) (cairn_finding{rule="lagging"}) == 1
         for: 5m

@@ -51,6 +51,90 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'cairn_finding{rule="member_out_of_sync",job="bad",instance="a"}', values: 1+0x60}
+      - {series: 'cairn_finding{rule="member_out_of_sync",job="good",instance="a"}', values: 0+0x60}
+    alert_rule_test:
+      - {alertname: CairnMemberOutOfSync, eval_time: 9m, exp_alerts: []}
+      - alertname: CairnMemberOutOfSync
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: A member led by a cannot take new entries.
+              runbook: docs/reference/alerts.md#cairnmemberoutofsync
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="disk_stalled",job="bad",instance="a"}', values: 1+0x60}
+      - {series: 'cairn_finding{rule="disk_stalled",job="good",instance="a"}', values: 0+0x60}
+    alert_rule_test:
+      - {alertname: CairnDiskStalled, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnDiskStalled
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: critical}
+            exp_annotations:
+              summary: The disk of a does not respond.
+              runbook: docs/reference/alerts.md#cairndiskstalled
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="disk_slow",job="bad",instance="a"}', values: 1+0x60}
+      - {series: 'cairn_finding{rule="disk_slow",job="good",instance="a"}', values: 0+0x60}
+    alert_rule_test:
+      - {alertname: CairnDiskSlow, eval_time: 4m, exp_alerts: []}
+      - alertname: CairnDiskSlow
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: The disk of a is slow to sync.
+              runbook: docs/reference/alerts.md#cairndiskslow
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="apply_stalled",job="bad",instance="a"}', values: 1+0x60}
+      - {series: 'cairn_finding{rule="apply_stalled",job="good",instance="a"}', values: 0+0x60}
+    alert_rule_test:
+      - {alertname: CairnApplyStalled, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnApplyStalled
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: critical}
+            exp_annotations:
+              summary: a has stopped applying committed entries.
+              runbook: docs/reference/alerts.md#cairnapplystalled
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="snapshot_no_space",job="bad",instance="a"}', values: 1+0x60}
+      - {series: 'cairn_finding{rule="snapshot_no_space",job="good",instance="a"}', values: 0+0x60}
+    alert_rule_test:
+      - {alertname: CairnNoSpaceForSnapshot, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnNoSpaceForSnapshot
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: a has no space for the snapshot that it needs.
+              runbook: docs/reference/alerts.md#cairnnospaceforsnapshot
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="snapshot_failed",job="bad",instance="a"}', values: 1+0x60}
+      - {series: 'cairn_finding{rule="snapshot_failed",job="good",instance="a"}', values: 0+0x60}
+    alert_rule_test:
+      - {alertname: CairnSnapshotFetchFailing, eval_time: 4m, exp_alerts: []}
+      - alertname: CairnSnapshotFetchFailing
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: a keeps failing to fetch the snapshot that it needs.
+              runbook: docs/reference/alerts.md#cairnsnapshotfetchfailing
+
+  - interval: 1m
+    input_series:
       - {series: 'cairn_finding{rule="lagging",job="bad",instance="a"}', values: 1+0x200}
       - {series: 'cairn_finding{rule="lagging",job="good",instance="a"}', values: 0+0x200}
     alert_rule_test:

@@ -12,6 +12,7 @@ import io.cairn.api.admin.DescribeCheckResponse;
 import io.cairn.api.admin.Disk;
 import io.cairn.api.admin.ExplainRaftLogRequest;
 import io.cairn.api.admin.ExplainRaftLogResponse;
+import io.cairn.api.admin.Follower;
 import io.cairn.api.admin.GapCount;
 import io.cairn.api.admin.ListSnapshotsRequest;
 import io.cairn.api.admin.ListSnapshotsResponse;
@@ -84,6 +85,9 @@ final class FakeCairn implements AutoCloseable {
     /** Merged into every status. */
     volatile PeerStatusResponse extraStatus = PeerStatusResponse.getDefaultInstance();
 
+    private volatile Follower.State thirdState = Follower.State.IN_SYNC;
+    private volatile PeerStatusResponse thirdStatus = PeerStatusResponse.getDefaultInstance();
+    private volatile boolean thirdClientPortClosed;
     private volatile boolean withUnstarted;
     private volatile boolean led = true;
     private volatile boolean stalled;
@@ -159,6 +163,18 @@ final class FakeCairn implements AutoCloseable {
         stalled = true;
     }
 
+    /** Sets what the leader knows of n3, and what n3 adds to its own status. */
+    void describeThird(Follower.State state, PeerStatusResponse status) {
+        thirdState = state;
+        thirdStatus = status;
+    }
+
+    /** n3 is still catching up, so that only the other members reach it. */
+    void closeClientPortOfThird() {
+        thirdClientPortClosed = true;
+        stop(2);
+    }
+
     void loseLeader() {
         led = false;
     }
@@ -223,44 +239,52 @@ final class FakeCairn implements AutoCloseable {
 
         @Override
         public void status(PeerStatusRequest request, StreamObserver<PeerStatusResponse> reply) {
+            response(reply, status());
+        }
+
+        private PeerStatusResponse status() {
+            Follower third = Follower.newBuilder()
+                    .setId(FIRST_ID + 2)
+                    .setName(name(2))
+                    .setState(thirdState)
+                    .build();
             boolean leader = led && FIRST_ID + peer == LEADER;
             boolean current = !stalled || peer != 2;
-            response(
-                    reply,
-                    new HealthRules(new MetricRegistry())
-                            .judge(PeerStatusResponse.newBuilder()
-                                    .setName(name(peer))
-                                    .setId(FIRST_ID + peer)
-                                    .setRole(leader ? Role.LEADER : Role.FOLLOWER)
-                                    .setClusterId(clusterId)
-                                    .setLeaderId(led ? LEADER : 0)
-                                    .setTerm(3)
-                                    .setIndex(50)
-                                    .setApplied(18 + revisions[peer])
-                                    .setLag(1)
-                                    .setRevision(revisions[peer])
-                                    .setSnapshotIndex(40)
-                                    .setSnapshotAgeMs(90_000)
-                                    .setRaftLogBytes(8_388_608)
-                                    .setToleratedFailures(leader ? 1 : -1)
-                                    .setReady(current)
-                                    .setActiveVersions(VersionSet.newBuilder().setCluster(5))
-                                    .setSupportedVersions(
-                                            VersionSet.newBuilder().setCluster(peer < upgraded ? 6 : 5))
-                                    .setClockSkewMs(peer == 0 ? skewMillis : 0)
-                                    .setDisk(Disk.newBuilder()
-                                            .setFreeBytes(30_000_000)
-                                            .setTotalBytes(4_000_000_000L)
-                                            .setReserveBytes(32_000_000)
-                                            .setLevel(leader ? "refusing" : "ok"))
-                                    .setChecks(checks)
-                                    .setBackupAgeMs(System.currentTimeMillis() - backups.getGoodMs())
-                                    .setBackupContinuous(backups.getContinuous())
-                                    .setBackupArchiveAgeMs(peer == 0 ? archiveAge.toMillis() : -1)
-                                    .setBackupIntervalMs(current ? backups.getIntervalMs() : 0)
-                                    .addAllTransfers(leader ? List.of(TO_N3) : List.of())
-                                    .mergeFrom(extraStatus)
-                                    .build()));
+            return new HealthRules(new MetricRegistry())
+                    .judge(PeerStatusResponse.newBuilder()
+                            .setName(name(peer))
+                            .setId(FIRST_ID + peer)
+                            .setRole(leader ? Role.LEADER : Role.FOLLOWER)
+                            .setClusterId(clusterId)
+                            .setLeaderId(led ? LEADER : 0)
+                            .setTerm(3)
+                            .setIndex(50)
+                            .setApplied(18 + revisions[peer])
+                            .setLag(1)
+                            .setRevision(revisions[peer])
+                            .setSnapshotIndex(40)
+                            .setSnapshotAgeMs(90_000)
+                            .setRaftLogBytes(8_388_608)
+                            .setToleratedFailures(leader ? 1 : -1)
+                            .setReady(current)
+                            .setActiveVersions(VersionSet.newBuilder().setCluster(5))
+                            .setSupportedVersions(VersionSet.newBuilder().setCluster(peer < upgraded ? 6 : 5))
+                            .setClockSkewMs(peer == 0 ? skewMillis : 0)
+                            .setDisk(Disk.newBuilder()
+                                    .setFreeBytes(30_000_000)
+                                    .setTotalBytes(4_000_000_000L)
+                                    .setReserveBytes(32_000_000)
+                                    .setLevel(leader ? "refusing" : "ok"))
+                            .setChecks(checks)
+                            .setBackupAgeMs(System.currentTimeMillis() - backups.getGoodMs())
+                            .setBackupContinuous(backups.getContinuous())
+                            .setBackupArchiveAgeMs(peer == 0 ? archiveAge.toMillis() : -1)
+                            .setBackupIntervalMs(current ? backups.getIntervalMs() : 0)
+                            .addAllTransfers(leader ? List.of(TO_N3) : List.of())
+                            .addAllFollowers(leader ? List.of(third) : List.of())
+                            .mergeFrom(peer == 2 ? thirdStatus : PeerStatusResponse.getDefaultInstance())
+                            .mergeFrom(extraStatus)
+                            .build());
         }
 
         @Override
@@ -272,6 +296,9 @@ final class FakeCairn implements AutoCloseable {
                         .setId(FIRST_ID + i)
                         .setAddress(name(i) + ":2380")
                         .setError(moved || servers.get(i).isShutdown() ? "Connection refused" : ""));
+            }
+            if (thirdClientPortClosed) {
+                found.getProbesBuilder(2).clearError().setStatus(new Admin(2).status());
             }
             response(reply, found.build());
         }

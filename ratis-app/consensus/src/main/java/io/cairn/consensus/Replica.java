@@ -53,6 +53,12 @@ public interface Replica {
 
     AppliedRaftLog committed();
 
-    /** Returns this peer's status. Reads the disk, so do not call it for every request. */
+    /** Never blocks. */
+    Stalls stalls();
+
+    /**
+     * Returns this peer's status. Reads the disk, so do not call it for every request. While the disk is stalled, it
+     * leaves out the size of the Raft log instead.
+     */
     ReplicaStatus status();
 }

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param commit the highest index known to be committed on any peer
  * @param snapshot the newest snapshot; null if there is none
  * @param toleratedFailures how many more voters may fail; -1 unless this peer is the leader
+ * @param followers the other members, learners included; empty unless this peer is the leader
  * @param notReady why clients should use another peer, as a clause such as "knows no leader"; empty if it is ready
+ * @param snapshotNoSpace why a snapshot that this peer needs does not fit on its disk, as a clause; otherwise empty
+ * @param snapshotFailure why this peer keeps failing to fetch a snapshot that it needs, as a clause; otherwise empty
  * @param active the versions that are active as of the last entry that this peer has applied
  * @param supported the highest versions that this peer can run
  * @param clockSkewMillis how far this peer's clock is ahead of the cluster's time; 0 if that is not known
@@ -24,15 +27,20 @@ public record ReplicaStatus(
         long applied,
         SnapshotControl.@Nullable SnapshotMetadata snapshot,
         int toleratedFailures,
+        List<FollowerStatus> followers,
         String notReady,
         DiskSpace disk,
+        Stalls stalls,
         List<TransferStatus> transfers,
+        String snapshotNoSpace,
+        String snapshotFailure,
         Versions active,
         Versions supported,
         long clockSkewMillis,
         long standstillMillis,
         @Nullable Startup startup) {
     public ReplicaStatus {
+        followers = List.copyOf(followers);
         transfers = List.copyOf(transfers);
     }
 }

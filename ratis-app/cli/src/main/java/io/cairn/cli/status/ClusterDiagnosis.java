@@ -9,6 +9,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.admin.Maintenance.Alarm;
 import io.cairn.client.admin.PeerStatus;
+import io.cairn.client.admin.PeerStatus.Replication;
 import io.cairn.client.admin.Status.EtcdStatus;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -147,11 +148,7 @@ record ClusterDiagnosis(
         List<Finding> findings = new ArrayList<>();
         leader(findings);
         for (int i = 0; i < peers.size(); i++) {
-            if (statuses.get(i) instanceof Response.Success<PeerStatus> given) {
-                running(given.value(), hasLeader(), findings);
-            } else {
-                findings.add(missing(peers.get(i), statuses.get(i).error()));
-            }
+            member(peers.get(i), statuses.get(i), findings);
         }
         findings.addAll(connectivity.findings(hasLeader()));
         alarms.stream().map(this::alarm).distinct().forEach(findings::add);
@@ -200,10 +197,11 @@ record ClusterDiagnosis(
         return reportedStatuses().stream().anyMatch(status -> status.leaderId() != 0);
     }
 
+    /** A former leader whose disk hangs may not have been able to step down. */
     private Optional<PeerStatus> leading() {
         return reportedStatuses().stream()
                 .filter(status -> status.role() == PeerStatus.Role.LEADER)
-                .findFirst();
+                .max(Comparator.comparingLong(PeerStatus::term));
     }
 
     private void leader(List<Finding> findings) {
@@ -228,7 +226,7 @@ record ClusterDiagnosis(
                     "writes stop when one more member fails",
                     peers.size() == 2
                             ? "if both run, add a third member: cairn member add NAME --peer-urls=URL"
-                            : "start the missing members, or reconnect those that the leader cannot reach"));
+                            : "attend to the members listed below, and do not stop any other meanwhile"));
         }
     }
 
@@ -272,17 +270,38 @@ record ClusterDiagnosis(
                                 + " runs, read its log, and add its client URL to --endpoints if that has changed");
     }
 
-    /** @param leaderKnown whether there is a leader; without one, no peer can be ready */
-    private static void running(PeerStatus status, boolean leaderKnown, List<Finding> findings) {
-        if (!status.ready() && leaderKnown) {
+    private void member(Peer peer, Response<PeerStatus> response, List<Finding> findings) {
+        if (response instanceof Response.Success<PeerStatus> given) {
+            running(given.value(), replication(peer, response), findings);
+            return;
+        }
+        Optional<PeerStatus> relayed = connectivity.relayedStatus(peer);
+        String name = relayed.map(PeerStatus::name).orElse(peer.label());
+        MemberDiagnosis diagnosis = new MemberDiagnosis(name, replication(peer, response), relayed);
+        if (relayed.isEmpty() || !diagnosis.explainsUnreadiness()) {
+            findings.add(missing(peer, response.error()));
+        }
+        findings.addAll(diagnosis.findings());
+    }
+
+    private void running(PeerStatus status, Replication state, List<Finding> findings) {
+        MemberDiagnosis diagnosis = new MemberDiagnosis(status.name(), state, Optional.of(status));
+        // Without a leader no peer can be ready, which has been said already.
+        if (!status.ready() && hasLeader() && !diagnosis.explainsUnreadiness()) {
             findings.add(new Finding(
                     status.name(),
                     "is not ready: " + status.reason(),
                     "wait; if this persists, its log says what it waits for"));
         }
-        status.findings().stream()
-                .filter(finding -> finding.overdue().isEmpty())
-                .forEach(finding -> findings.add(new Finding(status.name(), finding.problem(), finding.advice())));
+        findings.addAll(diagnosis.findings());
+    }
+
+    /** What the leader knows of a member, unless another finding says already that the member cannot be reached. */
+    private Replication replication(Peer peer, Response<PeerStatus> response) {
+        Replication state =
+                leading().map(leader -> leader.followers().get(peer.id())).orElse(Replication.UNKNOWN);
+        boolean reported = !response.isSuccess() || !connectivity.isReachedByAll(peer);
+        return state == Replication.UNREACHABLE && reported ? Replication.UNKNOWN : state;
     }
 
     /** Returns what the members agree to be overdue, each as worded by the member that reports the lowest age. */
@@ -296,7 +315,7 @@ record ClusterDiagnosis(
                 .filter(same -> same.size() == membersJudging(same.get(0).rule()))
                 .map(same -> Collections.min(
                         same, Comparator.comparing(finding -> finding.overdue().orElseThrow())))
-                .map(finding -> new Finding("", finding.problem(), finding.advice()))
+                .map(finding -> new Finding("", finding.rule(), finding.problem(), finding.advice()))
                 .toList();
     }
 

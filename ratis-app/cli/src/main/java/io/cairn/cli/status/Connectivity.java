@@ -3,6 +3,7 @@ package io.cairn.cli.status;
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.Peers.Peer;
 import io.cairn.client.CairnClient;
+import io.cairn.client.admin.PeerStatus;
 import io.cairn.client.admin.Status.Probe;
 import io.cairn.client.admin.Status.Probes;
 import java.util.ArrayList;
@@ -50,6 +51,18 @@ record Connectivity(Map<Peer, Probes> probes) {
                 .findFirst()
                 .map(failure -> "; unreachable from " + failure)
                 .orElse("");
+    }
+
+    /** Whether every other member that probed can reach the given member's peer port. */
+    boolean isReachedByAll(Peer member) {
+        return failures(member).isEmpty();
+    }
+
+    /** The status that a member gave to another member. */
+    Optional<PeerStatus> relayedStatus(Peer member) {
+        return probes.keySet().stream()
+                .flatMap(other -> probe(other, member).flatMap(Probe::status).stream())
+                .findFirst();
     }
 
     boolean hasMovedMembers() {
@@ -117,6 +130,7 @@ record Connectivity(Map<Peer, Probes> probes) {
                 ? Optional.empty()
                 : Optional.of(new Finding(
                         member.label(),
+                        Finding.NETWORK,
                         "is running, but unreachable from " + String.join(", ", failures),
                         "check its --listen-peer-urls, firewalls, and the peers' certificates. If that is"
                                 + " no longer its address, see \"Addresses have changed\" in"

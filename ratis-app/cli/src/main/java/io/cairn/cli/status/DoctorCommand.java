@@ -42,6 +42,7 @@ public final class DoctorCommand extends CliCommand {
             print(findings.stream()
                     .map(finding -> new Json()
                             .put("member", finding.member())
+                            .put("rule", finding.rule())
                             .put("problem", finding.problem())
                             .put("advice", finding.advice()))
                     .toList());

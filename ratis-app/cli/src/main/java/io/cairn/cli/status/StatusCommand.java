@@ -260,7 +260,7 @@ public final class StatusCommand extends ClientCommand {
         return transfers.stream().map(StatusCommand::transfer).collect(Collectors.joining(", "));
     }
 
-    private static String transfer(Transfer transfer) {
+    static String transfer(Transfer transfer) {
         String text = String.format(
                 Locale.ROOT,
                 "%s %s %d%% %.1f MB/s",

@@ -1,11 +1,14 @@
 package io.cairn.client.admin;
 
+import io.cairn.api.admin.Follower;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.UserDataSize;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
 
 /**
  * The status that a Cairn peer reports. Ids are unsigned.
@@ -22,7 +25,7 @@ import java.util.OptionalInt;
  * @param raftLog the entries in the peer's Raft log and their size; the last index is {@code index}
  * @param raftLogMaxBytes the size limit of the Raft log on disk
  * @param lag the number of committed entries that the peer has not applied yet
- * @param toleratedFailures how many more voters may fail before writes stop; only the leader knows
+ * @param toleratedFailures how many more voters may fail before writes stop, counting only those in sync; only the leader knows
  * @param ready whether the peer serves linearizable requests
  * @param reason why the peer is not ready; empty if it is ready
  * @param etcdVersion version of the etcd API that the peer serves
@@ -44,6 +47,8 @@ import java.util.OptionalInt;
  * @param findings the health rules that the peer violates
  * @param abstentions the rules about the cluster that the peer cannot judge, because it may have missed their schedule
  * @param startup how the peer got its state back when it started; empty until it has caught up
+ * @param stalls what the peer's disk and apply thread keep it waiting for; empty if its version does not measure that
+ * @param followers whether each other member can take the next entry, by member ID; only the leader knows
  */
 public record PeerStatus(
         String name,
@@ -82,8 +87,11 @@ public record PeerStatus(
         Optional<Duration> repairAge,
         List<Finding> findings,
         List<String> abstentions,
-        Optional<Startup> startup) {
+        Optional<Startup> startup,
+        Optional<Stalls> stalls,
+        Map<Long, Replication> followers) {
     public PeerStatus {
+        followers = Map.copyOf(followers);
         findings = List.copyOf(findings);
         abstentions = List.copyOf(abstentions);
         transfers = List.copyOf(transfers);
@@ -98,6 +106,52 @@ public record PeerStatus(
         CANDIDATE,
         /** A non-voting follower. */
         LISTENER
+    }
+
+    /** Whether a member can take the next entry, as the leader sees it, and if it cannot, why. */
+    public enum Replication {
+        /** The leader has only just begun to replicate to the member, or reported a state that this client does not know. */
+        UNKNOWN,
+        /** The member has acknowledged every entry that the leader had four election timeouts ago. */
+        IN_SYNC,
+        /** The member acknowledges entries, but is further behind than that. */
+        LAGGING,
+        /** The member answers heartbeats and lacks entries, but acknowledges none. */
+        STALLED,
+        /** The leader has purged entries that the member needs. */
+        NEEDS_SNAPSHOT,
+        /** The member's disk is full. */
+        NO_SPACE,
+        /** The member does not answer heartbeats. */
+        UNREACHABLE;
+
+        private static Replication of(Follower wire) {
+            return switch (wire.getState()) {
+                case IN_SYNC -> IN_SYNC;
+                case LAGGING -> LAGGING;
+                case STALLED -> STALLED;
+                case NEEDS_SNAPSHOT -> NEEDS_SNAPSHOT;
+                case NO_SPACE -> NO_SPACE;
+                case UNREACHABLE -> UNREACHABLE;
+                case UNKNOWN, UNRECOGNIZED -> UNKNOWN;
+            };
+        }
+    }
+
+    /**
+     * What a peer's disk and apply thread are keeping it waiting for.
+     *
+     * @param disk how long a pending write to the data directory has made no progress; zero if none is pending
+     * @param sync how long the fastest of the last three test syncs took
+     * @param apply how long the next committed entry has waited to be applied; zero if there is none
+     */
+    public record Stalls(Duration disk, Duration sync, Duration apply) {
+        private static Stalls of(io.cairn.api.admin.Stalls wire) {
+            return new Stalls(
+                    Duration.ofMillis(wire.getDiskMs()),
+                    Duration.ofMillis(wire.getSyncMs()),
+                    Duration.ofMillis(wire.getApplyMs()));
+        }
     }
 
     /**
@@ -241,7 +295,9 @@ public record PeerStatus(
                 wire.hasRepairAgeMs() ? duration(wire.getRepairAgeMs()) : Optional.empty(),
                 wire.getFindingsList().stream().map(Finding::of).toList(),
                 wire.getAbstentionsList(),
-                wire.hasStartup() ? Optional.of(Startup.of(wire.getStartup())) : Optional.empty());
+                wire.hasStartup() ? Optional.of(Startup.of(wire.getStartup())) : Optional.empty(),
+                wire.hasStalls() ? Optional.of(Stalls.of(wire.getStalls())) : Optional.empty(),
+                wire.getFollowersList().stream().collect(Collectors.toMap(Follower::getId, Replication::of)));
     }
 
     private static Role role(io.cairn.api.admin.Role wire) {

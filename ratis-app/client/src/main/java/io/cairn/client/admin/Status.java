@@ -19,6 +19,7 @@ import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Wire;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -155,7 +156,13 @@ public final class Status {
             return new Probes(
                     wire.getAdvertisedUrl(),
                     wire.getProbesList().stream()
-                            .map(probe -> new Probe(probe.getId(), probe.getAddress(), probe.getError()))
+                            .map(probe -> new Probe(
+                                    probe.getId(),
+                                    probe.getAddress(),
+                                    probe.getError(),
+                                    probe.hasStatus()
+                                            ? Optional.of(PeerStatus.of(probe.getStatus()))
+                                            : Optional.empty()))
                             .toList());
         }
     }
@@ -165,8 +172,10 @@ public final class Status {
      *
      * @param address the {@code host:port} that the cluster knows for the member
      * @param error why the call failed; empty if the member responded
+     * @param status the member's status, which it gives to its peers even while its client port is closed; empty if it
+     *     gave none in time
      */
-    public record Probe(long id, String address, String error) {
+    public record Probe(long id, String address, String error, Optional<PeerStatus> status) {
         /** Whether the member responded. */
         public boolean isSuccess() {
             return error.isEmpty();

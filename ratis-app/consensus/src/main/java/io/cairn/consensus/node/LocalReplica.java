@@ -3,20 +3,26 @@ package io.cairn.consensus.node;
 import io.cairn.consensus.AppliedRaftLog;
 import io.cairn.consensus.DiskHeadroom;
 import io.cairn.consensus.DiskSpace.Level;
+import io.cairn.consensus.FollowerStatus;
 import io.cairn.consensus.Replica;
 import io.cairn.consensus.ReplicaStatus;
 import io.cairn.consensus.Role;
 import io.cairn.consensus.SnapshotControl;
+import io.cairn.consensus.Stalls;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.disk.Provenance;
 import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.consensus.propose.ProposalLimits;
 import io.cairn.consensus.raft.AppliedIndex;
+import io.cairn.consensus.raft.MemberChanges;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.consensus.read.ReadIndex;
+import io.cairn.consensus.snapshot.SnapshotFetcher;
 import io.cairn.consensus.time.ClusterClock;
 import io.cairn.store.command.Versions;
+import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.Member;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
@@ -36,6 +42,7 @@ record LocalReplica(
         Storage storage,
         ReadIndex readIndex,
         Lag lag,
+        StallWatch stallWatch,
         ClusterClock clock,
         Versions supported,
         Supplier<String> waitingFor,
@@ -119,17 +126,28 @@ record LocalReplica(
     }
 
     @Override
-    public ReplicaStatus status() {
+    public Stalls stalls() {
+        return stallWatch.stalls();
+    }
 
+    @Override
+    public ReplicaStatus status() {
+        Stalls stalls = stalls();
+        SnapshotFetcher fetcher = storage.snapshots().fetcher();
+        String noSpace = stalls.isDiskStalled() ? "" : fetcher.noSpace();
         return new ReplicaStatus(
-                raftLog(),
+                raftLog(stalls),
                 raft().clusterCommit(),
                 core.progress().delivered().index(),
                 storage.snapshots().control().list().stream().findFirst().orElse(null),
                 toleratedFailures(),
-                notReady(),
+                followers(),
+                notReady(stalls, noSpace),
                 storage.disk().space(),
+                stalls,
                 storage.snapshots().transfers(),
+                noSpace,
+                fetcher.lastingFailure(),
                 core.store().cluster().versions(),
                 supported,
                 clockSkewMillis(),
@@ -158,17 +176,19 @@ record LocalReplica(
         return Math.max(0, core.store().cluster().timeMillis() - clock.millis().orElse(Long.MAX_VALUE));
     }
 
-    private SnapshotControl.RaftLogExtent raftLog() {
+    private SnapshotControl.RaftLogExtent raftLog(Stalls stalls) {
         SnapshotControl.RaftLogExtent unknown = new SnapshotControl.RaftLogExtent(0, raft().lastIndex(), 0);
         try {
-            return raft().isOpen() ? raft().extent() : unknown;
+            return raft().isOpen() && !stalls.isDiskStalled() ? raft().extent() : unknown;
         } catch (IOException e) {
             return unknown;
         }
     }
 
-    private String notReady() {
-        String noSpace = storage.snapshots().fetcher().noSpace();
+    private String notReady(Stalls stalls, String noSpace) {
+        if (stalls.isDiskStalled()) {
+            return "has a disk that does not respond";
+        }
         if (!noSpace.isEmpty()) {
             return noSpace;
         }
@@ -200,26 +220,44 @@ record LocalReplica(
         return lag > READY_LAG_MAX ? "has " + lag + " entries to apply" : "";
     }
 
-    /** The number of voters that may still fail. In a joint configuration, the lower value of the two halves. */
     private int toleratedFailures() {
-        if (!raft().leads()) {
-            return -1;
-        }
-        var configuration = raft().configuration();
-        int now = tolerated(configuration.current());
-        return configuration.isStable() ? now : Math.min(now, tolerated(configuration.previous()));
+        return raft().leads() ? toleratedFailures(raft()) : -1;
     }
 
-    private int tolerated(List<Participant> participants) {
-        long silentMillis = 2 * core.options().electionTimeoutMax().toMillis();
+    /** The number of voters that may still fail. In a joint configuration, the lower value of the two halves. */
+    static int toleratedFailures(MemberChanges leader) {
+        Configuration configuration = leader.configuration();
+        int now = tolerated(leader, configuration.current());
+        return configuration.isStable() ? now : Math.min(now, tolerated(leader, configuration.previous()));
+    }
+
+    private static int tolerated(MemberChanges leader, List<Participant> participants) {
         int voters = 0;
-        int alive = 0;
+        int inSync = 0;
         for (Participant p : participants) {
             if (p.voter()) {
                 voters++;
-                alive += p.id() == memberId() || raft().silentMillis(p.id()) <= silentMillis ? 1 : 0;
+                inSync += leader.replication(p.id()).isInSync() ? 1 : 0;
             }
         }
-        return Math.max(0, alive - (voters / 2 + 1));
+        return Math.max(0, inSync - (voters / 2 + 1));
+    }
+
+    private List<FollowerStatus> followers() {
+        if (!raft().leads()) {
+            return List.of();
+        }
+        return raft().configuration().memberIds().stream()
+                .filter(id -> id != memberId())
+                .map(id -> new FollowerStatus(id, name(id), raft().replication(id)))
+                .toList();
+    }
+
+    private String name(long id) {
+        return core.store().cluster().members().stream()
+                .filter(member -> member.id() == id && !member.name().isEmpty())
+                .map(Member::name)
+                .findFirst()
+                .orElse(Long.toHexString(id));
     }
 }

@@ -118,6 +118,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
     private final MemberCalls members;
     private final Bootstrap bootstrap;
     private final MemberWatch memberWatch;
+    private final StallWatch stalls;
     private final LocalReplica replica;
     private volatile boolean joined;
 
@@ -173,11 +174,13 @@ public final class RaftNode implements Consensus, AutoCloseable {
         bootstrap = bootstrap();
         memberWatch = resources.push(memberWatch());
         reachabilityPolls = resources.push(SharedScheduler.newScheduler());
+        stalls = resources.push(new StallWatch(core));
         replica = new LocalReplica(
                 core,
                 storage,
                 readIndex,
                 lag,
+                stalls,
                 clock,
                 features.supported(),
                 bootstrap::waitingFor,
@@ -338,6 +341,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
             throw new IOException("the other members of this peer's cluster must reach it; set listen-peer-urls");
         }
         proposer.start();
+        stalls.start();
     }
 
     /** Blocks until this peer has founded or joined its cluster. */

@@ -184,6 +184,12 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
         return last == null ? commit() : last.getIndex() + 1;
     }
 
+    /** The last index that is on this peer's disk. It trails {@link #lastIndex} while entries are being written. */
+    public long flushIndex() {
+        Division current = division();
+        return current == null ? 0 : current.getRaftLog().getFlushIndex() + 1;
+    }
+
     private static @Nullable TermIndex lastEntry(RaftLog entries) {
         try {
             return entries.getLastEntryTermIndex();

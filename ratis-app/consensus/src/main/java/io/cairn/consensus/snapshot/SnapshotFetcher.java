@@ -16,6 +16,7 @@ import io.cairn.store.model.EntryId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -42,6 +43,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     private final SnapshotSources sources;
     private final Receiver self;
     private final SpaceCheck space;
+    private final FetchBackoff backoff;
 
     /** The last entry that had been delivered when the last transfer failed; null if it did not fail. */
     private volatile @Nullable EntryId failedAt;
@@ -84,6 +86,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
                 clock);
         this.sources = new SnapshotSources(self.id());
         this.space = new SpaceCheck(self.freeBytes(), clock);
+        this.backoff = new FetchBackoff(clock);
     }
 
     @Override
@@ -100,6 +103,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
                 if (e instanceof CancelledException) {
                     LOG.info("snapshot transfer stopped: {}", e.getMessage());
                 } else if (!(e instanceof NoSpaceException)) {
+                    backoff.failed(leader, Objects.requireNonNullElse(e.getMessage(), e.toString()));
                     LOG.warn("snapshot transfer stopped, the leader will request it again: {}", e.toString());
                 }
                 done.completeExceptionally(e);
@@ -129,14 +133,26 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     }
 
     private @Nullable EntryId fetchNow(Request request) throws IOException {
-        request.checkCancelled();
-
+        awaitBackoff(request);
         space.await();
         EntryId lastIncluded = fetchFromAny(request);
         if (lastIncluded == null) {
+            backoff.failed(request.leader, "no member has one that the leader's Raft log continues");
             LOG.info("the leader has no snapshot to send; its Raft log begins at {}", request.minIndex + 1);
+        } else {
+            backoff.succeeded();
         }
         return lastIncluded;
+    }
+
+    /** Sleeps in short steps, so that the request of a new leader does not wait behind a cancelled one. */
+    private void awaitBackoff(Request request) throws IOException {
+        request.checkCancelled();
+        backoff.requested(request.leader);
+        while (backoff.isWaiting()) {
+            Blocking.sleep(clock, TransferLimits.SOURCE_RETRY_INTERVAL);
+            request.checkCancelled();
+        }
     }
 
     /**
@@ -257,6 +273,11 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     /** A human-readable message if lack of disk space blocks a needed fetch; otherwise empty. Thread-safe. */
     public String noSpace() {
         return inProgress() ? space.reason() : "";
+    }
+
+    /** A human-readable message if a needed fetch has failed several times in a row; otherwise empty. Thread-safe. */
+    public String lastingFailure() {
+        return inProgress() ? backoff.lastingFailure() : "";
     }
 
     /** The transfer in progress, or null. Thread-safe. */

@@ -366,6 +366,44 @@ class SnapshotTransferTest {
         assertEquals(fetchedOnce, fetcher.fetchedBytes(), "the same snapshot is not fetched again");
     }
 
+    /** Asks again as the leader does, until the time has passed. Returns how often the snapshot was requested. */
+    private long offersWithin(Duration duration) {
+        long end = time.nanoTime() + duration.toNanos();
+        requests.clear();
+        while (time.nanoTime() - end < 0) {
+            assertThrows(ExecutionException.class, () -> fetch(3));
+            time.advance(Duration.ofMillis(100));
+        }
+        return requests.stream().filter(PeerRequest::hasSnapshot).count();
+    }
+
+    @Test
+    void shouldBackOffAndReportWhileAttemptsKeepFailing() throws Exception {
+        withheld = true;
+        assertEquals(1, offersWithin(Duration.ofMillis(1)));
+        assertEquals("", fetcher.lastingFailure(), "one failure may pass");
+
+        assertEquals(11, offersWithin(Duration.ofMinutes(1)));
+        assertTrue(fetcher.lastingFailure().startsWith("has failed 12 times in a row"), fetcher::lastingFailure);
+
+        withheld = false;
+        long repaired = time.nanoTime();
+        assertNotNull(fetch(3));
+        assertTrue(time.nanoTime() - repaired <= Duration.ofSeconds(11).toNanos());
+        assertEquals("", fetcher.lastingFailure());
+    }
+
+    @Test
+    void shouldNotMakeAnotherLeaderWaitForEarlierFailures() {
+        withheld = true;
+        offersWithin(Duration.ofMinutes(1));
+        long elected = time.nanoTime();
+
+        fetcher.fetch(3, new EntryId(2, 3), new Configuration(TWO, List.of()));
+
+        assertEquals(elected, time.nanoTime());
+    }
+
     @Test
     void shouldRecordWhoseDataItCopies() throws Exception {
         fetch(3);

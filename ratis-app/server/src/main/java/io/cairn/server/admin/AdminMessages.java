@@ -5,6 +5,7 @@ import io.cairn.api.admin.DescribeOverdueResponse;
 import io.cairn.api.admin.Disk;
 import io.cairn.api.admin.ExplainRaftLogResponse;
 import io.cairn.api.admin.FinalizeUpgradeResponse;
+import io.cairn.api.admin.Follower;
 import io.cairn.api.admin.GapCount;
 import io.cairn.api.admin.ListSnapshotsResponse;
 import io.cairn.api.admin.ListStandingsResponse;
@@ -18,8 +19,10 @@ import io.cairn.api.admin.UserDataSize;
 import io.cairn.api.admin.VersionSet;
 import io.cairn.consensus.ApplyGaps;
 import io.cairn.consensus.DiskSpace;
+import io.cairn.consensus.FollowerStatus;
 import io.cairn.consensus.MemberControl.MemberProgress;
 import io.cairn.consensus.SnapshotControl;
+import io.cairn.consensus.Stalls;
 import io.cairn.consensus.TransferStatus;
 import io.cairn.consensus.UpgradeControl;
 import io.cairn.store.UserDataUsage;
@@ -66,6 +69,31 @@ public final class AdminMessages {
                 .setSnapshotIndex(startup.snapshotIndex())
                 .setReplayedEntries(startup.replayedEntries())
                 .setTookMs(startup.took().toMillis())
+                .build();
+    }
+
+    static io.cairn.api.admin.Stalls stalls(Stalls stalls) {
+        return io.cairn.api.admin.Stalls.newBuilder()
+                .setDiskMs(stalls.disk().toMillis())
+                .setSyncMs(stalls.sync().toMillis())
+                .setApplyMs(stalls.apply().toMillis())
+                .build();
+    }
+
+    static Follower follower(FollowerStatus follower) {
+        Follower.State state = switch (follower.state()) {
+            case IN_SYNC -> Follower.State.IN_SYNC;
+            case LAGGING -> Follower.State.LAGGING;
+            case STALLED -> Follower.State.STALLED;
+            case NEEDS_SNAPSHOT -> Follower.State.NEEDS_SNAPSHOT;
+            case NO_SPACE -> Follower.State.NO_SPACE;
+            case UNREACHABLE -> Follower.State.UNREACHABLE;
+            case UNKNOWN -> Follower.State.UNKNOWN;
+        };
+        return Follower.newBuilder()
+                .setId(follower.id())
+                .setName(follower.name())
+                .setState(state)
                 .build();
     }
 

@@ -118,7 +118,13 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     /** Also responds while the peer has no state to read from yet: then the revisions are 0. */
     @Override
     public void status(PeerStatusRequest request, StreamObserver<PeerStatusResponse> call) {
-        replies.respond(call, this::status);
+        if (peer.isDiskStalled()) {
+            // Every worker may be waiting for the disk, and this status does not need it.
+            call.onNext(health.judge(withoutStore().build()));
+            call.onCompleted();
+        } else {
+            replies.respond(call, this::status);
+        }
     }
 
     @Override
@@ -256,13 +262,25 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         backups.endStreams();
     }
 
-    /** This peer's status. Thread-safe; accesses the disk. */
+    /** This peer's status. Thread-safe; accesses the disk unless that is stalled. */
     public PeerStatusResponse status() {
-        PeerStatusResponse.Builder response = peer.status().toBuilder()
+        PeerStatusResponse.Builder response = withoutStore();
+        if (!peer.isDiskStalled()) {
+            addStore(response);
+        }
+        return health.judge(response.build());
+    }
+
+    private PeerStatusResponse.Builder withoutStore() {
+        return peer.status().toBuilder()
                 .setCairnVersion(Version.current())
                 .setEtcdVersion(EtcdVersion.SERVER)
-                .setBackupArchiveAgeMs(-1)
-                .setDbBytes(size.bytesOnDisk());
+                .setBackupAgeMs(-1)
+                .setBackupArchiveAgeMs(-1);
+    }
+
+    private void addStore(PeerStatusResponse.Builder response) {
+        response.setDbBytes(size.bytesOnDisk());
         try (View view = context.reads().local()) {
             BackupStatus schedule = BackupStatus.mostUrgent(view.backups());
             response.setRevision(view.revision())
@@ -282,7 +300,6 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         } catch (UnavailableException e) {
             response.setRevision(0).setCompactRevision(0).setBackupAgeMs(-1);
         }
-        return health.judge(response.build());
     }
 
     /** The {@link #status()} as JSON for the HTTP port, where it is available even while the client port is closed. */

@@ -48,6 +48,11 @@ public record ReplicaInfo(Replica replica, ConsensusOptions options, BooleanSupp
     }
 
     @Override
+    public boolean isDiskStalled() {
+        return replica.stalls().isDiskStalled();
+    }
+
+    @Override
     public PeerStatusResponse status() {
         ReplicaStatus status = replica.status();
         SnapshotMetadata snapshot = status.snapshot();
@@ -55,10 +60,9 @@ public record ReplicaInfo(Replica replica, ConsensusOptions options, BooleanSupp
                 ? "the client port is not open"
                 : status.notReady();
         PeerStatusResponse.Builder response = PeerStatusResponse.newBuilder();
-        RepairEvidence.in(options.dataDir())
-                .recentTime()
-                .ifPresent(
-                        time -> response.setRepairAgeMs(Math.max(0, System.currentTimeMillis() - time.toEpochMilli())));
+        if (!status.stalls().isDiskStalled()) {
+            repairAgeMillis().ifPresent(response::setRepairAgeMs);
+        }
         Optional.ofNullable(status.startup()).map(AdminMessages::startup).ifPresent(response::setStartup);
         return response.setName(options.name())
                 .setId(memberId())
@@ -86,6 +90,17 @@ public record ReplicaInfo(Replica replica, ConsensusOptions options, BooleanSupp
                 .setDisk(AdminMessages.disk(status.disk()))
                 .addAllTransfers(
                         status.transfers().stream().map(AdminMessages::transfer).toList())
+                .setStalls(AdminMessages.stalls(status.stalls()))
+                .addAllFollowers(
+                        status.followers().stream().map(AdminMessages::follower).toList())
+                .setSnapshotNoSpace(status.snapshotNoSpace())
+                .setSnapshotFailure(status.snapshotFailure())
                 .build();
+    }
+
+    private Optional<Long> repairAgeMillis() {
+        return RepairEvidence.in(options.dataDir())
+                .recentTime()
+                .map(time -> Math.max(0, System.currentTimeMillis() - time.toEpochMilli()));
     }
 }

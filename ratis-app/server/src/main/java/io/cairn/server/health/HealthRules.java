@@ -5,10 +5,12 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.Checks;
 import io.cairn.api.admin.Finding;
+import io.cairn.api.admin.Follower;
 import io.cairn.api.admin.MachineHealth;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
+import io.cairn.consensus.Stalls;
 import io.cairn.consensus.metrics.MetricName;
 import io.cairn.store.model.Standstill;
 import java.time.Duration;
@@ -36,6 +38,12 @@ public final class HealthRules {
      * clients.
      */
     private static final long LAG_MAX = 1000;
+
+    /** Two such syncs in a row take half of the default election timeout. */
+    private static final Duration SYNC_MAX = Duration.ofMillis(250);
+
+    /** Longer than {@link Stalls#DISK_WAIT_MAX}, so that a hung disk is never taken for a stuck apply thread. */
+    private static final Duration APPLY_WAIT_MAX = Duration.ofSeconds(5);
 
     /** The cluster's time is sampled with a timeout of one second, and may be that far behind. */
     private static final Duration CLOCK_SKEW_MAX = Standstill.TOLERANCE;
@@ -98,10 +106,16 @@ public final class HealthRules {
     /** Returns the status with its findings added. */
     public PeerStatusResponse judge(PeerStatusResponse status) {
         List<Finding> findings = Stream.of(
+                        stalledDisk(status),
+                        slowDisk(status),
+                        stalledApply(status),
+                        clause(Rule.SNAPSHOT_NO_SPACE, status.getSnapshotNoSpace()),
+                        clause(Rule.SNAPSHOT_FAILED, status.getSnapshotFailure()),
+                        outOfSync(status),
                         lag(status),
                         disk(status),
                         raftLog(status),
-                        quota(),
+                        quota(status),
                         clock(status),
                         standstill(status),
                         certificate("client"),
@@ -151,6 +165,62 @@ public final class HealthRules {
         return broken ? Optional.of(finding.get()) : Optional.empty();
     }
 
+    private static Optional<Finding> clause(Rule rule, String problem) {
+        return when(!problem.isEmpty(), () -> rule.ofPeer(problem));
+    }
+
+    /** Whether the peer with this status would hang if it accessed its disk. */
+    public static boolean isDiskStalled(PeerStatusResponse status) {
+        return status.getStalls().getDiskMs() >= Stalls.DISK_WAIT_MAX.toMillis();
+    }
+
+    private static Optional<Finding> stalledDisk(PeerStatusResponse status) {
+        return when(
+                isDiskStalled(status),
+                () -> Rule.DISK_STALLED.ofPeer("has a disk that does not respond: a write has been pending for "
+                        + seconds(status.getStalls().getDiskMs())));
+    }
+
+    private static Optional<Finding> slowDisk(PeerStatusResponse status) {
+        long millis = status.getStalls().getSyncMs();
+        return when(
+                millis >= SYNC_MAX.toMillis(),
+                () -> Rule.DISK_SLOW.ofPeer(
+                        "has a slow disk: each sync takes at least " + GoDuration.format(Duration.ofMillis(millis))));
+    }
+
+    /** A hung disk and a stalled state machine stop the apply thread too, and have findings of their own. */
+    private static Optional<Finding> stalledApply(PeerStatusResponse status) {
+        long millis = status.getStalls().getApplyMs();
+        return when(
+                millis >= APPLY_WAIT_MAX.toMillis()
+                        && !isDiskStalled(status)
+                        && status.getMachine().getStalledIndex() == 0,
+                () -> Rule.APPLY_STALLED.ofPeer("has been applying Raft log entry " + (status.getApplied() + 1)
+                        + " for " + seconds(millis) + ", although its disk responds"));
+    }
+
+    private static Optional<Finding> outOfSync(PeerStatusResponse status) {
+        List<String> members = status.getFollowersList().stream()
+                .flatMap(follower -> symptom(follower.getState()).map(why -> follower.getName() + " " + why).stream())
+                .toList();
+        return when(
+                !members.isEmpty(),
+                () -> Rule.MEMBER_OUT_OF_SYNC.ofPeer(
+                        "leads members that are not in sync: " + String.join("; ", members)));
+    }
+
+    private static Optional<String> symptom(Follower.State state) {
+        return switch (state) {
+            case IN_SYNC, UNKNOWN, UNRECOGNIZED -> Optional.empty();
+            case LAGGING -> Optional.of("falls behind");
+            case STALLED -> Optional.of("acknowledges no entries");
+            case NEEDS_SNAPSHOT -> Optional.of("needs a snapshot");
+            case NO_SPACE -> Optional.of("has a full disk");
+            case UNREACHABLE -> Optional.of("does not respond");
+        };
+    }
+
     private static Optional<Finding> lag(PeerStatusResponse status) {
         return when(status.getLag() > LAG_MAX, () -> Rule.LAGGING.ofPeer("is " + status.getLag() + " entries behind"));
     }
@@ -172,7 +242,11 @@ public final class HealthRules {
                         + "; the limit is " + ByteSize.format(limit)));
     }
 
-    private Optional<Finding> quota() {
+    private Optional<Finding> quota(PeerStatusResponse status) {
+        if (isDiskStalled(status)) {
+            // Measuring the store could hang.
+            return Optional.empty();
+        }
         long used = gauges.usedBytes();
         long quota = gauges.quotaBytes();
         return when(

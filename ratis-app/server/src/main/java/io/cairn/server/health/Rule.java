@@ -6,6 +6,13 @@ import java.util.Locale;
 /** The problems that health checks detect, each with advice for the operator. */
 enum Rule {
     LAGGING("wait; if this persists, its disk or its CPU is too slow: look for 'slow:' in its log"),
+    MEMBER_OUT_OF_SYNC("run `cairn doctor`, which asks that member for the cause"),
+    DISK_STALLED("check its disk, its file system and the kernel's log; the peer catches up once the disk responds"),
+    DISK_SLOW("check its disk, and what else writes to it; a healthy disk syncs in a few milliseconds"),
+    APPLY_STALLED("if this persists, save a thread dump (jcmd PID Thread.print) and restart the peer"),
+    SNAPSHOT_NO_SPACE("free disk space or grow the volume; the transfer then resumes automatically"),
+    SNAPSHOT_FAILED(
+            "remove the cause; the peer tries again every ten seconds, and its log has the error of each source"),
     DISK_LOW("free disk space; the peer then recovers automatically"),
     RAFT_LOG_ALMOST_FULL("see why it is retained: cairn snapshot explain"),
     QUOTA_ALMOST_USED(

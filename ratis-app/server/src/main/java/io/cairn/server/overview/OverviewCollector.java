@@ -129,12 +129,18 @@ public final class OverviewCollector implements Supplier<CompletableFuture<Strin
         if (id == network.ownId()) {
             return CompletableFuture.completedFuture(withOverview(member, own.get()));
         }
+        return request(network, id)
+                .handle((overview, failure) -> failure == null
+                        ? withOverview(member, overview)
+                        : member.setSilence(reason(failure)).build());
+    }
+
+    /** Asks a member for its overview through its peer port. */
+    static CompletableFuture<PeerOverview> request(PeerNetwork network, long member) {
         PeerRequest.Builder request = PeerRequest.newBuilder().setOverview(OverviewRequest.getDefaultInstance());
         return network.calls()
-                .call(id, request, REQUEST_TIMEOUT)
-                .handle((response, failure) -> failure == null
-                        ? withOverview(member, decode(response.getOverview()))
-                        : member.setSilence(reason(failure)).build());
+                .call(member, request, REQUEST_TIMEOUT)
+                .thenApply(response -> decode(response.getOverview()));
     }
 
     private static MemberOverview withOverview(MemberOverview.Builder member, PeerOverview overview) {

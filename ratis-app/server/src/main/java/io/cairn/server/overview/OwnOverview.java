@@ -7,6 +7,7 @@ import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.consensus.metrics.BucketTimer;
 import io.cairn.consensus.metrics.MetricName;
 import io.cairn.server.health.GaugeReader;
+import io.cairn.server.health.HealthRules;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,9 +43,10 @@ public final class OwnOverview implements Supplier<PeerOverview> {
     @Override
     public PeerOverview get() {
         GaugeReader gauges = new GaugeReader(registry);
+        PeerStatusResponse own = status.get();
         PeerOverview.Builder overview = PeerOverview.newBuilder()
-                .setStatus(status.get())
-                .setDbInUseBytes(gauges.usedBytes())
+                .setStatus(own)
+                .setDbInUseBytes(HealthRules.isDiskStalled(own) ? 0 : gauges.usedBytes())
                 .setDbMaxBytes(gauges.quotaBytes())
                 .setUptimeMs(ManagementFactory.getRuntimeMXBean().getUptime())
                 .setReads(durations(READS))

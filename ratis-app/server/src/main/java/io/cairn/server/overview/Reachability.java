@@ -1,6 +1,7 @@
 package io.cairn.server.overview;
 
 import io.cairn.api.admin.PeerProbe;
+import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.ProbePeersResponse;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.peer.PeerNetwork;
@@ -10,6 +11,7 @@ import io.cairn.protocol.TermRequest;
 import io.cairn.store.model.Configuration.Participant;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -57,8 +59,18 @@ public record Reachability(PeerNetwork network, String advertisedUrl)
                 .handle((response, failure) -> PeerProbe.newBuilder()
                         .setId(member.id())
                         .setAddress(member.address())
-                        .setError(failure == null ? "" : reason(member, failure))
-                        .build());
+                        .setError(failure == null ? "" : reason(member, failure)))
+                .thenCombine(
+                        status(member),
+                        (probe, status) ->
+                                status.map(probe::setStatus).orElse(probe).build());
+    }
+
+    /** Relays the status of a member that clients cannot ask, because it has not opened its client port yet. */
+    private CompletableFuture<Optional<PeerStatusResponse>> status(Participant member) {
+        return OverviewCollector.request(network, member.id())
+                .thenApply(overview -> Optional.of(overview.getStatus()))
+                .exceptionally(silent -> Optional.empty());
     }
 
     private static String reason(Participant member, Throwable failure) {

@@ -23,6 +23,9 @@ public interface PeerInfo {
         return role() == Role.LISTENER;
     }
 
-    /** The status without the store's fields. Accesses the disk, so do not call it for every request. */
+    /** Whether the disk hangs, so that a call that must respond had better not access it. */
+    boolean isDiskStalled();
+
+    /** The status without the store's fields. Accesses the disk unless that is stalled, so do not call it for every request. */
     PeerStatusResponse status();
 }

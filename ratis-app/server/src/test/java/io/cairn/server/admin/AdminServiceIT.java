@@ -54,6 +54,15 @@ class AdminServiceIT {
     }
 
     @Test
+    void shouldNotReadTheStoreForTheStatusWhileTheDiskIsStalled() {
+        server.peer.diskStalled = true;
+        PeerStatusResponse status = server.admin().status(PeerStatusRequest.getDefaultInstance());
+        assertEquals(101, status.getIndex());
+        assertEquals(0, status.getRevision());
+        assertEquals(0, status.getDbBytes());
+    }
+
+    @Test
     void shouldReportTheStatus() {
         PeerStatusResponse status = server.admin().status(PeerStatusRequest.getDefaultInstance());
         assertEquals("n1", status.getName());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.Finding;
+import io.cairn.api.admin.Follower;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.consensus.metrics.MetricName;
 import java.io.IOException;
@@ -39,6 +40,29 @@ class HealthRulesTest {
         assertThat(problems()).isEmpty();
         status.setLag(1001);
         assertThat(problems()).containsExactly("is 1001 entries behind");
+    }
+
+    @Test
+    void shouldBlameTheApplyThreadOnlyIfNeitherTheDiskNorTheStateMachineHoldsItUp() {
+        status.setApplied(41).getStallsBuilder().setApplyMs(5000);
+        assertThat(problems())
+                .containsExactly("has been applying Raft log entry 42 for 5s, although its disk responds");
+        status.getStallsBuilder().setDiskMs(3000);
+        assertThat(problems()).containsExactly("has a disk that does not respond: a write has been pending for 3s");
+        status.getStallsBuilder().clearDiskMs();
+        status.getMachineBuilder().setStalledIndex(42);
+        assertThat(problems()).singleElement().asString().contains("the state machine has stalled");
+    }
+
+    @Test
+    void shouldNameTheMembersThatAreNotInSyncWithThisLeader() {
+        status.addFollowers(Follower.newBuilder().setName("n2").setState(Follower.State.IN_SYNC))
+                .addFollowers(Follower.newBuilder().setName("n3").setState(Follower.State.UNKNOWN));
+        assertThat(problems()).isEmpty();
+        status.addFollowers(Follower.newBuilder().setName("n4").setState(Follower.State.STALLED))
+                .addFollowers(Follower.newBuilder().setName("n5").setState(Follower.State.NEEDS_SNAPSHOT));
+        assertThat(problems())
+                .containsExactly("leads members that are not in sync: n4 acknowledges no entries; n5 needs a snapshot");
     }
 
     @Test

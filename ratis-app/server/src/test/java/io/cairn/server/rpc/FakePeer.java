@@ -103,6 +103,8 @@ public final class FakePeer
     public static final long CLUSTER = 0xcafe000000000002L;
     public static final long TERM = 7;
     public static final long REVISION = 42;
+
+    public volatile boolean diskStalled;
     public static final int STATE_HASH = -77;
 
     public final Queue<Command> proposed = new ConcurrentLinkedQueue<>();
@@ -309,6 +311,11 @@ public final class FakePeer
     @Override
     public Role role() {
         return role;
+    }
+
+    @Override
+    public boolean isDiskStalled() {
+        return diskStalled;
     }
 
     @Override

@@ -98,6 +98,11 @@ class FrozenDiskIT {
             Duration took = Duration.ofNanos(System.nanoTime() - requested);
             assertTrue(took.compareTo(RESPONSE_MAX) < 0, () -> "a put took " + took + ", done: " + accepted);
             assertNotNull(leader.client().get("k"), "the others do not notice");
+            Await.until("no further failure is tolerated", () -> leader.status().getToleratedFailures() == 0);
+            Await.until(
+                    "it names the cause",
+                    () -> follower.status().getFindingsList().stream()
+                            .anyMatch(finding -> finding.getRule().equals("disk_stalled")));
         } finally {
             disk(follower).thaw();
         }

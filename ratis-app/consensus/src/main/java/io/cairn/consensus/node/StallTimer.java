@@ -1,0 +1,48 @@
+package io.cairn.consensus.node;
+
+import io.cairn.common.concurrent.Clock;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures how long a thread that works through the Raft log has had entries to process without finishing one. It only
+ * reads two indices, so it costs that thread nothing and cannot hang with it. One thread polls, and any may read.
+ */
+final class StallTimer {
+    /** Precise enough for stalls, which matter once they last seconds. */
+    static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    private record Wait(long done, long sinceNanos) {}
+
+    private final LongSupplier done;
+    private final LongSupplier available;
+    private final Clock clock;
+    private volatile @Nullable Wait wait;
+
+    /**
+     * @param done the last index that the thread has processed
+     * @param available the last index that it could process
+     */
+    StallTimer(LongSupplier done, LongSupplier available, Clock clock) {
+        this.done = done;
+        this.available = available;
+        this.clock = clock;
+    }
+
+    void poll() {
+        long index = done.getAsLong();
+        Wait before = wait;
+        if (index >= available.getAsLong()) {
+            wait = null;
+        } else if (before == null || before.done != index) {
+            wait = new Wait(index, clock.nanoTime());
+        }
+    }
+
+    /** Zero while the thread has nothing to do. */
+    Duration stalledFor() {
+        Wait current = wait;
+        return current == null ? Duration.ZERO : Duration.ofNanos(clock.nanoTime() - current.sinceNanos);
+    }
+}

@@ -1,0 +1,48 @@
+package io.cairn.consensus.node;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.SharedScheduler;
+import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.consensus.Stalls;
+import io.cairn.consensus.disk.DiskProbe;
+import io.cairn.consensus.ratis.RatisLog;
+import java.util.Collections;
+import java.util.List;
+
+/** Measures this peer's {@link Stalls} for its status. It only reports, and never acts on them. Thread-safe. */
+final class StallWatch implements AutoCloseable {
+    private final DiskProbe disk;
+    private final StallTimer raftLog;
+    private final StallTimer apply;
+    private final Scheduler polls = SharedScheduler.newScheduler();
+
+    StallWatch(Core core) {
+        Clock clock = core.clock();
+        RatisLog raft = core.raft();
+        disk = new DiskProbe(
+                DiskProbe.touching(core.directory().raft(), clock), clock, new ThreadScheduler("disk-probe"));
+        raftLog = new StallTimer(raft::flushIndex, raft::lastIndex, clock);
+        apply = new StallTimer(() -> core.progress().delivered().index(), raft::commit, clock);
+    }
+
+    void start() {
+        disk.start();
+        polls.every(StallTimer.POLL_INTERVAL, () -> {
+            raftLog.poll();
+            apply.poll();
+        });
+    }
+
+    /** Never blocks. */
+    Stalls stalls() {
+        return new Stalls(
+                Collections.max(List.of(disk.pending(), raftLog.stalledFor())), disk.latency(), apply.stalledFor());
+    }
+
+    @Override
+    public void close() {
+        polls.close();
+        disk.close();
+    }
+}
