@@ -182,7 +182,7 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
         boolean full = request.getDisk().getFull();
         Report before = lastReport(sender);
         reports.put(sender, new Report(clock.nanoTime(), full, before != null && before.needed()));
-        boolean senderNeeded = !hasHealthyMajority();
+        boolean senderNeeded = raft.configuration().hasVoter(sender) && !hasHealthyMajority();
         if (!canDecide()) {
             throw new PeerRefusalException(Refusal.Reason.NOT_READY, "not the leader, or elected too recently");
         }

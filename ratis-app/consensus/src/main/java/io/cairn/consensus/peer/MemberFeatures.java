@@ -69,6 +69,15 @@ public final class MemberFeatures implements PeerService.Call {
                     .allMatch(one -> one != null && feature.test(one));
         }
 
+        /** These responses, as if the learners that did not respond were no members. */
+        public Responses withoutSilentLearners() {
+            return new Responses(
+                    members.stream()
+                            .filter(member -> member.voter() || received.containsKey(member.id()))
+                            .toList(),
+                    received);
+        }
+
         /** Whether a majority of the voters responded. */
         public boolean hasMajority() {
             List<Participant> voters =

@@ -110,7 +110,7 @@ final class OutgoingTransfer {
     }
 
     /**
-     * @param throttles whether this peer throttles writes for receivers whose previous transfer was outrun by a purge
+     * @param throttles whether this peer throttles writes for this receiver if its previous transfer was outrun by a purge
      */
     RaftLogHolds.Hold hold(long nanos, boolean throttles) {
         String source = transferred.isOwn() ? "" : " from " + transferred.from();

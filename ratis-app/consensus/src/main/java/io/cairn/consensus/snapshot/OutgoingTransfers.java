@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ public final class OutgoingTransfers implements RaftLogHolds {
 
     private final LongSupplier newestSnapshot;
     private final LongUnaryOperator commits;
-    private final BooleanSupplier leads;
+    private final LongPredicate throttlesFor;
     private final Clock clock;
     private final Map<Long, OutgoingTransfer> byPeer = new ConcurrentHashMap<>();
     private final AtomicLong sentBytes = new AtomicLong();
@@ -34,14 +34,14 @@ public final class OutgoingTransfers implements RaftLogHolds {
     /**
      * @param newestSnapshot the index of this peer's newest snapshot, or 0
      * @param commits a peer's last known commit index, or 0 if unknown
-     * @param leads whether this peer is the leader; only the leader throttles writes for peers whose transfer was
-     *     outrun by a purge
+     * @param throttlesFor whether to throttle writes for a peer whose transfer was outrun by a purge; true only on the
+     *     leader, and only of a voter
      */
     public OutgoingTransfers(
-            LongSupplier newestSnapshot, LongUnaryOperator commits, BooleanSupplier leads, Clock clock) {
+            LongSupplier newestSnapshot, LongUnaryOperator commits, LongPredicate throttlesFor, Clock clock) {
         this.newestSnapshot = newestSnapshot;
         this.commits = commits;
-        this.leads = leads;
+        this.throttlesFor = throttlesFor;
         this.clock = clock;
         this.reportAt = clock.nanoTime();
     }
@@ -134,12 +134,9 @@ public final class OutgoingTransfers implements RaftLogHolds {
 
     @Override
     public long outrunNeedMillis() {
-        if (!leads.getAsBoolean()) {
-            return -1;
-        }
         long now = clock.nanoTime();
         return byPeer.values().stream()
-                .filter(s -> s.needsThrottle(now))
+                .filter(s -> s.needsThrottle(now) && throttlesFor.test(s.peer()))
                 .mapToLong(s -> s.needMillis(now))
                 .max()
                 .orElse(-1);
@@ -157,7 +154,8 @@ public final class OutgoingTransfers implements RaftLogHolds {
                 byPeer.remove(transfer.peer(), transfer);
             }
         }
-        boolean throttles = leads.getAsBoolean();
-        return byPeer.values().stream().map(s -> s.hold(now, throttles)).toList();
+        return byPeer.values().stream()
+                .map(s -> s.hold(now, throttlesFor.test(s.peer())))
+                .toList();
     }
 }

@@ -23,7 +23,7 @@ public interface RaftLogHolds {
     List<Hold> holds();
 
     /**
-     * Estimates how much longer the Raft log is needed by peers whose previous transfer was outrun by a purge.
+     * Estimates how much longer the Raft log is needed by voters whose previous transfer was outrun by a purge.
      *
      * @return milliseconds, or -1 if there is no such peer
      */

@@ -54,7 +54,11 @@ public final class Snapshotting implements AutoCloseable {
             ConsensusMetrics metrics,
             FailStop failStop,
             Clock clock) {
-        outgoing = new OutgoingTransfers(state.snapshots()::newestIndex, raft::commitOf, raft::leads, clock);
+        outgoing = new OutgoingTransfers(
+                state.snapshots()::newestIndex,
+                raft::commitOf,
+                peer -> raft.leads() && raft.configuration().hasVoter(peer),
+                clock);
         Peers peers = new Peers(network.ownId(), raft, proposals, options.electionTimeoutMax());
         TurnService turns = new TurnService(network.ownId(), peers, network.calls(), clock);
         ArchiveHolds holds = new ArchiveHolds(outgoing, clock);

@@ -65,15 +65,20 @@ public final class TurnService implements Turns {
         if (request.getTurn().getOver()) {
             table.release(request.getSender(), clock.nanoTime());
         } else if (cluster.leads()) {
-            granted = table.acquire(request.getSender(), voters(), clock.nanoTime());
+            // A learner's disk slows no write, so its turn must not keep a voter waiting.
+            granted = !voters().contains(request.getSender())
+                    || table.acquire(request.getSender(), voters().size(), clock.nanoTime());
         } else {
             throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "only the leader grants turns");
         }
         return PeerResponse.newBuilder().setTurn(TurnResponse.newBuilder().setGranted(granted));
     }
 
-    private int voters() {
-        return (int) cluster.participants().stream().filter(Participant::voter).count();
+    private List<Long> voters() {
+        return cluster.participants().stream()
+                .filter(Participant::voter)
+                .map(Participant::id)
+                .toList();
     }
 
     @Override
@@ -88,12 +93,11 @@ public final class TurnService implements Turns {
     }
 
     private boolean acquireAsLeader(long now) {
-        List<Long> others = cluster.participants().stream()
-                .map(Participant::id)
+        List<Long> others = voters().stream()
                 .filter(id -> id != ownId && cluster.isResponsive(id))
                 .toList();
         boolean waitForOthers = now - waitingSince < TransferLimits.LEADER_WAIT_MAX.toNanos();
-        return table.acquireLast(ownId, others, voters(), releasedAt, waitForOthers, now);
+        return table.acquireLast(ownId, others, voters().size(), releasedAt, waitForOthers, now);
     }
 
     private boolean granted(long now) {
@@ -166,7 +170,7 @@ public final class TurnService implements Turns {
         /**
          * Like {@link #acquire}, for the leader itself.
          *
-         * @param others the responsive followers
+         * @param others the other voters that respond
          * @param lastNanos when the leader's last turn ended
          * @param waitForOthers whether to keep waiting for followers that have had no turn since {@code lastNanos}
          */

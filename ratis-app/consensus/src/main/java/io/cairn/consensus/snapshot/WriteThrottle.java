@@ -6,7 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Throttles writes for a snapshot transfer that writes have already outrun once by forcing a purge of the Raft log. On
+ * Throttles writes for a voter's snapshot transfer that writes have already outrun once by forcing a purge of the Raft log. On
  * the first attempt writes have priority: the Raft log is retained until it is full, then purged, and the receiver
  * starts over with what has changed. If it cannot fetch the changes before the Raft log fills again, this would repeat
  * forever. So from the second attempt on, Raft log growth is limited to make the remaining space last. Updated by the

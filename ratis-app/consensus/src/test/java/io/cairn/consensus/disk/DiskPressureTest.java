@@ -100,6 +100,16 @@ class DiskPressureTest {
     }
 
     @Test
+    void shouldNeverDependOnALearner() {
+        cluster(3, 1);
+        disk(4, Level.FULL);
+        member(1).raft.silentMillis.put(2L, SILENCE_MAX.toMillis() + 1);
+        member(1).raft.silentMillis.put(3L, SILENCE_MAX.toMillis() + 1);
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(), rejectingWrites());
+    }
+
+    @Test
     void shouldTransferLeadershipToTheMostUpToDateVoterWithSpace() {
         cluster(5, 1);
         disk(5, Level.REFUSING);

@@ -52,7 +52,10 @@ final class ModelSnapshots {
         this.world = peer.world;
         this.disk = peer.disk;
         this.outgoing = new OutgoingTransfers(
-                () -> disk.snapshot.lastIncluded().index(), peer.raft::commitOf, peer.raft::leads, world.time);
+                () -> disk.snapshot.lastIncluded().index(),
+                peer.raft::commitOf,
+                voter -> peer.raft.leads(),
+                world.time);
         this.schedule = new SnapshotSchedule(world.scenario.policy(), from, randomTurns(), outgoing, world.time);
         this.fetcher = new ModelFetcher(peer);
         PeerService.Call holds = SimulatedLogHolds.service(peer.raft, () -> disk.raftLog.start() + 1, outgoing);

@@ -74,7 +74,7 @@ class FollowerTransferTest {
             snapshots = SnapshotStore.open(directory.resolve("snapshots" + id), 2);
             snapshot(id, lastIncluded);
             calls = new PeerService(id, () -> 9);
-            outgoing = new OutgoingTransfers(snapshots::newestIndex, member -> 0, () -> id == 2, time);
+            outgoing = new OutgoingTransfers(snapshots::newestIndex, member -> 0, member -> id == 2, time);
             service = new SnapshotService(
                     new SnapshotService.Source("n" + id, snapshots, () -> term, 0, () -> Set.of(id), () -> false),
                     outgoing,

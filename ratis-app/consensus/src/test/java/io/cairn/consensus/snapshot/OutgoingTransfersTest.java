@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Peer 3 fetches a 1000-byte snapshot at index 100 from this peer. */
 class OutgoingTransfersTest {
     private static final long SECOND = 1_000_000_000;
+    private static final long LEARNER = 4;
     private static final long IDLE = TransferLimits.HOLD_IDLE_MAX.toNanos();
 
     private final SimulatedTime time = new SimulatedTime();
@@ -28,7 +29,7 @@ class OutgoingTransfersTest {
     @BeforeEach
     void begin() {
         snapshot = create(100);
-        outgoing = new OutgoingTransfers(() -> newest, id -> commit, () -> leads, time);
+        outgoing = new OutgoingTransfers(() -> newest, id -> commit, id -> leads && id != LEARNER, time);
         outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
     }
 
@@ -184,6 +185,16 @@ class OutgoingTransfersTest {
         assertEquals(-1, outgoing.outrunNeedMillis());
         leads = true;
         assertEquals(0, outgoing.outrunNeedMillis());
+    }
+
+    @Test
+    void shouldRetainTheRaftLogButNotThrottleForALearner() {
+        outgoing.begun(LEARNER, "n4", snapshot, 1000, snapshot.index());
+        snapshot = create(200);
+        outgoing.begun(LEARNER, "n4", snapshot, 1000, snapshot.index());
+
+        assertEquals(-1, outgoing.outrunNeedMillis());
+        assertEquals(List.of(100L, 200L), heldFrom());
     }
 
     @Test

@@ -45,7 +45,7 @@ class OutrunTransferTest {
 
     @BeforeEach
     void open() {
-        outgoing = new OutgoingTransfers(() -> newest, id -> commit, () -> true, time);
+        outgoing = new OutgoingTransfers(() -> newest, id -> commit, id -> true, time);
     }
 
     /** Returns the number of transfers needed, or the maximum plus one if the last was outrun too. */

@@ -83,7 +83,7 @@ class SnapshotTransferTest {
         leader.put();
         leaderSnapshots = SnapshotStore.open(directory.resolve("leader/snapshots"), 1);
         takeSnapshot();
-        outgoing = new OutgoingTransfers(leaderSnapshots::newestIndex, id -> followerCommit, () -> true, time);
+        outgoing = new OutgoingTransfers(leaderSnapshots::newestIndex, id -> followerCommit, id -> true, time);
         unsent = new Unsent(leaderSnapshots);
         sender = new SnapshotService(
                 new SnapshotService.Source("n2", leaderSnapshots, () -> 1, 0, () -> Set.of(2L, 7L), () -> withheld),

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Peer 1 is the leader; requests from peers 2 and 3 go through its real peer service. */
+/** Peer 1 is the leader; requests from the voters 2 and 3 and the learner 4 go through its real peer service. */
 class TurnServiceTest {
     private final SimulatedTime time = new SimulatedTime();
     private final PeerService leaderPort = new PeerService(1, () -> 9);
@@ -31,7 +31,7 @@ class TurnServiceTest {
 
     private TurnService of(long id) {
         PeerCalls calls = new PeerCalls(this::carry, id, () -> 9, Long::toString);
-        return new TurnService(id, new Three(id), calls, time);
+        return new TurnService(id, new Members(id), calls, time);
     }
 
     private CompletableFuture<byte[]> carry(String address, byte[] bytes, Duration timeout, boolean quick) {
@@ -39,10 +39,10 @@ class TurnServiceTest {
         return cut ? CompletableFuture.failedFuture(new IOException("cut")) : leaderPort.handle(bytes);
     }
 
-    private final class Three implements TurnService.Cluster {
+    private final class Members implements TurnService.Cluster {
         private final long self;
 
-        private Three(long self) {
+        private Members(long self) {
             this.self = self;
         }
 
@@ -58,7 +58,11 @@ class TurnServiceTest {
 
         @Override
         public List<Participant> participants() {
-            return List.of(new Participant(1, "1", true), new Participant(2, "2", true), new Participant(3, "3", true));
+            return List.of(
+                    new Participant(1, "1", true),
+                    new Participant(2, "2", true),
+                    new Participant(3, "3", true),
+                    new Participant(4, "4", false));
         }
 
         @Override
@@ -101,6 +105,15 @@ class TurnServiceTest {
         assertTrue(notYet(second));
         leader.release();
         assertTrue(soon(second));
+    }
+
+    @Test
+    void shouldKeepNoVoterWaitingForALearner() {
+        assertTrue(soon(of(4)));
+        for (TurnService voter : List.of(second, third, leader)) {
+            assertFalse(notYet(voter));
+            voter.release();
+        }
     }
 
     @Test

@@ -159,13 +159,22 @@ public final class FullChecks implements CheckControl, AutoCloseable {
             failStop.stop(message, new FailStop.OutvotedException(message, index, outvoted.majority()));
             thread.close();
         } else if (hasEnded(tally)) {
-            LOG.error(
-                    "members have different data after entry {}, and no independent majority agrees: raising the CORRUPT alarm",
-                    index);
+            dispute(tally);
+            judged.publish(index);
+        }
+    }
+
+    /** The alarm stops all writes, so it is left to the voters, which raise it if they differ from each other. */
+    private void dispute(Tally tally) {
+        String problem = "members have different data after entry "
+                + tally.status().index() + ", and no independent majority agrees";
+        if (tally.configuration().hasVoter(replica.memberId())) {
+            LOG.error("{}: raising the CORRUPT alarm", problem);
             replicated
                     .propose(new SetAlarm(CheckStatus.DISPUTE, true), Requester.CLUSTER)
                     .join();
-            judged.publish(index);
+        } else {
+            LOG.error("{}; see `cairn check`", problem);
         }
     }
 

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether state machine commands may enter the Raft log, where they would stop any member that lacks the
  * machine. Until the cluster has an active machine, this class asks the members which machine they have; once all have
- * the same one, it is activated through the Raft log. If all have it from a file, the cluster keeps the code.
- * Thread-safe.
+ * the same one, it is activated through the Raft log. If all have it from a file, the cluster keeps the code. A learner
+ * that is down is not waited for; if it returns with another embedded machine, it stops. Thread-safe.
  */
 final class Activation {
     /** No member is known to prevent activation, but there is no majority or no leader yet. */
@@ -75,7 +75,10 @@ final class Activation {
     synchronized CompletableFuture<?> attempt() {
         boolean offersCode = own.file() != null && store.machine().active() == null;
         if (attempt.isDone() && (offersCode || (own.isEmbedded() && !isActive()))) {
-            attempt = features.get().thenCompose(this::received).exceptionally(retriedLater -> null);
+            attempt = features.get()
+                    .thenApply(Responses::withoutSilentLearners)
+                    .thenCompose(this::received)
+                    .exceptionally(retriedLater -> null);
         }
         return attempt;
     }

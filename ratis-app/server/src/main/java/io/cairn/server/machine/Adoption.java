@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  */
 final class Adoption {
     /**
-     * How long a member waits for its turn while another member is silent: that one may be fetching, or down for good.
+     * How long a member waits for its turn while a voter is silent: that one may be fetching, or down for good.
      */
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -66,7 +66,7 @@ final class Adoption {
         boolean isNext = !superseded.isEmpty() && superseded.first() == reports.ownId() && reports.any(chosen);
         if (!isNext) {
             waitingSince = OptionalLong.empty();
-        } else if (reports.all(suspended) || hasWaitedEnough()) {
+        } else if (reports.allVoters(suspended) || hasWaitedEnough()) {
             String message = "the cluster continues from the data of other members";
             Throwable cause = FailStop.OutvotedException.superseded(message, suspension.index(), reports.that(chosen));
             // Stopping writes to the disk, which the scheduler must not wait for.

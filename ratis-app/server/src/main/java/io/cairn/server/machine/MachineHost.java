@@ -115,7 +115,14 @@ public final class MachineHost implements AutoCloseable {
         services.push(blocking::shutdownNow);
         journal = resources.push(new MachineJournal(options.dataDirectory()));
         recovery = new MachineRecovery(replicated, journal, results, blocking);
-        var context = new Supervisor.Context(own, commandCode, journal, results, recovery::reports, failStop);
+        var context = new Supervisor.Context(
+                own,
+                commandCode,
+                journal,
+                results,
+                recovery::reports,
+                new VoterProgress(recovery::isVoter, recovery::reportsUntil),
+                failStop);
         supervisor = resources.push(new Supervisor(context, MachineWorker.Limits.DEFAULT, Clock.SYSTEM));
         store.drive(supervisor);
         replicated.consensus().register(new MatchCheck());
@@ -239,7 +246,7 @@ public final class MachineHost implements AutoCloseable {
         return deployment.reload();
     }
 
-    /** Whether a call has stalled, and this peer waits for a member that is down or for {@code cairn machine skip}. */
+    /** Whether a call has stalled, and this peer waits for a voter that is down or for {@code cairn machine skip}. */
     public boolean awaitsOperator() {
         return supervisor.awaitsOperator();
     }

@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /**
  * Tells the other members how the state machine fares on this peer, and carries out what an operator decides about a
@@ -84,9 +85,19 @@ final class MachineRecovery {
 
     /** Asks all members. Never fails. */
     CompletableFuture<MachineReports> reports() {
+        return reportsUntil(report -> false);
+    }
+
+    /** Like {@link #reports}, but completes as soon as another member's report meets the condition. */
+    CompletableFuture<MachineReports> reportsUntil(Predicate<MachineReport> suffices) {
         try (View view = store.view()) {
-            return MachineReports.query(network, view.configuration(), report());
+            return MachineReports.query(network, view.configuration(), report(), suffices);
         }
+    }
+
+    /** Whether this peer votes in the newest configuration that it has. */
+    boolean isVoter() {
+        return network.configuration().get().hasVoter(network.ownId());
     }
 
     MachineHealth health(View view, long nowMillis) {
@@ -125,7 +136,7 @@ final class MachineRecovery {
                             }
                             if (verdict == StallVerdict.WAIT && !hasStalledEverywhere(index, reports)) {
                                 throw new MachineStateException(
-                                        "a majority, and every member that responds, must have stalled in Raft log entry "
+                                        "a majority, and every voter that responds, must have stalled in Raft log entry "
                                                 + index + "; start more members, or wait for them");
                             }
                             return skip(index);
@@ -135,7 +146,7 @@ final class MachineRecovery {
 
     private static boolean hasStalledEverywhere(long index, MachineReports reports) {
         return reports.majority(report -> report.getStalled() == index)
-                && !reports.any(report -> report.getStalled() != index);
+                && !reports.anyVoter(report -> report.getStalled() != index);
     }
 
     private long skip(long index) {

@@ -8,6 +8,7 @@ import io.cairn.store.model.Configuration;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -20,18 +21,32 @@ import java.util.stream.Collectors;
  * apply.
  *
  * @param members the members in the Raft configuration and in the applied one, by id
+ * @param voters those of the members that vote in either configuration
  * @param received the report of each member that responded, including this peer
  */
 record MachineReports(
-        long ownId, Configuration configuration, SortedSet<Long> members, Map<Long, MachineReport> received) {
+        long ownId,
+        Configuration configuration,
+        SortedSet<Long> members,
+        Set<Long> voters,
+        Map<Long, MachineReport> received) {
     /** Long enough to open a new connection. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** Asks all members. Never fails. */
-    static CompletableFuture<MachineReports> query(PeerNetwork network, Configuration applied, MachineReport own) {
+    /**
+     * Asks all members. Never fails.
+     *
+     * @param suffices whether another member's report makes it needless to wait for the rest
+     */
+    static CompletableFuture<MachineReports> query(
+            PeerNetwork network, Configuration applied, MachineReport own, Predicate<MachineReport> suffices) {
         Configuration newest = network.configuration().get();
         SortedSet<Long> members = new TreeSet<>(newest.memberIds());
         members.addAll(applied.memberIds());
+        Set<Long> voters = members.stream()
+                .filter(member -> newest.hasVoter(member) || applied.hasVoter(member))
+                .collect(Collectors.toSet());
+        CompletableFuture<Void> enough = new CompletableFuture<>();
         Map<Long, MachineReport> received = new ConcurrentHashMap<>(Map.of(network.ownId(), own));
         CompletableFuture<?>[] queries = members.stream()
                 .filter(member -> member != network.ownId())
@@ -41,10 +56,16 @@ record MachineReports(
                                 member,
                                 PeerRequest.newBuilder().setMachineReport(MachineReportRequest.getDefaultInstance()),
                                 TIMEOUT)
-                        .thenAccept(response -> received.put(member, response.getMachineReport())))
+                        .thenAccept(response -> {
+                            received.put(member, response.getMachineReport());
+                            if (suffices.test(response.getMachineReport())) {
+                                enough.complete(null);
+                            }
+                        }))
                 .toArray(CompletableFuture[]::new);
-        return CompletableFuture.allOf(queries)
-                .handle((done, failure) -> new MachineReports(network.ownId(), newest, members, Map.copyOf(received)));
+        return CompletableFuture.anyOf(enough, CompletableFuture.allOf(queries))
+                .handle((done, failure) ->
+                        new MachineReports(network.ownId(), newest, members, voters, Map.copyOf(received)));
     }
 
     /** The members that responded with such a report. */
@@ -58,9 +79,13 @@ record MachineReports(
         return !that(condition).isEmpty();
     }
 
-    /** Whether every member responded with such a report. */
-    boolean all(Predicate<MachineReport> condition) {
-        return !members.isEmpty() && that(condition).containsAll(members);
+    /** Whether every voter responded with such a report. */
+    boolean allVoters(Predicate<MachineReport> condition) {
+        return !voters.isEmpty() && that(condition).containsAll(voters);
+    }
+
+    boolean anyVoter(Predicate<MachineReport> condition) {
+        return that(condition).stream().anyMatch(voters::contains);
     }
 
     boolean majority(Predicate<MachineReport> condition) {

@@ -16,6 +16,8 @@ import io.cairn.store.model.FaultException;
 import io.cairn.store.model.MachineCode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +38,9 @@ final class Supervisor implements MachineDriver, AutoCloseable {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+    /** A learner usually finds the voters a moment from the end of an entry, so its pauses begin short and double. */
+    private static final Duration LEARNER_PAUSE_MIN = Duration.ofMillis(1);
+
     /** The other parts of the peer that the supervisor works with. */
     record Context(
             OwnMachine own,
@@ -43,6 +48,7 @@ final class Supervisor implements MachineDriver, AutoCloseable {
             MachineJournal journal,
             ResultHashes results,
             Supplier<CompletableFuture<MachineReports>> reports,
+            VoterProgress voters,
             FailStop failStop) {}
 
     private final Context peer;
@@ -105,9 +111,27 @@ final class Supervisor implements MachineDriver, AutoCloseable {
         if (journal.stall().index() == index) {
             return journal.stall().reason();
         }
-        return journal.deaths(index) < DEATHS_MAX
-                ? null
-                : "the peer's process ended twice while it ran the state machine, probably for lack of heap";
+        if (journal.deaths(index) >= DEATHS_MAX) {
+            return "the peer's process ended twice while it ran the state machine, probably for lack of heap";
+        }
+        return index <= journal.passed() || awaitVoters(index) ? null : "a call stalled on the voters";
+    }
+
+    /** Returns false if this peer is a learner and the entry has stalled elsewhere, so that it must await the verdict. */
+    private boolean awaitVoters(long index) {
+        VoterProgress.State state = peer.voters().of(index);
+        for (Duration pause = LEARNER_PAUSE_MIN; state == VoterProgress.State.PENDING; pause = doubled(pause)) {
+            // A learner that starts while the voters are down must open its client port all the same.
+            awaitsOperator = pause.equals(POLL_INTERVAL);
+            pause(pause);
+            state = peer.voters().of(index);
+        }
+        awaitsOperator = false;
+        return state == VoterProgress.State.RUNNABLE;
+    }
+
+    private static Duration doubled(Duration pause) {
+        return Collections.min(List.of(pause.multipliedBy(2), POLL_INTERVAL));
     }
 
     /** Returns null if the attempt has a result, and otherwise describes the stall. */
@@ -176,17 +200,17 @@ final class Supervisor implements MachineDriver, AutoCloseable {
         while (true) {
             MachineReports reports = peer.reports().get().join();
             StallVerdict verdict = StallVerdict.of(index, reports);
-            awaitsOperator = verdict == StallVerdict.WAIT && !reports.all(report -> true);
+            awaitsOperator = verdict == StallVerdict.WAIT && !reports.allVoters(report -> true);
             if (verdict != StallVerdict.WAIT) {
                 return verdict;
             }
             if (awaitsOperator) {
                 waiting.log(
                         LOG::warn,
-                        "all writes wait, because a member that is down may have applied Raft log entry " + index
+                        "all writes wait, because a voter that is down may have applied Raft log entry " + index
                                 + "; start it, or run `cairn machine skip`");
             }
-            pause();
+            pause(POLL_INTERVAL);
         }
     }
 
@@ -205,7 +229,7 @@ final class Supervisor implements MachineDriver, AutoCloseable {
                 return refuse("this peer has applied Raft log entry " + index + " before, but now " + stall.reason()
                         + ". Start it with the code and the memory that it had");
             }
-            pause();
+            pause(POLL_INTERVAL);
         }
     }
 
@@ -214,9 +238,9 @@ final class Supervisor implements MachineDriver, AutoCloseable {
         return new FaultException(message);
     }
 
-    private void pause() {
+    private void pause(Duration time) {
         try {
-            clock.sleep(POLL_INTERVAL);
+            clock.sleep(time);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new FaultException("interrupted while the state machine is stalled", e);

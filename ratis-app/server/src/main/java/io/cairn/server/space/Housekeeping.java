@@ -48,7 +48,13 @@ public final class Housekeeping implements AutoCloseable {
         defragmenter = new Defragmenter(store, proposals, failStop);
         reclaimer = new Reclaimer(replicated, defragmenter);
         Quota.Inputs inputs = new Quota.Inputs(
-                size, () -> read(View::compactedRevision), store::alarms, replica.disk(), this::isDown, this::reclaim);
+                size,
+                () -> read(View::compactedRevision),
+                store::alarms,
+                replica.disk(),
+                this::isDown,
+                () -> replica.raft().configuration().hasVoter(replica.memberId()),
+                this::reclaim);
         quota = new Quota(replica.memberId(), quotaBytes, inputs, proposals, Clock.SYSTEM, failStop);
         autoCompactor = compaction.mode() == AutoCompaction.Mode.OFF
                 ? null

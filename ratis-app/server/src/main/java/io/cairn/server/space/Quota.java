@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -81,6 +82,7 @@ final class Quota implements Proposals, AutoCloseable {
      * @param compacted the compacted revision
      * @param alarms the active alarms; cheap to call
      * @param down whether this peer, as leader, knows that a member has long been unresponsive
+     * @param isVoter whether this peer is a voter
      */
     record Inputs(
             StoreSize size,
@@ -88,6 +90,7 @@ final class Quota implements Proposals, AutoCloseable {
             Supplier<List<Alarm>> alarms,
             DiskHeadroom disk,
             LongPredicate down,
+            BooleanSupplier isVoter,
             Defragmentation defragmentation) {}
 
     Quota(long ownId, long quotaBytes, Inputs inputs, Proposals proposals, Clock clock, FailStop failStop) {
@@ -170,7 +173,12 @@ final class Quota implements Proposals, AutoCloseable {
                 .orElse(null);
         boolean full = overflowed || rule.isFull(used, 0);
         overflowed = false;
-        if (own == null && (full || inputs.disk().rejectsWrites())) {
+        if (!inputs.isVoter().getAsBoolean()) {
+            // The voters do not need a learner, so its smaller quota or larger files must not stop their writes.
+            if (own != null && own.automatic()) {
+                set(ownId, false);
+            }
+        } else if (own == null && (full || inputs.disk().rejectsWrites())) {
             raise(full);
         } else if (own != null && own.automatic()) {
             reclaimSpace();

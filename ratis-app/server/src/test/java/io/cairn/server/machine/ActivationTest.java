@@ -24,8 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("thorough")
 class ActivationTest {
-    private static final List<Participant> MEMBERS =
-            List.of(new Participant(1, "a", true), new Participant(2, "b", true), new Participant(3, "c", true));
+    private static final List<Participant> MEMBERS = List.of(
+            new Participant(1, "a", true),
+            new Participant(2, "b", true),
+            new Participant(3, "c", true),
+            new Participant(4, "silent learner", false));
 
     @TempDir
     Path directory;

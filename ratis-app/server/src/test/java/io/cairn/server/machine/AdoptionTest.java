@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /** This peer is member 2 of three. Member 1 has the copy 10, which the operator chooses. */
 class AdoptionTest {
     private static final long INDEX = 5;
+    private static final long SILENT_LEARNER = 4;
     private static final Suspension CHOSEN = new Suspension(INDEX, 0, true, Footprint.NONE, OptionalLong.of(10));
     private static final Configuration THREE = new Configuration(
             List.of(new Participant(1, "a", true), new Participant(2, "b", true), new Participant(3, "c", true)),
@@ -57,7 +58,8 @@ class AdoptionTest {
                                 .build());
             }
         }
-        return new MachineReports(2, THREE, new TreeSet<>(THREE.memberIds()), received);
+        return new MachineReports(
+                2, THREE, new TreeSet<>(List.of(1L, 2L, 3L, SILENT_LEARNER)), Set.of(1L, 2L, 3L), received);
     }
 
     private List<Object> step(Adoption adoption, long... copies) {

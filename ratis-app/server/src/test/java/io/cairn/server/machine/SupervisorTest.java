@@ -67,6 +67,7 @@ class SupervisorTest {
     private final AtomicInteger calls = new AtomicInteger();
     private final CloseStack resources = new CloseStack();
     private volatile Consumer<Transaction> code = transaction -> {};
+    private volatile Set<Long> voters = Set.of(1L, 2L, 3L);
     private OneMember member;
     private MachineJournal journal;
     private Supervisor supervisor;
@@ -89,6 +90,7 @@ class SupervisorTest {
                 journal,
                 new ResultHashes(),
                 this::reports,
+                new VoterProgress(() -> voters.contains(1L), suffices -> reports()),
                 (what, cause) -> stopped.complete(cause));
         supervisor = resources.push(new Supervisor(
                 context, new MachineWorker.Limits(Duration.ofSeconds(2), MachineThread.STACK_BYTES), Clock.SYSTEM));
@@ -110,16 +112,20 @@ class SupervisorTest {
                         .setPassed(journal.passed())
                         .addAllSkipped(journal.skipped())
                         .build());
-        return CompletableFuture.completedFuture(new MachineReports(1, THREE, new TreeSet<>(THREE.memberIds()), all));
+        return CompletableFuture.completedFuture(
+                new MachineReports(1, THREE, new TreeSet<>(THREE.memberIds()), voters, all));
     }
 
     private Outcome submit() {
         return member.apply(new Operation.Submit(Bytes.utf8("work")));
     }
 
+    private CompletableFuture<Outcome> submitInBackground() {
+        return CompletableFuture.supplyAsync(this::submit, task -> new Thread(task).start());
+    }
+
     private CompletableFuture<Outcome> submitAndStall() {
-        CompletableFuture<Outcome> outcome =
-                CompletableFuture.supplyAsync(this::submit, task -> new Thread(task).start());
+        CompletableFuture<Outcome> outcome = submitInBackground();
         Await.until("it stalls", () -> journal.stall().index() == INDEX && supervisor.isStalled());
         return outcome;
     }
@@ -158,6 +164,64 @@ class SupervisorTest {
         others.put(3L, STALLED);
 
         assertSkipped(Await.result(outcome), "the command 'work' failed: java.lang.StackOverflowError");
+    }
+
+    @Test
+    void shouldNotWaitForALearnerThatIsDown() throws Exception {
+        voters = Set.of(1L, 2L);
+        others.put(2L, STALLED);
+        code = SupervisorTest::recurse;
+
+        assertSkipped(Await.result(submitInBackground()), "StackOverflowError");
+    }
+
+    /** The call would end on this learner, which would then have data that the voters never get. */
+    @Test
+    void shouldNotRunAnEntryOnALearnerThatTheVotersGoOnToSkip() throws Exception {
+        voters = Set.of(2L, 3L);
+        code = transaction -> transaction.put(Bytes.utf8("key"), Bytes.EMPTY);
+        CompletableFuture<Outcome> outcome = submitInBackground();
+        Await.until("it waits or ends", () -> supervisor.awaitsOperator() || outcome.isDone());
+
+        others.putAll(Map.of(2L, STALLED, 3L, STALLED));
+
+        assertSkipped(Await.result(outcome), "stalled on the voters");
+        assertEquals(0, calls.get());
+    }
+
+    @Test
+    void shouldSkipOnALearnerWhatWasSkippedWhileItWasDown() {
+        voters = Set.of(2L, 3L);
+        others.put(
+                2L,
+                MachineReport.newBuilder()
+                        .setPassed(INDEX + 9)
+                        .addSkipped(INDEX)
+                        .build());
+
+        assertSkipped(submit(), "stalled on the voters");
+        assertEquals(0, calls.get());
+    }
+
+    @Test
+    void shouldRunOnALearnerAllThatOneVoterHasPassedWithoutAskingAgain() throws Exception {
+        voters = Set.of(2L, 3L);
+        others.put(2L, MachineReport.newBuilder().setPassed(INDEX + 1).build());
+        assertInstanceOf(Outcome.MachineResult.class, submit());
+
+        others.clear();
+        assertInstanceOf(Outcome.MachineResult.class, Await.result(submitInBackground()));
+    }
+
+    @Test
+    void shouldReplayOnALearnerWithoutTheVoters() throws Exception {
+        voters = Set.of(2L, 3L);
+        others.put(2L, APPLIED);
+        submit();
+        others.clear();
+        start();
+
+        assertInstanceOf(Outcome.MachineResult.class, Await.result(submitInBackground()));
     }
 
     @Test

@@ -47,6 +47,7 @@ class QuotaTest {
     private volatile boolean diskRefuses;
     private volatile boolean diskDecided = true;
     private volatile long diskFree = 1 << 20;
+    private volatile boolean voter = true;
     private volatile int polls;
     private volatile long compacted;
     private final List<Long> paused = new CopyOnWriteArrayList<>();
@@ -100,7 +101,7 @@ class QuotaTest {
     private final Quota quota = new Quota(
             ME,
             QUOTA,
-            new Quota.Inputs(size, () -> compacted, () -> alarms, disk, gone::contains, this::defragment),
+            new Quota.Inputs(size, () -> compacted, () -> alarms, disk, gone::contains, () -> voter, this::defragment),
             this::apply,
             time,
             (what, cause) -> stops.add(what));
@@ -147,6 +148,19 @@ class QuotaTest {
         }
     }
 
+    @Test
+    void shouldHaveNoAlarmOnALearner() throws InterruptedException {
+        voter = false;
+        used = QUOTA;
+        // Version 1.0.0 raised it.
+        alarms.add(new Alarm(ME, Alarm.Type.NOSPACE, true));
+
+        run(Duration.ofSeconds(5));
+
+        assertEquals(List.of(), alarms);
+        assertEquals(1, proposed.size());
+    }
+
     private void assertSoon(BooleanSupplier condition) throws InterruptedException {
         for (int seconds = 0; !condition.getAsBoolean(); seconds++) {
             assertTrue(seconds < 10, "not within ten seconds");
@@ -185,7 +199,8 @@ class QuotaTest {
         Quota stalled = new Quota(
                 ME,
                 QUOTA,
-                new Quota.Inputs(size, () -> compacted, () -> alarms, disk, gone::contains, this::defragment),
+                new Quota.Inputs(
+                        size, () -> compacted, () -> alarms, disk, gone::contains, () -> voter, this::defragment),
                 (command, requester) -> new CompletableFuture<>(),
                 time,
                 (what, cause) -> stops.add(what));
@@ -356,7 +371,8 @@ class QuotaTest {
         Quota flooded = new Quota(
                 ME,
                 QUOTA,
-                new Quota.Inputs(size, () -> compacted, () -> alarms, disk, gone::contains, this::defragment),
+                new Quota.Inputs(
+                        size, () -> compacted, () -> alarms, disk, gone::contains, () -> voter, this::defragment),
                 (command, requester) -> CompletableFuture.failedFuture(
                         new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS)),
                 time,

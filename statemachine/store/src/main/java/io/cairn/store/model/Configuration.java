@@ -39,6 +39,11 @@ public record Configuration(List<Participant> current, List<Participant> previou
         return current.stream().anyMatch(p -> p.id() == id) || previous.stream().anyMatch(p -> p.id() == id);
     }
 
+    /** Whether the peer is a voter in the current or the previous configuration. */
+    public boolean hasVoter(long id) {
+        return Stream.concat(current.stream(), previous.stream()).anyMatch(p -> p.id() == id && p.voter());
+    }
+
     /** The host:port of a peer in the current or the previous configuration; empty if it is in neither. */
     public Optional<String> address(long id) {
         return Stream.concat(current.stream(), previous.stream())

@@ -97,11 +97,10 @@ class SlowTransferIT {
                 () -> behind.status().getReady());
     }
 
-    /** Repeatedly wipes the peer and sends it a larger snapshot, until the writers outrun the transfer. */
+    /** Repeatedly leaves the voter behind and sends it a larger snapshot, until the writers outrun the transfer. */
     private void outrun(PeerProcess behind, List<PeerProcess> live, Overwriters writers) {
         for (int attempt = 1; attempt <= ATTEMPTS && !anyLogged(live, SLOWED); attempt++) {
             behind.kill();
-            behind.wipe();
             writers.awaitMoreOfEach(100);
             long pace = writers.bytesPerSecond(200);
             // New data accumulates as fast as it is sent, so without throttling every transfer would be outrun.
@@ -109,6 +108,8 @@ class SlowTransferIT {
             double keptForSeconds = WRITTEN_UNTIL_PURGE / (double) pace;
             long bytes = (long) (attempt * TIMES_TOO_SLOW * keptForSeconds * SENT_PER_SECOND);
             growSnapshotTo(Math.max(SNAPSHOT_BYTES_MIN, bytes), live.get(0));
+            // Either peer may be the leader, whose Raft log must be purged.
+            snapshotBytes(live.get(1));
             behind.start();
             awaitCaughtUp(behind);
         }
