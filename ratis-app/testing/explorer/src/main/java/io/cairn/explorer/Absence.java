@@ -10,6 +10,8 @@ enum Absence {
     CUT,
     /** The peer is cut off, and its messages arrive when it returns. */
     CUT_LATE,
+    /** The peer loses power during an fsync, and its disk keeps only some sectors of the write. */
+    TEAR,
     WIPE,
     DAMAGE,
     OLD_DISK,
@@ -24,6 +26,7 @@ enum Absence {
             case CRASH -> draft.leave(peer, Verb.CRASH, Verb.START);
             case CUT -> draft.leave(peer, Verb.CUT, Verb.HEAL);
             case CUT_LATE -> draft.leave(peer, Verb.CUT, Verb.HEAL_LATE);
+            case TEAR -> draft.leave(peer, Verb.TEAR, Verb.START);
             case WIPE -> {
                 draft.leave(peer, Verb.WIPE, Verb.START);
                 draft.requireMajority();

@@ -9,9 +9,15 @@ import java.util.List;
 
 /**
  * Checks a peer's configuration with every write that it applies. Polling would miss a wrong configuration that the
- * next election replaces, and would see an outdated configuration while Ratis is closed for a snapshot install.
+ * next election replaces, and would see an outdated configuration while Ratis is closed for a snapshot install. This
+ * is also where the apply thread gets stuck.
  */
-record ApplyObserver(String peer, ReplicatedStore replicated, ObservedRaftLog observed, Observations observations)
+record ApplyObserver(
+        String peer,
+        ReplicatedStore replicated,
+        InjectedFaults injected,
+        ObservedRaftLog observed,
+        Observations observations)
         implements Consensus.Listener {
     @Override
     public void applied(long index, List<BatchResult> batches) {
@@ -19,6 +25,7 @@ record ApplyObserver(String peer, ReplicatedStore replicated, ObservedRaftLog ob
         Configuration raft = replicated.consensus().replica().raft().configuration();
         observed.checkConfiguration(
                 peer, raft, applied.configuration(), applied.lastEntry().index());
+        injected.duringApply();
     }
 
     @Override

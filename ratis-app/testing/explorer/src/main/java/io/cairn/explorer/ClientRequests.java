@@ -21,23 +21,28 @@ final class ClientRequests {
         history = new ClientHistory(observations);
     }
 
+    /** Every other write goes through the state machine, unless this peer has yet to learn of it. */
     CompletableFuture<?> write(String peer, ReplicatedStore replicated) {
+        if (writes % 2 == 0 || replicated.store().machine().active() == null) {
+            return put(peer, replicated, "");
+        }
         String key = "k" + ++writes;
         long before = history.latest();
-        // Every other write goes through the state machine, unless this peer has yet to learn of it.
-        boolean submits = writes % 2 == 0 && replicated.store().machine().active() != null;
         return replicated
-                .propose(
-                        submits
-                                ? new Operation.Submit(Bytes.utf8(key))
-                                : Operation.Put.of(Bytes.utf8(key), Bytes.EMPTY))
-                .thenAccept(outcome -> history.written(peer, before, key + "=" + value(outcome), outcome.revision()));
+                .propose(new Operation.Submit(Bytes.utf8(key)))
+                .thenAccept(outcome -> history.written(
+                        peer,
+                        before,
+                        key + "=" + ((Outcome.MachineResult) outcome).result().text(),
+                        outcome.revision()));
     }
 
-    private static String value(Outcome outcome) {
-        return outcome instanceof Outcome.Put
-                ? ""
-                : ((Outcome.MachineResult) outcome).result().text();
+    CompletableFuture<?> put(String peer, ReplicatedStore replicated, String value) {
+        String key = "k" + ++writes;
+        long before = history.latest();
+        return replicated
+                .propose(Operation.Put.of(Bytes.utf8(key), Bytes.utf8(value)))
+                .thenAccept(outcome -> history.written(peer, before, key + "=" + value, outcome.revision()));
     }
 
     CompletableFuture<?> read(String peer, ReplicatedStore replicated) {

@@ -52,7 +52,14 @@ final class Draft {
     }
 
     void requireMajority() {
-        require(2 * presentVoters().size() > voters.size());
+        require(2 * runningVoters() > voters.size());
+    }
+
+    /** Includes the unhealthy ones, so that scenarios ask for the changes that Cairn has to refuse. */
+    private long runningVoters() {
+        return voters.stream()
+                .filter(peer -> absent.getOrDefault(peer, Verb.RECOVER) == Verb.RECOVER)
+                .count();
     }
 
     boolean isPossible() {
@@ -118,6 +125,11 @@ final class Draft {
         affected.add(peer);
     }
 
+    /** A peer with a lasting fault counts as absent until it recovers. */
+    void impair(String peer, Verb fault) {
+        leave(peer, fault, Verb.RECOVER);
+    }
+
     void crashWhileCut(String peer) {
         leave(peer, Verb.CRASH, Verb.START);
         step(Verb.HEAL, peer);
@@ -140,7 +152,7 @@ final class Draft {
     void addVoter() {
         add(Verb.ADD, voters);
         // Cairn refuses a voter to add a voter unless the other voters alone are a majority afterwards.
-        require(2 * (presentVoters().size() - 1) > voters.size());
+        require(2 * (runningVoters() - 1) > voters.size());
     }
 
     void addLearner() {

@@ -7,6 +7,7 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
 final class ExploredCluster implements AutoCloseable {
     private final Path directory;
     private final PortBlock ports;
+    private final Duration electionTimeout;
     private final Observations observations;
     private final Links links = new Links();
     private final ObservedRaftLog observed;
@@ -33,12 +36,17 @@ final class ExploredCluster implements AutoCloseable {
     /** The peers whose removal was requested, whatever the outcome. */
     private final Set<ExploredPeer> leaving = new HashSet<>();
 
-    ExploredCluster(Path directory, PortBlock ports, Observations observations) {
+    ExploredCluster(Path directory, PortBlock ports, Duration electionTimeout, Observations observations) {
         this.directory = directory;
         this.ports = ports;
+        this.electionTimeout = electionTimeout;
         this.observations = observations;
         observed = new ObservedRaftLog(observations);
         network = new ProxyNetwork(ports, links, observed);
+    }
+
+    Duration electionTimeout() {
+        return electionTimeout;
     }
 
     Links links() {
@@ -72,7 +80,8 @@ final class ExploredCluster implements AutoCloseable {
 
     ExploredPeer create(String name) {
         return peers.computeIfAbsent(
-                name, absent -> new ExploredPeer(name, directory, ports, network, observed, observations));
+                name,
+                absent -> new ExploredPeer(name, directory, ports, electionTimeout, network, observed, observations));
     }
 
     /** Starts a peer. Founders keep their original flags, unless those flags name a peer that is gone. */
@@ -104,6 +113,14 @@ final class ExploredCluster implements AutoCloseable {
 
     boolean isPresent(ExploredPeer peer) {
         return peer.isUp() && !links.isCut(peer.name());
+    }
+
+    boolean isHealthy(ExploredPeer peer) {
+        return isPresent(peer) && peer.fault().isEmpty();
+    }
+
+    boolean hasLastingFault() {
+        return peers().stream().anyMatch(peer -> peer.fault().isPresent());
     }
 
     void markLeaving(ExploredPeer peer) {
@@ -143,13 +160,13 @@ final class ExploredCluster implements AutoCloseable {
                 .filter(group -> !group.isEmpty());
     }
 
-    /** Whether a majority of the voters is live, so that Raft guarantees progress. */
+    /** Whether a majority of the voters is healthy and connected, so that Raft guarantees progress. */
     boolean hasLiveMajority() {
         return hasLiveMajorityWithout(0);
     }
 
     boolean hasLiveMajorityWithout(long id) {
-        return groups().allMatch(group -> isLiveMajority(voters(group), id));
+        return groups().allMatch(group -> isMajority(voters(group), peer -> isHealthy(peer) && peer.id() != id));
     }
 
     static List<Long> voters(List<Participant> group) {
@@ -157,13 +174,13 @@ final class ExploredCluster implements AutoCloseable {
     }
 
     /**
-     * Whether a majority of these voters is live. A peer that restarted from an old disk may still stop, so it does not
+     * Whether a majority of these voters meets the condition. A peer that restarted from an old disk may still stop, so it does not
      * count until it has caught up.
      */
-    boolean isLiveMajority(Collection<Long> voters, long without) {
+    boolean isMajority(Collection<Long> voters, Predicate<ExploredPeer> condition) {
         long live = peers().stream()
-                .filter(peer -> isPresent(peer) && peer.harm() != Harm.SET_BACK)
-                .filter(peer -> voters.contains(peer.id()) && peer.id() != without)
+                .filter(peer -> condition.test(peer) && peer.harm() != Harm.SET_BACK)
+                .filter(peer -> voters.contains(peer.id()))
                 .count();
         return 2 * live > voters.size();
     }
@@ -187,19 +204,20 @@ final class ExploredCluster implements AutoCloseable {
         }
         Replica replica = peer.consensus().replica();
         return peer.name() + " is " + Step.word(replica.role()) + " in term "
-                + replica.raft().term() + " at commit " + replica.raft().commit();
+                + replica.raft().term() + " at commit " + replica.raft().commit()
+                + peer.fault().map(fault -> " with " + Step.word(fault)).orElse("");
     }
 
     @Override
     public void close() {
         try (network) {
-            crashAll();
+            crash(running());
         }
     }
 
-    /** Crashes all running peers in parallel, because Ratis takes up to a second to close. */
-    void crashAll() {
-        running().stream()
+    /** Crashes peers in parallel, because Ratis takes up to a second to close. */
+    void crash(List<ExploredPeer> crashing) {
+        crashing.stream()
                 .map(peer -> CompletableFuture.runAsync(peer::crash, task -> DaemonThreads.start("crash", task)))
                 .toList()
                 .forEach(CompletableFuture::join);

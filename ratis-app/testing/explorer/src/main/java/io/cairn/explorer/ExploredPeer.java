@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One peer across all its restarts, and what the scenario has done to it. Use only on the scenario's thread. */
 final class ExploredPeer {
-    /** Short, yet long enough for peers that share two cores with other scenarios. */
-    private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(300);
-
     /** What the scenario has done to the disk, until the peer has recovered from it. */
     enum Harm {
         NONE,
@@ -38,11 +35,13 @@ final class ExploredPeer {
     private final String name;
     private final PeerDisk disk;
     private final PortBlock ports;
+    private final Duration electionTimeout;
     private final ProxyNetwork network;
     private final ObservedRaftLog observed;
     private final Observations observations;
     private CompletableFuture<Stop> stop = new CompletableFuture<>();
     private @Nullable Peer peer;
+    private InjectedFaults injected;
     private Harm harm = Harm.EMPTY;
     private long id;
     private long appliedAtStop;
@@ -51,13 +50,16 @@ final class ExploredPeer {
             String name,
             Path directory,
             PortBlock ports,
+            Duration electionTimeout,
             ProxyNetwork network,
             ObservedRaftLog observed,
             Observations observations) {
         this.name = name;
         this.disk = new PeerDisk(directory.resolve(name));
         this.ports = ports;
+        this.electionTimeout = electionTimeout;
         this.network = network;
+        this.injected = new InjectedFaults(name, disk, network.narrowLinks(), electionTimeout);
         this.observed = observed;
         this.observations = observations;
     }
@@ -73,6 +75,19 @@ final class ExploredPeer {
 
     PeerDisk disk() {
         return disk;
+    }
+
+    /** The faults of the current run, or of the last one if the peer is down. */
+    InjectedFaults injected() {
+        return injected;
+    }
+
+    Optional<LastingFault> fault() {
+        return injected.fault();
+    }
+
+    void impair(LastingFault fault) throws IOException {
+        injected.begin(fault, Objects.requireNonNull(peer, name + " is down").faults());
     }
 
     Harm harm() {
@@ -121,12 +136,16 @@ final class ExploredPeer {
         CompletableFuture<Stop> stopOfRun = new CompletableFuture<>();
         stop = stopOfRun;
         PeerConfig config = config(clusterFlags);
+        injected = new InjectedFaults(name, disk, network.narrowLinks(), electionTimeout);
         ScenarioLog.speakAs(name);
         try {
             peer = Peer.start(
-                    config, (what, cause) -> stopOfRun.complete(new Stop(what + ": " + cause.getMessage(), cause)));
+                    config,
+                    null,
+                    injected.metrics(),
+                    (what, cause) -> stopOfRun.complete(new Stop(what + ": " + cause.getMessage(), cause)));
             id = consensus().replica().memberId();
-            consensus().register(new ApplyObserver(name, replicated(), observed, observations));
+            consensus().register(new ApplyObserver(name, replicated(), injected, observed, observations));
             network.connect(name, id);
             observations.count("peers started");
         } catch (StartRefusedException refused) {
@@ -142,12 +161,12 @@ final class ExploredPeer {
                 "--data-dir=" + disk.directory(),
                 "--listen-peer-urls=" + ports.listening(name).url(),
                 "--initial-advertise-peer-urls=" + ports.advertised(name).url(),
-                "--election-timeout=" + ELECTION_TIMEOUT.toMillis(),
+                "--election-timeout=" + electionTimeout.toMillis(),
                 "--max-learners=" + PortBlock.PEERS_MAX,
                 "--memory-limit=256MiB",
-                "--disk-warn-bytes=0",
-                "--disk-purge-bytes=0",
-                "--disk-refuse-bytes=0",
+                "--disk-warn-bytes=1MiB",
+                "--disk-purge-bytes=1MiB",
+                "--disk-refuse-bytes=1MiB",
                 "--disk-reserve-bytes=0");
         try {
             return PeerConfigReader.readEmbedded(
@@ -182,6 +201,7 @@ final class ExploredPeer {
         long applied = stopping.consensus().replica().appliedIndex().get();
         appliedAtStop = Math.max(appliedAtStop, applied);
         peer = null;
+        injected.end();
         try {
             how.accept(running);
         } finally {

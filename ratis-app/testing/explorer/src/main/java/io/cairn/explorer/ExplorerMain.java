@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class ExplorerMain {
     private static final int PROGRESS_EVERY = 50;
 
-    /** A scenario takes seconds, and none of its waits lasts more than a minute. */
+    /** A scenario takes a minute or so at most, and none of its waits lasts more than a minute. */
     private static final Duration SCENARIO_TIMEOUT = Duration.ofMinutes(4);
 
     private final Scheduler watchdog = new ThreadScheduler("watchdog");

@@ -32,7 +32,9 @@ enum Incident {
     /** The peers activate new code of the state machine, and then get yet another file, which nobody activates. */
     CHANGE_CODE,
     /** All peers crash, and one peer serves alone before the others start. */
-    OUTAGE;
+    OUTAGE,
+    /** All peers lose power during the fsync of the same write, and their disks keep only some of its sectors. */
+    POWER_LOSS;
 
     void happen(Draft draft) {
         draft.requireMajority();
@@ -48,6 +50,10 @@ enum Incident {
             case JOINT_AT_NEW, JOINT_AT_OLD, JOINT_AT_OTHER, JOINT_SPLIT, FINAL_AT_NEW -> interruptReplacement(draft);
             case CHANGE_CODE -> draft.step(Verb.CHANGE_CODE);
             case OUTAGE -> outage(draft);
+            case POWER_LOSS -> {
+                draft.step(Verb.TEAR_ALL);
+                draft.present().forEach(peer -> draft.step(Verb.START, peer));
+            }
         }
     }
 

@@ -23,7 +23,7 @@ final class Interpreter {
     /** The number of writes in a {@code write} step: ten times what a few other steps add to the Raft log. */
     private static final int WRITES = 60;
 
-    /** The length of a {@code wait} step: several election timeouts. */
+    /** The length of a {@code wait} step, in which peers that are not guaranteed a leader must not elect two. */
     private static final Duration WAIT = Duration.ofSeconds(3);
 
     private final ExploredCluster cluster;
@@ -31,6 +31,8 @@ final class Interpreter {
     private final ClientRequests clients;
     private final PeerMonitor monitor;
     private final MemberSteps members;
+    private final FaultSteps faults;
+    private final ProgressCheck progress;
     private int steps;
 
     Interpreter(ExploredCluster cluster, Observations observations) {
@@ -39,6 +41,8 @@ final class Interpreter {
         clients = new ClientRequests(observations);
         monitor = new PeerMonitor(cluster, clients, observations);
         members = new MemberSteps(cluster, monitor, observations);
+        faults = new FaultSteps(cluster, monitor, clients, observations);
+        progress = new ProgressCheck(cluster, monitor, clients, observations);
     }
 
     void begin(int voters) throws IOException {
@@ -53,19 +57,30 @@ final class Interpreter {
 
     /**
      * Runs a step concurrently with a write, which goes to a different peer each time. After the step, a live majority
-     * must commit.
+     * must commit. During a lasting fault, the {@link ProgressCheck} also follows a step that was refused, since a change
+     * that was never answered may still have begun.
      */
     void run(Step step) throws IOException {
         List<ExploredPeer> running = cluster.running();
         if (!running.isEmpty()) {
             write(running.get(steps++ % running.size()));
         }
+        boolean promised = step.verb().changesVoters() && cluster.hasLiveMajority();
         try {
             perform(step);
-        } finally {
-            monitor.inspect();
+        } catch (Refused refused) {
+            checkProgress(promised);
+            throw refused;
         }
+        checkProgress(promised);
         commit();
+    }
+
+    private void checkProgress(boolean promised) throws IOException {
+        monitor.inspect();
+        if (cluster.hasLastingFault()) {
+            progress.run(promised);
+        }
     }
 
     private void perform(Step step) throws IOException {
@@ -85,10 +100,25 @@ final class Interpreter {
             case DELAY -> links.delay(peer(step, 0).name());
             case HEAL -> links.heal(peer(step, 0).name(), false);
             case HEAL_LATE -> links.heal(peer(step, 0).name(), true);
+            case HUNG_DISK,
+                    SLOW_DISK,
+                    FULL_DISK,
+                    STUCK_APPLY,
+                    CORRUPT_SEGMENTS,
+                    THIN_LINK,
+                    SMALL_FRAMES,
+                    ENDLESS_TRANSFER ->
+                faults.begin(LastingFault.of(step.verb()).orElseThrow(), up(step));
+            case RECOVER -> peer(step, 0).injected().end();
+            case TEAR -> faults.tear(cluster.leader().orElse(up(step)), List.of(up(step)));
+            case TEAR_ALL ->
+                faults.tear(
+                        leader(),
+                        cluster.peers().stream().filter(cluster::isPresent).toList());
             case LEAD -> lead(up(step));
             case ELECT -> lead(successor());
             case WRITE -> IntStream.range(0, WRITES).forEach(i -> commit());
-            case SNAPSHOT -> cluster.peers().stream().filter(cluster::isPresent).forEach(this::snapshot);
+            case SNAPSHOT -> cluster.peers().stream().filter(cluster::isHealthy).forEach(this::snapshot);
             case CHANGE_CODE -> changeCode();
             case ADD -> members.add(step.peers().get(0), false);
             case ADD_LEARNER -> members.add(step.peers().get(0), true);
@@ -99,7 +129,7 @@ final class Interpreter {
             case INTERRUPT_FINAL -> links.interrupt(false, up(step).name());
             case SPLIT_WHEN_ELECTED ->
                 links.splitWhenElected(up(step).name(), peer(step, 1).name());
-            case WAIT -> letElectionsHappen();
+            case WAIT -> monitor.letPass(WAIT);
             case SETTLE -> settle();
         }
     }
@@ -135,7 +165,7 @@ final class Interpreter {
     private ExploredPeer successor() {
         ExploredPeer leader = leader();
         return cluster.peers().stream()
-                .filter(peer -> peer != leader && cluster.isPresent(peer) && isVoter(peer) && !cluster.isLeaving(peer))
+                .filter(peer -> peer != leader && cluster.isHealthy(peer) && isVoter(peer) && !cluster.isLeaving(peer))
                 .findFirst()
                 .orElseThrow(() -> new Refused("no other voter"));
     }
@@ -145,6 +175,10 @@ final class Interpreter {
     }
 
     private void lead(ExploredPeer peer) {
+        if (peer.fault().isPresent()) {
+            offerLeadership(peer);
+            return;
+        }
         BooleanSupplier mayLead =
                 () -> cluster.isPresent(peer) && cluster.hasLiveMajority() && !cluster.isRemoved(peer);
         monitor.await(peer.name() + " catches up", () -> !mayLead.getAsBoolean() || hasCaughtUp(peer));
@@ -158,6 +192,13 @@ final class Interpreter {
             }
             return !mayLead.getAsBoolean() || cluster.leader().equals(Optional.of(peer));
         });
+    }
+
+    /** Cairn may refuse to transfer leadership to an unhealthy peer, or take it back, as long as it goes on serving. */
+    private void offerLeadership(ExploredPeer peer) {
+        CompletableFuture<?> transfer = leader().consensus().leadership().transfer(peer.id());
+        monitor.await("the transfer is answered", transfer::isDone);
+        Refused.unless(ClientRequests.succeeded(transfer), "it is unhealthy");
     }
 
     /** A peer with a new directory becomes a voter only after it serves, and after its old id has left. */
@@ -252,16 +293,11 @@ final class Interpreter {
                 replica.status().raftLog().lastIndex() - replica.raft().commit());
     }
 
-    /** Gives elections time to happen among peers that are not guaranteed a leader, but must not elect two. */
-    private void letElectionsHappen() {
-        long end = System.nanoTime() + WAIT.toNanos();
-        monitor.await("time passes", () -> System.nanoTime() - end > 0);
-    }
-
     /**
-     * Heals all links and starts the stopped peers. Then every member must catch up, and every removed peer must stop.
+     * Ends all faults, heals all links and starts the stopped peers. Then every member must catch up, and every removed peer must stop.
      */
     private void settle() throws IOException {
+        cluster.peers().forEach(peer -> peer.injected().end());
         cluster.links().cancelInterruption();
         cluster.peers().forEach(peer -> cluster.links().heal(peer.name(), true));
         for (ExploredPeer peer : cluster.peers()) {
@@ -298,7 +334,7 @@ final class Interpreter {
         settle();
         List<ExploredPeer> running = cluster.running();
         running.forEach(monitor::checkState);
-        cluster.crashAll();
+        cluster.crash(running);
         running.forEach(monitor::checkRepair);
     }
 }

@@ -13,7 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 
-/** Changes the members as a careful operator would: never so that the peers that are present lose their majority. */
+/**
+ * Changes the members as a careful operator would: never so that the peers that are present lose their majority. The
+ * operator does not know of lasting faults, so it is up to Cairn to refuse a change that relies on an unhealthy peer.
+ */
 record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations observations) {
     /**
      * The promotion of a new learner is refused until the learner has reported its progress, which takes a heartbeat or
@@ -58,7 +61,7 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
         Set<Long> voters = new HashSet<>(ExploredCluster.voters(cluster.members()));
         voters.add(promoted);
         voters.removeAll(List.of(leaving, 0L));
-        Refused.unless(voters.size() > 1 && cluster.isLiveMajority(voters, 0), "no majority afterwards");
+        Refused.unless(voters.size() > 1 && cluster.isMajority(voters, cluster::isPresent), "no majority afterwards");
     }
 
     private void change(MemberChange change) {

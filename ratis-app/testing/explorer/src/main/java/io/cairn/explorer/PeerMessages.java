@@ -57,6 +57,10 @@ final class PeerMessages {
                 entry.hasConfigurationEntry() ? RaftIds.configuration(entry.getConfigurationEntry()) : null);
     }
 
+    static boolean asksForChunk(RpcMethod method, byte[] request) throws IOException {
+        return method == RpcMethod.CALL && PeerRequest.parseFrom(request).hasChunk();
+    }
+
     static boolean isAccepted(byte[] appendResponse) {
         try {
             return AppendEntriesReplyProto.parseFrom(appendResponse).getResult()

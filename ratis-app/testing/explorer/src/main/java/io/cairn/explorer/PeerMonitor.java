@@ -60,15 +60,29 @@ final class PeerMonitor {
      *     time
      */
     void await(String promise, Callable<Boolean> condition) {
+        await(promise, DEADLINE, condition);
+    }
+
+    void await(String promise, Duration deadline, Callable<Boolean> condition) {
         try {
-            Await.until(promise, DEADLINE, () -> {
+            Await.until(promise, deadline, () -> {
                 inspect();
                 return condition.call();
             });
         } catch (Await.Overdue overdue) {
-            observations.violation("no progress: " + overdue.getMessage() + " (" + cluster.describe() + ")");
-            throw new Violated();
+            throw violated("no progress: " + overdue.getMessage());
         }
+    }
+
+    /** Records a violation together with the state of all peers, and returns the exception that ends the scenario. */
+    Violated violated(String description) {
+        observations.violation(description + " (" + cluster.describe() + ")");
+        return new Violated();
+    }
+
+    void letPass(Duration time) {
+        long end = System.nanoTime() + time.toNanos();
+        await("time passes", () -> System.nanoTime() - end > 0);
     }
 
     /** Sends a request again and again until it succeeds. Returns false as soon as no majority is live. */

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The network between the peers: a proxy on each peer's advertised address passes messages through {@link Links}.
- * Thread-safe.
+ * The network between the peers: a proxy on each peer's advertised address passes messages through {@link Links} and
+ * {@link NarrowLinks}. Thread-safe.
  */
 final class ProxyNetwork implements AutoCloseable {
     /** Longer than any caller waits, so that only the caller's own timeout counts. */
@@ -34,6 +34,7 @@ final class ProxyNetwork implements AutoCloseable {
 
     private final PortBlock ports;
     private final Links links;
+    private final NarrowLinks narrowLinks = new NarrowLinks();
     private final ObservedRaftLog observed;
     private final Map<Long, String> names = new ConcurrentHashMap<>();
     private final Map<String, PeerPort> proxies = new ConcurrentHashMap<>();
@@ -44,6 +45,10 @@ final class ProxyNetwork implements AutoCloseable {
         this.ports = ports;
         this.links = links;
         this.observed = observed;
+    }
+
+    NarrowLinks narrowLinks() {
+        return narrowLinks;
     }
 
     void connect(String peer, long id) throws IOException {
@@ -92,8 +97,10 @@ final class ProxyNetwork implements AutoCloseable {
     private CompletableFuture<byte[]> forward(long sender, String from, String to, RpcMethod method, byte[] request)
             throws IOException {
         PeerTransport transport = transports.computeIfAbsent(from, name -> new PeerTransport("proxy-" + name, null));
-        Function<Void, CompletableFuture<byte[]>> send =
-                arrived -> transport.send(ports.listening(to).hostPort(), method, request, FORWARD_TIMEOUT);
+        Function<Void, CompletableFuture<byte[]>> send = arrived -> narrowLinks
+                .carry(from, to, request.length, false, transport.thread())
+                .thenCompose(
+                        passed -> transport.send(ports.listening(to).hostPort(), method, request, FORWARD_TIMEOUT));
         CompletableFuture<byte[]> response;
         if (method == RpcMethod.APPEND_ENTRIES || method == RpcMethod.HEARTBEAT) {
             // The id distinguishes a wiped peer from the earlier member with the same name.
@@ -107,8 +114,11 @@ final class ProxyNetwork implements AutoCloseable {
         } else {
             response = links.carry(from, to, transport.thread()).thenCompose(send);
         }
-        return response.thenCompose(
-                bytes -> links.carry(to, from, transport.thread()).thenApply(arrived -> bytes));
+        boolean chunk = PeerMessages.asksForChunk(method, request);
+        return response.thenCompose(bytes -> narrowLinks
+                .carry(to, from, bytes.length, chunk, transport.thread())
+                .thenCompose(passed -> links.carry(to, from, transport.thread()))
+                .thenApply(arrived -> bytes));
     }
 
     private byte[] observe(ObservedRaftLog.Append append, byte[] response) {

@@ -3,6 +3,7 @@ package io.cairn.explorer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -14,6 +15,12 @@ import java.util.Map;
  */
 record Scenario(String name, int voters, List<Step> steps) {
     private static final String VOTERS = "voters ";
+
+    /** Short, yet long enough for peers that share two cores with other scenarios. */
+    private static final Duration SHORT_ELECTION_TIMEOUT = Duration.ofMillis(300);
+
+    /** Cairn's default, for which its other timeouts are made. */
+    private static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     Scenario {
         steps = List.copyOf(steps);
@@ -34,6 +41,13 @@ record Scenario(String name, int voters, List<Step> steps) {
         int voters = Integer.parseInt(lines.get(0).substring(VOTERS.length()));
         return new Scenario(
                 name, voters, lines.stream().skip(1).map(Step::parse).toList());
+    }
+
+    /** Progress during a lasting fault is measured in election timeouts, so such a scenario needs a realistic one. */
+    Duration electionTimeout() {
+        return steps.stream().anyMatch(step -> LastingFault.of(step.verb()).isPresent())
+                ? DEFAULT_ELECTION_TIMEOUT
+                : SHORT_ELECTION_TIMEOUT;
     }
 
     /** @param comments the comments to append to steps, by step index */

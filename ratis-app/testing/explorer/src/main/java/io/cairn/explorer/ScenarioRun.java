@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 record ScenarioRun(Scenario scenario, Observations observations, String text, String log) {
     private static final Logger LOG = LoggerFactory.getLogger(ScenarioRun.class);
 
-    /** A file system in memory. An fsync costs nothing there, and the explorer simulates no power loss. */
+    /** A file system in memory. An fsync costs nothing there, and the explorer tears writes by itself. */
     private static final Path MEMORY = Path.of("/dev/shm");
 
     /**
@@ -35,7 +35,8 @@ record ScenarioRun(Scenario scenario, Observations observations, String text, St
         Path directory = MEMORY.toFile().getUsableSpace() >= MEMORY_BYTES_MIN
                 ? Files.createTempDirectory(MEMORY, "cairn-explorer")
                 : Files.createTempDirectory("cairn-explorer");
-        try (ExploredCluster cluster = new ExploredCluster(directory, ports, observations)) {
+        try (ExploredCluster cluster =
+                new ExploredCluster(directory, ports, scenario.electionTimeout(), observations)) {
             run(scenario, new Interpreter(cluster, observations), observations, comments);
         } catch (PeerMonitor.Violated recorded) {
             LOG.info("violated: {}", observations.violations());

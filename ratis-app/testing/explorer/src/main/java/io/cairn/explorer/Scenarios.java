@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 
-/** Composes absences and incidents into scenarios. A name lists what its scenario is made of. */
+/** Composes absences, lasting faults and incidents into scenarios. A name lists what its scenario is made of. */
 final class Scenarios {
     private static final int DRAWN_PARTS_MIN = 4;
     private static final int DRAWN_PARTS_MAX = 7;
@@ -30,7 +30,40 @@ final class Scenarios {
     private static final List<Part> PURGE = List.of(INCIDENTS.get(Incident.PURGE.ordinal()));
     private static final List<Part> RETURN = List.of(new Part("return", Draft::bringBack));
 
+    private static final List<Part> FAULTS =
+            Stream.of(LastingFault.values()).flatMap(Scenarios::inEachRole).toList();
+
+    /** What an operator may do while a peer is unhealthy. */
+    private static final List<Part> OPERATIONS = Stream.concat(
+                    Stream.of(
+                                    Incident.PURGE,
+                                    Incident.ADD,
+                                    Incident.ADD_LEARNER,
+                                    Incident.PROMOTE,
+                                    Incident.REMOVE,
+                                    Incident.REPLACE,
+                                    Incident.REMOVE_ABSENT,
+                                    Incident.REPLACE_ABSENT)
+                            .map(incident -> INCIDENTS.get(incident.ordinal())),
+                    Stream.of(new Part("lead-absent", Scenarios::leadAbsent)))
+            .toList();
+
     private Scenarios() {}
+
+    /** Enumerated scenarios pick the last voter, which follows unless it is made to lead. */
+    private static Stream<Part> inEachRole(LastingFault fault) {
+        String name = Step.word(fault) + "-on-";
+        return Stream.of(
+                new Part(name + "leader", draft -> fault.begin(draft, draft.presentVoter(), true)),
+                new Part(name + "follower", draft -> fault.begin(draft, draft.presentVoter(), false)),
+                new Part(name + "learner", draft -> fault.begin(draft, learnerInSync(draft), false)));
+    }
+
+    private static void leadAbsent(Draft draft) {
+        String peer = draft.absentMember();
+        draft.require(draft.isVoter(peer));
+        draft.step(Verb.LEAD, peer);
+    }
 
     private static List<Part> absences(String prefix, Function<Draft, String> peer) {
         return Stream.of(Absence.values())
@@ -49,7 +82,8 @@ final class Scenarios {
     /**
      * Returns the scenarios for all pairs of parts, and for the triples that begin with an absence, provided that the
      * cluster keeps the majority that they need. Triples with incidents also come with a purge at the end, so that the
-     * absent peer catches up from a snapshot instead of the Raft log.
+     * absent peer catches up from a snapshot instead of the Raft log. Each lasting fault comes alone and with each
+     * operation, on three voters, and on five beside a voter that is cut off.
      */
     static List<Scenario> enumerated() {
         return Stream.of(
@@ -60,7 +94,10 @@ final class Scenarios {
                         product(3, List.of(ABSENCES, RETURN, ABSENCES)),
                         product(3, List.of(ABSENCES, INCIDENTS, INCIDENTS)),
                         product(5, List.of(LAGGARD, ABSENCES, INCIDENTS)),
-                        product(5, List.of(LAGGARD, ABSENCES, INCIDENTS, PURGE)))
+                        product(5, List.of(LAGGARD, ABSENCES, INCIDENTS, PURGE)),
+                        product(3, List.of(FAULTS)),
+                        product(3, List.of(FAULTS, OPERATIONS)),
+                        product(5, List.of(LAGGARD, FAULTS, OPERATIONS)))
                 .flatMap(List::stream)
                 .toList();
     }

@@ -21,6 +21,17 @@ record Step(Verb verb, List<String> peers) {
         DELAY(1),
         HEAL(1),
         HEAL_LATE(1),
+        HUNG_DISK(1),
+        SLOW_DISK(1),
+        FULL_DISK(1),
+        STUCK_APPLY(1),
+        CORRUPT_SEGMENTS(1),
+        THIN_LINK(1),
+        SMALL_FRAMES(1),
+        ENDLESS_TRANSFER(1),
+        RECOVER(1),
+        TEAR(1),
+        TEAR_ALL(0),
         LEAD(1),
         ELECT(0),
         WRITE(0),
@@ -41,6 +52,10 @@ record Step(Verb verb, List<String> peers) {
 
         Verb(int peers) {
             this.peers = peers;
+        }
+
+        boolean changesVoters() {
+            return this == ADD || this == PROMOTE || this == REMOVE || this == REPLACE;
         }
 
         @Override

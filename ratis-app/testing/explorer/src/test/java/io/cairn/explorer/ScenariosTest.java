@@ -25,6 +25,15 @@ class ScenariosTest {
     }
 
     @Test
+    void shouldCrossEveryLastingFaultWithTheRemovalOfAHealthyVoter() {
+        List<String> names = Scenarios.enumerated().stream().map(Scenario::name).toList();
+        for (LastingFault fault : LastingFault.values()) {
+            assertTrue(names.contains("3." + Step.word(fault) + "-on-follower.remove"), fault::toString);
+            assertTrue(names.contains("3." + Step.word(fault) + "-on-learner.remove"), fault::toString);
+        }
+    }
+
+    @Test
     void shouldWipeTwoPeersOnlyOfFive() {
         List<String> names = Scenarios.enumerated().stream().map(Scenario::name).toList();
         assertTrue(names.contains("5.wipe.wipe"));

@@ -1,0 +1,37 @@
+package io.cairn.explorer;
+
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** Holds up the threads of a peer that pass a certain point, for a while or until it is opened. Thread-safe. */
+final class Gate {
+    /** Longer than any scenario, so that only {@link #open} ends it. */
+    private static final Duration FOREVER = Duration.ofHours(1);
+
+    private record State(Duration delay, CountDownLatch opened) {}
+
+    private volatile State state = new State(Duration.ZERO, new CountDownLatch(0));
+
+    void close() {
+        delay(FOREVER);
+    }
+
+    void delay(Duration each) {
+        open();
+        state = new State(each, new CountDownLatch(1));
+    }
+
+    void open() {
+        state.opened().countDown();
+    }
+
+    void pass() {
+        State now = state;
+        try {
+            boolean unused = now.opened().await(now.delay().toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

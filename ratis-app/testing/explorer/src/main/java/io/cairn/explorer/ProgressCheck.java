@@ -1,0 +1,123 @@
+package io.cairn.explorer;
+
+import io.cairn.consensus.FollowerStatus;
+import io.cairn.consensus.raft.ReplicationState;
+import io.cairn.explorer.ExploredPeer.Harm;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Checks what a cluster promises while some of its peers have a {@link LastingFault}: every healthy member serves writes and
+ * linearizable reads, and a healthy leader reports each unhealthy member. Use only on the scenario's thread.
+ */
+record ProgressCheck(ExploredCluster cluster, PeerMonitor monitor, ClientRequests clients, Observations observations) {
+    /** The time within which every request must succeed, if necessary after retries. */
+    private static final int PROGRESS_ELECTION_TIMEOUTS = 10;
+
+    /** The time for a failover, and for the new leader to see a member fall behind. */
+    private static final int DIAGNOSIS_ELECTION_TIMEOUTS = 2 * PROGRESS_ELECTION_TIMEOUTS;
+
+    /** Sets the pace of the writes. Together with their size, it must exceed what a thin link carries. */
+    private static final Duration ROUND = Duration.ofMillis(250);
+
+    private static final String VALUE = "v".repeat(4 * NarrowLinks.SMALL_FRAME_BYTES);
+
+    private enum Kind {
+        WRITE,
+        READ
+    }
+
+    private record Request(ExploredPeer peer, Kind kind) {}
+
+    /**
+     * Sends rounds of requests until the faults are diagnosed.
+     *
+     * @param promised whether requests must succeed even if no healthy majority is left, because Cairn has accepted the
+     *     change that removed it
+     */
+    void run(boolean promised) {
+        Duration limit = cluster.electionTimeout().multipliedBy(DIAGNOSIS_ELECTION_TIMEOUTS);
+        long deadline = System.nanoTime() + limit.toNanos();
+        while (promised || cluster.hasLiveMajority()) {
+            serveRound(promised);
+            Optional<String> missing = cluster.hasLiveMajority() ? missingDiagnosis() : Optional.empty();
+            if (missing.isEmpty()) {
+                return;
+            }
+            if (System.nanoTime() - deadline > 0) {
+                throw monitor.violated("no diagnosis after " + limit.toSeconds() + " s: " + missing.get());
+            }
+            monitor.letPass(ROUND);
+        }
+    }
+
+    private void serveRound(boolean promised) {
+        Map<Request, CompletableFuture<?>> requests = new HashMap<>();
+        monitor.await(
+                "every healthy member serves a write and a read during the fault",
+                cluster.electionTimeout().multipliedBy(PROGRESS_ELECTION_TIMEOUTS),
+                () -> !(promised || cluster.hasLiveMajority()) || haveSucceeded(requests));
+        observations.count("rounds of requests during a lasting fault");
+    }
+
+    /** Sends the requests that are missing or have failed. */
+    private boolean haveSucceeded(Map<Request, CompletableFuture<?>> requests) {
+        requests.entrySet()
+                .removeIf(sent -> sent.getValue().isCompletedExceptionally()
+                        || !mustServe(sent.getKey().peer()));
+        for (ExploredPeer peer : cluster.peers()) {
+            if (mustServe(peer)) {
+                requests.computeIfAbsent(
+                        new Request(peer, Kind.WRITE), missing -> clients.put(peer.name(), peer.replicated(), VALUE));
+                requests.computeIfAbsent(
+                        new Request(peer, Kind.READ), missing -> clients.read(peer.name(), peer.replicated()));
+            }
+        }
+        return requests.values().stream().allMatch(ClientRequests::succeeded);
+    }
+
+    private boolean mustServe(ExploredPeer peer) {
+        return cluster.isHealthy(peer)
+                && peer.serves()
+                && peer.harm() == Harm.NONE
+                && cluster.member(peer).isPresent();
+    }
+
+    /** Describes an unhealthy member that still leads, or that the leader does not report as it should. */
+    private Optional<String> missingDiagnosis() {
+        Optional<ExploredPeer> leader = cluster.leader();
+        if (leader.isEmpty()) {
+            return Optional.of("there is no leader");
+        }
+        return cluster.peers().stream()
+                .filter(peer -> cluster.isPresent(peer) && cluster.member(peer).isPresent())
+                .flatMap(peer -> peer.fault().flatMap(fault -> missingDiagnosis(leader.get(), peer, fault)).stream())
+                .findFirst();
+    }
+
+    private Optional<String> missingDiagnosis(ExploredPeer leader, ExploredPeer peer, LastingFault fault) {
+        String subject = peer.name() + " with " + Step.word(fault);
+        if (peer == leader) {
+            return fault.impairsLeader() ? Optional.of(subject + " still leads") : Optional.empty();
+        }
+        if (fault == LastingFault.STUCK_APPLY && !reportsStalledApply(peer)) {
+            return Optional.of(subject + " does not report it");
+        }
+        ReplicationState state = leader.consensus().replica().status().followers().stream()
+                .filter(follower -> follower.id() == peer.id())
+                .map(FollowerStatus::state)
+                .findFirst()
+                .orElse(ReplicationState.UNKNOWN);
+        return fault.explains(state)
+                ? Optional.empty()
+                : Optional.of(leader.name() + " reports " + subject + " as " + state);
+    }
+
+    /** The leader sees only a member's Raft log, so this fault is one that the member has to report itself. */
+    private boolean reportsStalledApply(ExploredPeer peer) {
+        return peer.consensus().replica().stalls().apply().compareTo(cluster.electionTimeout()) >= 0;
+    }
+}
