@@ -34,6 +34,9 @@ record ErrorHandler(Console console) implements IParameterExceptionHandler, IExe
         }
         if (failure instanceof CairnException call) {
             console.error("Error: " + ToolException.describe(call));
+            if (!call.detail().isEmpty()) {
+                console.error(call.detail());
+            }
             return switch (call.kind()) {
                 case WRONG_POSITION -> ExitCode.WRONG_POSITION;
                 case TRIMMED -> ExitCode.TRIMMED;

@@ -11,6 +11,7 @@ import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -278,12 +279,11 @@ class ClusterCommandsIT {
         assertEquals(0, run.exitCode(), run.err());
         assertEquals("""
                 remove n3
-                  1. one joint-consensus step from 3 voters to 2
-                  2. the peer of n3 exits with code 4 as soon as it learns of its removal
-                STAGE   VOTERS  RESPONDING  TOLERATED FAILURES
-                before  3       3           1
-                during  2 to 3  2 to 3      0
-                after   2       2           0
+                  1. it is removed
+                STAGE   VOTERS  IN SYNC  TOLERATED FAILURES
+                before  3       3        1
+                during  2 to 3  2 to 3   0
+                after   2       2        0
                 """, run.out());
         JsonObject plan = JsonParser.parseString(
                         at(0, "member", "remove", "f3", "--plan", "-w", "json").out())
@@ -301,9 +301,21 @@ class ClusterCommandsIT {
         assertEquals(1, run.exitCode());
         assertEquals("""
                 Error: etcdserver: unhealthy cluster
-                writes would stop: of the 2 voters left only 1 respond; restart, replace or remove n3 first
+                n3 does not respond
                 """, run.err());
-        assertEquals(1, at(0, "member", "remove", "n1", "--plan").exitCode());
+        CommandLineRun plan = at(0, "member", "remove", "n1", "--plan", "-w", "json");
+        assertEquals(1, plan.exitCode());
+        assertEquals("Error: the change would be rejected: n3 does not respond\n", plan.err());
+        JsonObject json = JsonParser.parseString(plan.out()).getAsJsonObject();
+        assertEquals(Set.of("change", "steps", "before", "during", "after", "allowed", "refusal"), json.keySet());
+    }
+
+    @Test
+    void shouldSayThatAnOlderPeerCannotPlan() {
+        CommandLineRun run = at(0, "member", "promote", "n1", "--plan");
+        assertEquals(1, run.exitCode());
+        assertTrue(
+                run.err().startsWith("Error: nothing was changed: --plan needs a Cairn later than 1.0.0"), run.err());
     }
 
     @Test

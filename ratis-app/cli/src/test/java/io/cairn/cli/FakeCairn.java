@@ -23,6 +23,8 @@ import io.cairn.api.admin.NoteBackupResponse;
 import io.cairn.api.admin.PeerProbe;
 import io.cairn.api.admin.PeerStatusRequest;
 import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.PlanMemberChangeRequest;
+import io.cairn.api.admin.PlanMemberChangeResponse;
 import io.cairn.api.admin.ProbePeersRequest;
 import io.cairn.api.admin.ProbePeersResponse;
 import io.cairn.api.admin.RaftLogExtent;
@@ -46,7 +48,9 @@ import io.cairn.api.etcd.MoveLeaderResponse;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
+import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.server.health.HealthRules;
+import io.cairn.server.rpc.Failures;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Ports;
@@ -357,6 +361,24 @@ final class FakeCairn implements AutoCloseable {
             response(reply, standings.build());
         }
 
+        /** Plans the removal of a voter, which it refuses while the last peer is stopped. */
+        @Override
+        public void planMemberChange(PlanMemberChangeRequest request, StreamObserver<PlanMemberChangeResponse> reply) {
+            if (!request.hasRemove()) {
+                super.planMemberChange(request, reply);
+                return;
+            }
+            int down = servers.get(servers.size() - 1).isShutdown() ? 1 : 0;
+            PlanMemberChangeResponse.Builder plan =
+                    PlanMemberChangeResponse.newBuilder().addSteps("it is removed");
+            plan.addQuorumsBuilder().setVoters(3).setInSync(3 - down);
+            plan.addQuorumsBuilder().setVoters(2).setInSync(2 - down);
+            if (down > 0) {
+                plan.setError("etcdserver: unhealthy cluster").setDetail("n3 does not respond");
+            }
+            response(reply, plan.build());
+        }
+
         @Override
         public void explainRaftLog(ExplainRaftLogRequest request, StreamObserver<ExplainRaftLogResponse> reply) {
             RaftLogPart open = RaftLogPart.newBuilder()
@@ -402,6 +424,7 @@ final class FakeCairn implements AutoCloseable {
                 list.addMembers(Member.newBuilder()
                         .setID(FIRST_ID + i)
                         .setName(name(i))
+                        .addPeerURLs("http://" + name(i) + ":2380")
                         .addClientURLs("http://" + (moved ? "127.0.0.1:1" : endpoints.get(i))));
             }
             list.addMembers(Member.newBuilder().setID(UNSTARTED).addPeerURLs("http://127.0.0.1:1"));
@@ -413,9 +436,9 @@ final class FakeCairn implements AutoCloseable {
 
         @Override
         public void memberRemove(MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> reply) {
-            reply.onError(Status.UNAVAILABLE
-                    .withDescription("etcdserver: unhealthy cluster")
-                    .asRuntimeException());
+            reply.onError(new Failures(fault -> {})
+                    .toStatus(
+                            new MemberChangeException(MemberChangeException.Reason.UNHEALTHY, "n3 does not respond")));
         }
     }
 

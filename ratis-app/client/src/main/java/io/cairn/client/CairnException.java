@@ -1,5 +1,6 @@
 package io.cairn.client;
 
+import io.cairn.client.internal.RefusalDetail;
 import org.jspecify.annotations.Nullable;
 
 /** A failed call. {@link #kind()} tells what went wrong, {@link #applied()} whether a write may have taken effect. */
@@ -108,6 +109,18 @@ public final class CairnException extends RuntimeException {
         }
         String message = String.valueOf(getMessage());
         return Long.parseLong(message.substring(message.lastIndexOf(' ') + 1));
+    }
+
+    /**
+     * Why the cluster refused a membership change or a leadership transfer, for example "n3 does not respond"; empty for
+     * other failures. The message itself is etcd's fixed text. The wording may change in any version.
+     */
+    public String detail() {
+        Throwable cause = getCause();
+        while (cause instanceof CairnException) {
+            cause = cause.getCause();
+        }
+        return cause instanceof RefusalDetail ? String.valueOf(cause.getMessage()) : "";
     }
 
     /** Whether the failure is transient: the call may succeed later or on another endpoint. */

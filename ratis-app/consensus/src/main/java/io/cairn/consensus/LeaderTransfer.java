@@ -16,5 +16,9 @@ public interface LeaderTransfer {
         TIMED_OUT
     }
 
+    /**
+     * Fails with {@link MemberControl.MemberChangeException} if the member cannot take the next entry. Writes pause
+     * during a transfer, so they would otherwise wait for that member to catch up.
+     */
     CompletableFuture<Result> transfer(long member);
 }

@@ -162,6 +162,12 @@ public final class Peers {
                 .orElse("");
     }
 
+    /** What to call a member in a message; its id if no endpoint knows its name. */
+    public static String label(CairnClient client, long id) {
+        String name = name(members(lists(client)), id);
+        return name.isEmpty() ? Long.toHexString(id) : name;
+    }
+
     /** The member list of each endpoint that responds. */
     private static Map<String, MemberList> lists(CairnClient client) {
         return successes(

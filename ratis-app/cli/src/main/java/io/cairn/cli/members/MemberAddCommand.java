@@ -5,11 +5,11 @@ import static io.cairn.cli.members.MemberOutput.json;
 import static io.cairn.cli.members.MemberOutput.padded;
 import static io.cairn.cli.text.CliException.badArguments;
 
-import io.cairn.cli.members.MembershipPlanner.Plan;
 import io.cairn.cli.text.GoQuoted;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Members.MemberAdded;
+import io.cairn.client.admin.PlannedChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,8 +56,10 @@ final class MemberAddCommand extends MembershipChange {
     }
 
     @Override
-    Plan plan(CairnClient client) {
-        return new MembershipPlanner(ClusterHealth.of(client)).add(name(), String.join(",", peerUrls), learner);
+    PlanOutput plan(CairnClient client) {
+        return new PlanOutput(
+                "add " + name() + (learner ? " as a learner" : ""),
+                dryRun(client, PlannedChange.add(name(), peerUrls, learner)));
     }
 
     @Override

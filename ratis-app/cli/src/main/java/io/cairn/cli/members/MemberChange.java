@@ -4,21 +4,26 @@ import static io.cairn.cli.members.MemberOutput.json;
 import static io.cairn.cli.members.MemberOutput.padded;
 
 import io.cairn.cli.command.Peers;
-import io.cairn.cli.members.ClusterHealth.MemberHealth;
-import io.cairn.cli.members.MembershipPlanner.Plan;
 import io.cairn.client.CairnClient;
+import io.cairn.client.admin.MemberPlan;
 import io.cairn.client.admin.Members.MemberList;
+import io.cairn.client.admin.PlannedChange;
 
 /** Changes one existing member. */
 abstract class MemberChange extends MembershipChange {
+    private final String verb;
     private final String done;
 
-    /** @param done what has happened to the member, as in "removed from" the cluster */
-    MemberChange(String done) {
+    /**
+     * @param verb the name of the command, as in "remove"
+     * @param done what has happened to the member, as in "removed from" the cluster
+     */
+    MemberChange(String verb, String done) {
+        this.verb = verb;
         this.done = done;
     }
 
-    abstract Plan plan(MembershipPlanner planner, MemberHealth member);
+    abstract PlannedChange planned(long id);
 
     abstract MemberList change(CairnClient client, long id);
 
@@ -33,10 +38,10 @@ abstract class MemberChange extends MembershipChange {
     }
 
     @Override
-    final Plan plan(CairnClient client) {
+    final PlanOutput plan(CairnClient client) {
         long id = id(client);
-        ClusterHealth health = ClusterHealth.of(client);
-        return plan(new MembershipPlanner(health), health.member(id));
+        MemberPlan plan = dryRun(client, planned(id));
+        return new PlanOutput(verb + " " + Peers.label(client, id), plan);
     }
 
     @Override

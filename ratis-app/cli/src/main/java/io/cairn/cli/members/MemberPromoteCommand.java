@@ -1,20 +1,19 @@
 package io.cairn.cli.members;
 
-import io.cairn.cli.members.ClusterHealth.MemberHealth;
-import io.cairn.cli.members.MembershipPlanner.Plan;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Members.MemberList;
+import io.cairn.client.admin.PlannedChange;
 import picocli.CommandLine.Command;
 
 @Command(name = "promote", description = "Promotes a non-voting member in the cluster")
 final class MemberPromoteCommand extends MemberChange {
     MemberPromoteCommand() {
-        super("promoted in");
+        super("promote", "promoted in");
     }
 
     @Override
-    Plan plan(MembershipPlanner planner, MemberHealth member) {
-        return planner.promote(member);
+    PlannedChange planned(long id) {
+        return PlannedChange.promote(id);
     }
 
     @Override

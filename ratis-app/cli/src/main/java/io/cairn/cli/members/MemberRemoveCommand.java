@@ -1,20 +1,19 @@
 package io.cairn.cli.members;
 
-import io.cairn.cli.members.ClusterHealth.MemberHealth;
-import io.cairn.cli.members.MembershipPlanner.Plan;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Members.MemberList;
+import io.cairn.client.admin.PlannedChange;
 import picocli.CommandLine.Command;
 
 @Command(name = "remove", description = "Removes a member from the cluster")
 final class MemberRemoveCommand extends MemberChange {
     MemberRemoveCommand() {
-        super("removed from");
+        super("remove", "removed from");
     }
 
     @Override
-    Plan plan(MembershipPlanner planner, MemberHealth member) {
-        return planner.remove(member);
+    PlannedChange planned(long id) {
+        return PlannedChange.remove(id);
     }
 
     @Override

@@ -6,15 +6,15 @@ import static io.cairn.cli.members.MemberOutput.padded;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.Peers;
-import io.cairn.cli.members.ClusterHealth.MemberHealth;
-import io.cairn.cli.members.MembershipPlanner.Plan;
 import io.cairn.cli.text.CliException;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.client.admin.MemberPlan;
 import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Members.MemberAdded;
 import io.cairn.client.admin.Members.MemberList;
+import io.cairn.client.admin.PlannedChange;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -59,10 +59,18 @@ final class MemberReplaceCommand extends MembershipChange {
     }
 
     @Override
-    Plan plan(CairnClient client) {
-        ClusterHealth health = ClusterHealth.of(client);
-        MemberHealth leaving = health.member(Peers.memberId(client, onlyArg()));
-        return new MembershipPlanner(health).replace(leaving, newName(), String.join(",", newUrls()));
+    PlanOutput plan(CairnClient client) {
+        long leaving = Peers.memberId(client, onlyArg());
+        MemberPlan plan = dryRun(
+                client,
+                known(client.members().list())
+                        .map(learner -> PlannedChange.replace(leaving, learner.id()))
+                        .orElseGet(() -> PlannedChange.addReplacement(newName(), newUrls(), leaving)));
+        // The command waits for the new member to catch up, so that is no reason for it to fail.
+        MemberPlan waiting = new MemberPlan(plan.steps(), plan.quorums(), "", "");
+        return new PlanOutput(
+                "replace " + Peers.label(client, leaving) + " with " + newName(),
+                plan.error().equals(NOT_IN_SYNC) ? waiting : plan);
     }
 
     @Override
@@ -90,7 +98,7 @@ final class MemberReplaceCommand extends MembershipChange {
         if (gone) {
             throw new CliException("etcdserver: member not found");
         }
-        long by = known.map(Member::id).orElseGet(() -> addLearner(client));
+        long by = known.map(Member::id).orElseGet(() -> addLearner(client, leaving));
         new CatchUpProgress(client, console(), timeout).await(by, newName(), () -> swapped(client, leaving, by));
         MemberList now = client.members().list();
         output(
@@ -106,8 +114,8 @@ final class MemberReplaceCommand extends MembershipChange {
                 .findFirst();
     }
 
-    private long addLearner(CairnClient client) {
-        MemberAdded added = client.members().add(newName(), newUrls(), true);
+    private long addLearner(CairnClient client, long leaving) {
+        MemberAdded added = client.members().addReplacement(newName(), newUrls(), leaving);
         long id = added.member().id();
         console().error("Member " + Long.toHexString(id) + " added as learner. Start its peer with");
         console()
@@ -118,8 +126,8 @@ final class MemberReplaceCommand extends MembershipChange {
     }
 
     /**
-     * Tries to replace the old member with the new member. The cluster rejects this while the new member lacks too much
-     * of the Raft log.
+     * Tries to replace the old member with the new member. The cluster rejects this until the new member is in
+     * sync.
      */
     private static boolean swapped(CairnClient client, long leaving, long by) {
         try {

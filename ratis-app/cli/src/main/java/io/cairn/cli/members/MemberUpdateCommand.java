@@ -2,10 +2,9 @@ package io.cairn.cli.members;
 
 import static io.cairn.cli.text.CliException.badArguments;
 
-import io.cairn.cli.members.ClusterHealth.MemberHealth;
-import io.cairn.cli.members.MembershipPlanner.Plan;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Members.MemberList;
+import io.cairn.client.admin.PlannedChange;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -19,7 +18,7 @@ final class MemberUpdateCommand extends MemberChange {
     private List<String> peerUrls = new ArrayList<>();
 
     MemberUpdateCommand() {
-        super("updated in");
+        super("update", "updated in");
     }
 
     @Override
@@ -32,8 +31,8 @@ final class MemberUpdateCommand extends MemberChange {
     }
 
     @Override
-    Plan plan(MembershipPlanner planner, MemberHealth member) {
-        return planner.update(member, peerUrls);
+    PlannedChange planned(long id) {
+        return PlannedChange.update(id, peerUrls);
     }
 
     @Override

@@ -3,13 +3,13 @@ package io.cairn.cli.members;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.ClientCommand;
-import io.cairn.cli.members.MembershipPlanner.Plan;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
-import io.cairn.tools.ToolException;
+import io.cairn.client.admin.MemberPlan;
+import io.cairn.client.admin.PlannedChange;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -19,8 +19,9 @@ import picocli.CommandLine.Parameters;
 abstract class MembershipChange extends ClientCommand {
     @Option(
             names = "--plan",
-            description = "dry run: print the steps and the quorum at each stage; exits with 1 if the change would"
-                    + " be rejected")
+            description =
+                    "dry run: have the leader check the change, and print its steps and quorums; exits with 1 if the change would"
+                            + " be rejected")
     private boolean plan;
 
     @Parameters(
@@ -30,7 +31,7 @@ abstract class MembershipChange extends ClientCommand {
             description = "member name or, for an existing member, its ID")
     private List<String> args = new ArrayList<>();
 
-    abstract Plan plan(CairnClient client);
+    abstract PlanOutput plan(CairnClient client);
 
     abstract void change(CairnClient client);
 
@@ -39,39 +40,30 @@ abstract class MembershipChange extends ClientCommand {
         if (plan) {
             return show(plan(client));
         }
+        change(client);
+        return ExitCode.OK;
+    }
+
+    /** Asks the leader what the change would do. */
+    static MemberPlan dryRun(CairnClient client, PlannedChange change) {
         try {
-            change(client);
-            return ExitCode.OK;
-        } catch (CairnException rejected) {
-            if (rejected.kind() != Kind.FAILED_PRECONDITION) {
-                throw rejected;
+            return client.members().plan(change);
+        } catch (CairnException e) {
+            if (e.kind() == Kind.UNIMPLEMENTED) {
+                throw new CliException("nothing was changed: --plan needs a Cairn later than 1.0.0 at the endpoint and"
+                        + " on the leader (" + e.getMessage() + ")");
             }
-            console().error("Error: " + ToolException.describe(rejected));
-            explain(client);
-            return ExitCode.ERROR;
+            throw e;
         }
     }
 
-    private int show(Plan shown) {
+    private int show(PlanOutput shown) {
         output(shown::json, () -> shown.print(console()));
-        if (!shown.refusal().isEmpty()) {
+        if (!shown.plan().isAllowed()) {
             console().error("Error: the change would be rejected: " + shown.refusal());
             return ExitCode.ERROR;
         }
         return ExitCode.OK;
-    }
-
-    /** Prints why the change was rejected, because etcd's message gives no reason. */
-    private void explain(CairnClient client) {
-        try {
-            String refusal = plan(client).refusal();
-            if (!refusal.isEmpty()) {
-                console().error(refusal);
-            }
-        } catch (CairnException | CliException unknown) {
-            // The error has already been printed, so only the explanation is lost.
-            return;
-        }
     }
 
     final List<String> args() {

@@ -136,6 +136,27 @@ public final class Members {
         return Calls.await(async.add(name, peerUrls, learner));
     }
 
+    /**
+     * Adds a learner that is to take another member's place. Start its peer afterwards, and then call {@link #replace}.
+     * Unlike an ordinary learner, it may exceed {@code --max-learners} by one, and it is refused if the replacement would
+     * be.
+     *
+     * @param name what to call the member until its peer has started; may be empty
+     * @param replacedId the member that it is to replace
+     */
+    public MemberAdded addReplacement(String name, List<String> peerUrls, long replacedId) {
+        return Calls.await(async.addReplacement(name, peerUrls, replacedId));
+    }
+
+    /**
+     * Has the leader check a change exactly as it would check the real one, and changes nothing. A refusal is part of the
+     * plan, but an unknown member or an invalid URL fails the call. Fails with UNIMPLEMENTED against etcd, and if the peer
+     * or the leader runs version 1.0.0.
+     */
+    public MemberPlan plan(PlannedChange change) {
+        return Calls.await(async.plan(change));
+    }
+
     /** Removes a member. Its peer stops by itself. */
     public MemberList remove(long id) {
         return Calls.await(async.remove(id));
@@ -152,8 +173,8 @@ public final class Members {
     }
 
     /**
-     * Replaces a member with a learner that has caught up. A responsive voter is removed after the learner is promoted,
-     * and a voter that is down is removed before, so the cluster never tolerates fewer failures than it did. The call
+     * Replaces a member with a learner that has caught up. A voter that is in sync is removed after the learner is
+     * promoted, and any other is removed before, so the cluster never tolerates fewer failures than it did. The call
      * is safe to repeat. However, if the leader fails between the two changes, a repeated call is refused; complete the
      * replacement with {@link #promote} or {@link #remove}. Fails with UNIMPLEMENTED against etcd.
      *
@@ -174,7 +195,8 @@ public final class Members {
     }
 
     /**
-     * Transfers leadership and waits until the new leader has taken over.
+     * Transfers leadership and waits until the new leader has taken over. Fails with FAILED_PRECONDITION if that member
+     * is not in sync with the leader.
      *
      * @param endpoint the endpoint of the leader; any other peer fails with FAILED_PRECONDITION
      * @param id the voter that becomes leader
@@ -213,15 +235,33 @@ public final class Members {
 
         /** See {@link Members#add(String, List, boolean)}. */
         public CompletableFuture<MemberAdded> add(String name, List<String> peerUrls, boolean learner) {
-            MemberAddRequest request = MemberAddRequest.newBuilder()
+            return add(MemberAddRequest.newBuilder()
                     .setName(name)
                     .addAllPeerURLs(peerUrls)
                     .setIsLearner(learner)
-                    .build();
+                    .build());
+        }
+
+        /** See {@link Members#addReplacement(String, List, long)}. */
+        public CompletableFuture<MemberAdded> addReplacement(String name, List<String> peerUrls, long replacedId) {
+            return add(MemberAddRequest.newBuilder()
+                    .setName(name)
+                    .addAllPeerURLs(peerUrls)
+                    .setIsLearner(true)
+                    .setReplaces(replacedId)
+                    .build());
+        }
+
+        private CompletableFuture<MemberAdded> add(MemberAddRequest request) {
             return calls.write(
                     ClusterGrpc.getMemberAddMethod(),
                     request,
                     r -> new MemberAdded(Member.of(r.getMember()), MemberList.of(r.getHeader(), r.getMembersList())));
+        }
+
+        /** See {@link Members#plan(PlannedChange)}. */
+        public CompletableFuture<MemberPlan> plan(PlannedChange change) {
+            return calls.read(AdminGrpc.getPlanMemberChangeMethod(), change.request(), MemberPlan::of);
         }
 
         /** See {@link Members#remove(long)}. */

@@ -8,6 +8,7 @@ import io.cairn.client.CairnException.Kind;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.netty.handler.ssl.NotSslRecordException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -63,10 +64,20 @@ public final class Errors {
     private static final Metadata.Key<String> NOT_SENT =
             Metadata.Key.of("cairn-not-sent", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final Metadata.Key<byte[]> DETAIL =
+            Metadata.Key.of("cairn-detail-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
     private Errors() {}
 
-    /** A write that found no leader gets etcd's timeout error; Cairn adds a trailer saying it never left the peer. */
+    /**
+     * Adds what Cairn's trailers say about one of etcd's errors: why a membership change was refused, or that a write that
+     * timed out found no leader and never left the peer.
+     */
     static Status refined(Status status, Metadata trailers) {
+        byte[] detail = trailers.get(DETAIL);
+        if (detail != null) {
+            return status.withCause(new RefusalDetail(new String(detail, StandardCharsets.UTF_8)));
+        }
         return trailers.containsKey(NOT_SENT) ? Status.UNAVAILABLE.withDescription(NO_LEADER_TEXT) : status;
     }
 

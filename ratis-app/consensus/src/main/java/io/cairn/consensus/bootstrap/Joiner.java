@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The joiner's side of a join, whether invited or replacing a lost identity. The peer is added as a listener, catches
- * up and becomes a voter (after the lost identity has been removed). Every step is idempotent; a restart begins again
+ * The joiner's side of a join, whether invited or replacing a lost identity. The peer is added as a learner at once,
+ * catches up and becomes a voter (after the lost identity has been removed). Every step is idempotent; a restart begins again
  * at the first step.
  */
 record Joiner(
@@ -43,8 +44,8 @@ record Joiner(
         Clock clock) {
     private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
 
-    /** A step waits for a configuration to be committed, and for a snapshot to be fetched before that. */
-    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(120);
+    /** A step waits for at most two configuration changes. One that takes longer is simply requested again. */
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
@@ -111,7 +112,7 @@ record Joiner(
                         .setCommit(server.raft().commit())
                         .build();
             }
-            String lastFailure = "no member is known";
+            StringJoiner failures = new StringJoiner("; ").setEmptyValue("no member is the leader");
             for (Participant member : candidates(self)) {
                 try {
                     return calls.callAt(
@@ -123,18 +124,25 @@ record Joiner(
                             .getJoin();
                 } catch (ExecutionException e) {
                     Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-                    lastFailure = cause.getMessage();
                     failIfPermanent(cause);
+                    // The followers' refusals would hide the leader's, which says what the step waits for.
+                    if (!isNotLeader(cause)) {
+                        failures.add(member.address() + ": " + cause.getMessage());
+                    }
                 } catch (TimeoutException e) {
-                    lastFailure = "no response within " + STEP_TIMEOUT.toSeconds() + " s";
+                    failures.add(member.address() + ": no response within " + STEP_TIMEOUT.toSeconds() + " s");
                 }
             }
             if (clock.nanoTime() - nextLog >= 0) {
-                LOG.info("join step {} is pending: {}", step, lastFailure);
+                LOG.info("join step {} is pending: {}", step, failures);
                 nextLog = clock.nanoTime() + LOG_INTERVAL.toNanos();
             }
             clock.sleep(RETRY_INTERVAL);
         }
+    }
+
+    private static boolean isNotLeader(Throwable cause) {
+        return cause instanceof PeerRefusalException refusal && refusal.reason() == Refusal.Reason.NOT_LEADER;
     }
 
     /** Fails the start if a rejection is not retryable. Only a leader sends such rejections. */

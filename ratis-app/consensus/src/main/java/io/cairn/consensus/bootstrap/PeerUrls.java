@@ -22,7 +22,7 @@ public final class PeerUrls {
     }
 
     /** Whether the address is a usable host:port. */
-    static boolean isAddress(String address) {
+    public static boolean isAddress(String address) {
         return HOST_PORT.matcher(address).matches();
     }
 

@@ -1,13 +1,14 @@
 package io.cairn.consensus.membership;
 
+import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.MemberControl.MemberChange;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.MemberControl.MemberChangeException.Reason;
 import io.cairn.consensus.MemberControl.MemberProgress;
+import io.cairn.consensus.MemberControl.Plan;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.consensus.bootstrap.PeerUrls;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.raft.MemberChanges;
@@ -18,7 +19,6 @@ import io.cairn.protocol.RemovedRequest;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.command.ClusterCommand;
 import io.cairn.store.command.ClusterCommand.AddMember;
-import io.cairn.store.command.ClusterCommand.RemoveMember;
 import io.cairn.store.command.ClusterCommand.UpdateMember;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.model.Configuration;
@@ -26,18 +26,28 @@ import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Member;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes membership changes on the leader, one at a time. Blocks, with timeouts. Single-threaded unless noted. */
+/**
+ * Executes the plans of {@link ChangePlanner} on the leader, one at a time. Blocks, with timeouts. Single-threaded unless
+ * noted.
+ */
 record LeaderMembers(
         MemberChanges raft,
         ReplicatedState store,
@@ -45,7 +55,8 @@ record LeaderMembers(
         PeerCalls calls,
         int learnersMax,
         Duration electionTimeout,
-        BooleanSupplier stopping) {
+        BooleanSupplier stopping,
+        Clock clock) {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderMembers.class);
 
     /** The timeout of one step. It leaves the rest of the 7 s request timeout for finding the leader. */
@@ -53,8 +64,7 @@ record LeaderMembers(
 
     private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(2);
 
-    /** As in etcd: the fraction of the leader's Raft log that a learner needs for promotion. */
-    private static final double IN_SYNC_FRACTION = 0.9;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /** Peers that are silent for this many election timeouts count as down. */
     private static final int ALIVE_ELECTION_TIMEOUTS = 2;
@@ -66,22 +76,91 @@ record LeaderMembers(
      * @throws UnavailableException if the outcome is unknown
      */
     long execute(MemberChange change) {
-        requireStableLeadership();
-        Set<Long> alive = new MemberProbe(raft, calls, aliveMillis()).alive();
-        // The probe may have taken long enough for an election or a join.
-        requireStableLeadership();
-        if (change instanceof MemberChange.Add add) {
-            add(add, alive);
-        } else if (change instanceof MemberChange.Remove remove) {
-            remove(remove.id(), alive);
-        } else if (change instanceof MemberChange.Promote promote) {
-            promote(promote.id(), alive);
-        } else if (change instanceof MemberChange.Replace replace) {
-            replace(replace.id(), replace.by(), alive);
-        } else if (change instanceof MemberChange.Update update) {
-            update(update, alive);
+        ChangePlanner planner = planner(change);
+        MemberChangeException refusal = planner.plan(change).refusal();
+        if (refusal != null) {
+            throw refusal;
+        }
+        boolean reconfigured = false;
+        for (ChangeStep step : planner.steps()) {
+            try {
+                execute(step);
+            } catch (PeerRefusalException stopped) {
+                throw reconfigured ? halfDone(stopped) : stopped;
+            }
+            reconfigured |= step instanceof ChangeStep.Promote || step instanceof ChangeStep.Remove;
         }
         return raft.commit();
+    }
+
+    /** The first change of a replacement has taken effect, so a refusal of the second must not claim that nothing has. */
+    private static UnavailableException halfDone(PeerRefusalException refusal) {
+        LOG.warn("a replacement stopped after its first change: {}", refusal.getMessage());
+        return new UnavailableException(UnavailableException.Reason.TIMED_OUT);
+    }
+
+    /**
+     * Runs the checks of {@link #execute(MemberChange)}, including those of the state machine, and changes nothing.
+     *
+     * @throws MemberChangeException if the change names an unknown member
+     * @throws PeerRefusalException if a retry, later or on another peer, may succeed
+     */
+    Plan dryRun(MemberChange change) {
+        ChangePlanner planner = planner(change);
+        Plan plan = planner.plan(change);
+        for (ChangeStep step : planner.steps()) {
+            if (plan.refusal() == null && step instanceof ChangeStep.Propose propose) {
+                Outcome.Reason rejection = store.cluster().rejection(propose.command());
+                if (rejection != null) {
+                    return new Plan(plan.steps(), plan.quorums(), refusal(propose.command(), rejection));
+                }
+            }
+        }
+        return plan;
+    }
+
+    private ChangePlanner planner(MemberChange change) {
+        requireStableLeadership();
+        Map<Long, String> unavailable = probe(countedOn(change));
+        // The probe may have taken long enough for an election or a join.
+        requireStableLeadership();
+        return new ChangePlanner(raft, table(), unavailable, learnersMax);
+    }
+
+    /** The voters, and the learner that the change promotes. No other learner can delay a change. */
+    private List<Long> countedOn(MemberChange change) {
+        Configuration now = raft.configuration();
+        List<Long> ids = new ArrayList<>(VoterSet.idsOf(now));
+        if (change instanceof MemberChange.Promote promote) {
+            ids.add(promote.id());
+        } else if (change instanceof MemberChange.Replace replace) {
+            ids.add(replace.by());
+        }
+        return ids.stream().filter(now::includes).distinct().toList();
+    }
+
+    /** Returns the name and the cause for each of the members that cannot take the next entry. */
+    private Map<Long, String> probe(List<Long> ids) {
+        MemberProbe probe = new MemberProbe(raft, calls);
+        long deadline = clock.nanoTime() + MemberProbe.CATCH_UP_TIMEOUT.toNanos();
+        while (raft.leadsReady() && ids.stream().anyMatch(probe::isCatchingUp) && clock.nanoTime() - deadline < 0) {
+            pause();
+        }
+        Map<Long, CompletableFuture<Optional<String>>> checks =
+                ids.stream().collect(Collectors.toMap(id -> id, probe::check));
+        Map<Long, String> unavailable = new HashMap<>();
+        checks.forEach((id, check) ->
+                check.join().ifPresent(cause -> unavailable.put(id, table().label(id) + " " + cause)));
+        return unavailable;
+    }
+
+    private void pause() {
+        try {
+            clock.sleep(POLL_INTERVAL);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "the leader is shutting down");
+        }
     }
 
     private void requireStableLeadership() {
@@ -116,176 +195,39 @@ record LeaderMembers(
         return ALIVE_ELECTION_TIMEOUTS * electionTimeout.toMillis();
     }
 
-    private List<Member> members() {
-        return store.cluster().members();
+    private MemberTable table() {
+        return new MemberTable(store.cluster());
     }
 
-    private QuorumRules rules(Set<Long> alive) {
-        return new QuorumRules(raft, members(), alive);
-    }
-
-    private void add(MemberChange.Add add, Set<Long> alive) {
-        if (!add.learner()) {
-            rules(alive).checkAdd();
+    private void execute(ChangeStep step) {
+        if (step instanceof ChangeStep.Propose propose) {
+            propose(propose.command());
+        } else if (step instanceof ChangeStep.TransferLeadership transfer) {
+            transferLeadership(transfer.successor());
+        } else if (step instanceof ChangeStep.Promote promote) {
+            reconfigure(promote.id(), p -> Stream.of(new Participant(p.id(), p.address(), true)));
+        } else if (step instanceof ChangeStep.Move move) {
+            reconfigure(move.id(), p -> Stream.of(new Participant(p.id(), move.address(), p.voter())));
+        } else if (step instanceof ChangeStep.Remove remove) {
+            reconfigure(remove.leaving().id(), p -> Stream.empty());
+            notifyRemoved(remove.leaving());
         }
-        propose(new AddMember(add.id(), add.name(), add.peerUrls(), add.learner(), learnersMax));
-        LOG.info("{} {} at {} may join", add.learner() ? "learner" : "member", hex(add.id()), add.peerUrls());
     }
 
-    private void remove(long id, Set<Long> alive) {
-        Configuration now = raft.configuration();
-        if (!now.includes(id)) {
-            if (raft.silentMillis(id) != Long.MAX_VALUE) {
-                // The leader is replicating to the peer, so the peer was admitted and joins once it has caught up.
-                throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "the member is about to join");
-            }
-            propose(new RemoveMember(id));
-            return;
-        }
-        Participant leaving = participant(now, id);
-        if (leaving.voter()) {
-            rules(alive).checkRemove(id);
-        }
-        if (id == raft.leader()) {
-            transferLeadership(now, alive);
-        }
-        drop(leaving);
-    }
-
-    private static Participant participant(Configuration configuration, long id) {
-        return configuration.current().stream()
-                .filter(p -> p.id() == id)
-                .findFirst()
-                .orElseThrow(() -> new MemberChangeException(Reason.NOT_FOUND));
-    }
-
-    /**
-     * Hands over leadership first, because a leader that removed itself could not ensure that the others learn of the
-     * change.
-     */
-    private void transferLeadership(Configuration now, Set<Long> alive) {
-        Participant successor = now.current().stream()
-                .filter(p -> p.voter() && p.id() != raft.leader() && alive.contains(p.id()))
-                .findFirst()
-                .orElseThrow(() -> new MemberChangeException(Reason.UNHEALTHY));
-        LOG.info("transferring leadership to {} before leaving", hex(successor.id()));
-        await(raft.transfer(successor.id(), STEP_TIMEOUT).exceptionally(failure -> {
+    private void transferLeadership(long successor) {
+        LOG.info("transferring leadership to {} before leaving", hex(successor));
+        await(raft.transfer(successor, STEP_TIMEOUT).exceptionally(failure -> {
             throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, String.valueOf(failure));
         }));
         throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "no longer the leader");
     }
 
-    private void promote(long id, Set<Long> alive) {
-        requireCaughtUp(id, alive);
-        rules(alive).checkPromote();
-        makeVoter(id);
-    }
-
-    /**
-     * Takes two changes if a voter is replaced, in the order that never tolerates fewer failures than before: a voter
-     * that is down leaves first, and a voter that responds leaves last.
-     */
-    private void replace(long id, long by, Set<Long> alive) {
+    /** Changes one participant of the latest configuration, to which a learner may have been added since the planning. */
+    private void reconfigure(long id, Function<Participant, Stream<Participant>> change) {
         Configuration now = raft.configuration();
-        boolean done =
-                !now.includes(id) && now.includes(by) && participant(now, by).voter();
-        if (done) {
-            return;
-        }
-        Participant leaving = participant(now, id);
-        requireCaughtUp(by, alive);
-        if (id == raft.leader()) {
-            transferLeadership(now, alive);
-        }
-        if (!leaving.voter()) {
-            drop(leaving);
-        } else if (!alive.contains(id)) {
-            rules(alive).checkQuorumWithout(id);
-            drop(leaving);
-            finish(() -> makeVoter(by));
-        } else {
-            makeVoter(by);
-            finish(() -> drop(leaving));
-        }
-    }
-
-    /**
-     * Runs the second change of a replacement. The first has taken effect, so a refusal must not be reported as having
-     * had no effect.
-     */
-    private static void finish(Runnable secondChange) {
-        try {
-            secondChange.run();
-        } catch (PeerRefusalException refusal) {
-            LOG.warn("a replacement stopped after its first change: {}", refusal.getMessage());
-            throw new UnavailableException(UnavailableException.Reason.TIMED_OUT);
-        }
-    }
-
-    private void drop(Participant leaving) {
-        Configuration now = raft.configuration();
-        reconfigure(
-                now, now.current().stream().filter(p -> p.id() != leaving.id()).toList());
-        notifyRemoved(leaving);
-    }
-
-    private void makeVoter(long id) {
-        Configuration now = raft.configuration();
-        List<Participant> next = new ArrayList<>(now.current());
-        next.replaceAll(p -> p.id() == id ? new Participant(id, p.address(), true) : p);
-        reconfigure(now, next);
-    }
-
-    /**
-     * Once the configuration changes, others connect to the new address, where the peer may not be listening yet. So
-     * the moving peer must not be the leader or be needed for a quorum.
-     */
-    private void update(MemberChange.Update update, Set<Long> alive) {
-        Configuration now = raft.configuration();
-        String address = PeerUrls.address(update.peerUrls());
-        Participant moving = now.current().stream()
-                .filter(p ->
-                        p.id() == update.id() && address != null && !p.address().equals(address))
-                .findFirst()
-                .orElse(null);
-        if (moving != null && moving.voter()) {
-            rules(alive).checkMove(moving.id());
-            if (moving.id() == raft.leader() && !isAlone(now)) {
-                transferLeadership(now, alive);
-            }
-        }
-        propose(new UpdateMember(update.id(), update.peerUrls()));
-        if (moving != null && address != null) {
-            List<Participant> next = new ArrayList<>(now.current());
-            next.replaceAll(p -> p.id() == moving.id() ? new Participant(p.id(), address, p.voter()) : p);
-            reconfigure(now, next);
-        }
-    }
-
-    private static boolean isAlone(Configuration configuration) {
-        return configuration.current().stream().filter(Participant::voter).count() == 1;
-    }
-
-    private void requireCaughtUp(long id, Set<Long> alive) {
-        Member row = members().stream()
-                .filter(m -> m.id() == id)
-                .findFirst()
-                .orElseThrow(() -> new MemberChangeException(Reason.NOT_FOUND));
-        Configuration now = raft.configuration();
-        if (!now.includes(id)) {
-            throw new MemberChangeException(row.voter() ? Reason.NOT_A_LEARNER : Reason.NOT_IN_SYNC);
-        }
-        Participant learner = participant(now, id);
-        if (learner.voter()) {
-            throw new MemberChangeException(Reason.NOT_A_LEARNER);
-        }
-        boolean inSync = alive.contains(id) && raft.commitOf(id) >= IN_SYNC_FRACTION * raft.commit();
-        if (!inSync || row.name().isEmpty()) {
-            throw new MemberChangeException(Reason.NOT_IN_SYNC);
-        }
-    }
-
-    private void reconfigure(Configuration now, List<Participant> next) {
+        List<Participant> next = now.current().stream()
+                .flatMap(p -> p.id() == id ? change.apply(p) : Stream.of(p))
+                .toList();
         LOG.info("changing the configuration from {} to {}", now.current(), next);
         await(raft.reconfigure(now, next));
     }
@@ -293,16 +235,44 @@ record LeaderMembers(
     private void propose(ClusterCommand command) {
         Outcome outcome = await(proposals.propose(command, Requester.CLUSTER));
         if (outcome instanceof Outcome.Rejected rejected) {
-            throw switch (rejected.reason()) {
-                case MEMBER_ID_EXISTS -> new MemberChangeException(Reason.ID_EXISTS);
-                case PEER_URL_EXISTS -> new MemberChangeException(Reason.URL_EXISTS);
-                case TOO_MANY_LEARNERS -> new MemberChangeException(Reason.TOO_MANY_LEARNERS);
-                case MEMBER_NOT_FOUND -> new MemberChangeException(Reason.NOT_FOUND);
-                // The member joined while the request was in flight; retry.
-                case MEMBER_JOINED -> new PeerRefusalException(Refusal.Reason.TOO_BUSY, "the member has just joined");
-                default -> new IllegalStateException("rejected: " + rejected.reason());
-            };
+            throw refusal(command, rejected.reason());
         }
+        if (command instanceof AddMember add) {
+            LOG.info("{} {} at {} may join", add.learner() ? "learner" : "member", hex(add.id()), add.peerUrls());
+        }
+    }
+
+    private MemberChangeException refusal(ClusterCommand command, Outcome.Reason rejection) {
+        return switch (rejection) {
+            case MEMBER_ID_EXISTS -> new MemberChangeException(Reason.ID_EXISTS);
+            case PEER_URL_EXISTS ->
+                new MemberChangeException(
+                        Reason.URL_EXISTS, "the peer URL belongs to " + labels(member -> sharesUrl(member, command)));
+            case TOO_MANY_LEARNERS ->
+                new MemberChangeException(
+                        Reason.TOO_MANY_LEARNERS,
+                        "--max-learners is " + learnersMax + " on the leader; raise it, or first promote or remove a"
+                                + " learner: " + labels(member -> !member.voter()));
+            case MEMBER_NOT_FOUND -> new MemberChangeException(Reason.NOT_FOUND);
+            // The member joined while the request was in flight; retry.
+            case MEMBER_JOINED -> throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "the member has just joined");
+            default -> throw new IllegalStateException("rejected: " + rejection);
+        };
+    }
+
+    private static boolean sharesUrl(Member member, ClusterCommand command) {
+        if (command instanceof UpdateMember update) {
+            return member.id() != update.id() && !Collections.disjoint(member.peerUrls(), update.peerUrls());
+        }
+        return command instanceof AddMember add && !Collections.disjoint(member.peerUrls(), add.peerUrls());
+    }
+
+    private String labels(Predicate<Member> which) {
+        MemberTable table = table();
+        return table.state().members().stream()
+                .filter(which)
+                .map(member -> table.label(member.id()))
+                .collect(Collectors.joining(", "));
     }
 
     private static <T> T await(CompletableFuture<T> future) {

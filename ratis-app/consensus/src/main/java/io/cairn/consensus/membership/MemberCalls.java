@@ -12,9 +12,11 @@ import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.raft.AppliedIndex;
 import io.cairn.consensus.raft.RaftState;
+import io.cairn.protocol.MemberChangeRequest;
 import io.cairn.protocol.MemberChangeResponse;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
+import io.cairn.protocol.Refusal;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.cluster.ClusterState;
 import java.time.Duration;
@@ -51,17 +53,29 @@ public record MemberCalls(
 
     @Override
     public CompletableFuture<ClusterState> change(MemberChange change) {
-        long deadline = clock.nanoTime() + RETRY_TIMEOUT.toNanos();
-        CompletableFuture<ClusterState> done = new CompletableFuture<>();
         boolean cutOff = cutsOffThisPeer(change);
-        CompletableFuture<Void> visible = sendWithRetries(change, deadline)
+        CompletableFuture<Void> visible = callLeader(MemberMessages.request(change))
+                .thenApply(MemberMessages::index)
                 .thenCompose(index -> cutOff ? CompletableFuture.completedFuture(null) : applied.reach(index));
+        return withTimeout(visible.thenApply(done -> store.cluster()));
+    }
+
+    @Override
+    public CompletableFuture<Plan> plan(MemberChange change) {
+        MemberChangeRequest dryRun = MemberChangeRequest.newBuilder()
+                .setDryRun(MemberMessages.request(change))
+                .build();
+        return withTimeout(callLeader(dryRun).thenApply(MemberMessages::plan));
+    }
+
+    private <T> CompletableFuture<T> withTimeout(CompletableFuture<T> result) {
+        CompletableFuture<T> done = new CompletableFuture<>();
         Future<?> timer =
-                scheduler.schedule(REQUEST_TIMEOUT, () -> visible.completeExceptionally(new TimeoutException()));
-        visible.whenComplete((index, failure) -> {
+                scheduler.schedule(REQUEST_TIMEOUT, () -> result.completeExceptionally(new TimeoutException()));
+        result.whenComplete((value, failure) -> {
             timer.cancel(false);
             if (failure == null) {
-                done.complete(store.cluster());
+                done.complete(value);
             } else {
                 done.completeExceptionally(translate(failure));
             }
@@ -86,20 +100,28 @@ public record MemberCalls(
         return change instanceof MemberChange.Remove || change instanceof MemberChange.Replace;
     }
 
-    private CompletableFuture<Long> sendWithRetries(MemberChange change, long deadline) {
-        return send(change).thenApply(MemberCalls::index).exceptionallyCompose(failure -> {
-            boolean noEffect = cause(failure) instanceof PeerRefusalException;
-            if (!noEffect || clock.nanoTime() - deadline > 0) {
+    private CompletableFuture<MemberChangeResponse> callLeader(MemberChangeRequest change) {
+        return sendWithRetries(change, clock.nanoTime() + RETRY_TIMEOUT.toNanos());
+    }
+
+    private CompletableFuture<MemberChangeResponse> sendWithRetries(MemberChangeRequest change, long deadline) {
+        return send(change).thenApply(PeerResponse::getMemberChange).exceptionallyCompose(failure -> {
+            if (!(cause(failure) instanceof PeerRefusalException refusal) || clock.nanoTime() - deadline > 0) {
                 return CompletableFuture.failedFuture(cause(failure));
+            }
+            if (change.hasDryRun() && refusal.reason() == Refusal.Reason.INVALID) {
+                // A leader of version 1.0.0 does not know the field, and finds no change in the request.
+                return CompletableFuture.failedFuture(
+                        new MemberChangeException(MemberChangeException.Reason.NO_DRY_RUN));
             }
             Executor later = task -> scheduler.schedule(RETRY_INTERVAL, task);
             return CompletableFuture.supplyAsync(() -> change, later).thenCompose(c -> sendWithRetries(c, deadline));
         });
     }
 
-    private CompletableFuture<PeerResponse> send(MemberChange change) {
+    private CompletableFuture<PeerResponse> send(MemberChangeRequest change) {
         long leader = raft.leader();
-        PeerRequest.Builder request = PeerRequest.newBuilder().setMemberChange(MemberService.write(change));
+        PeerRequest.Builder request = PeerRequest.newBuilder().setMemberChange(change);
         if (leader == ownId) {
             try {
                 return local.handle(request.build()).thenApply(PeerResponse.Builder::build);
@@ -108,14 +130,6 @@ public record MemberCalls(
             }
         }
         return calls.call(leader, request, REQUEST_TIMEOUT);
-    }
-
-    private static long index(PeerResponse response) {
-        MemberChangeResponse result = response.getMemberChange();
-        if (!result.getRefusal().isEmpty()) {
-            throw new MemberChangeException(MemberChangeException.Reason.valueOf(result.getRefusal()));
-        }
-        return result.getIndex();
     }
 
     private Throwable translate(Throwable failure) {

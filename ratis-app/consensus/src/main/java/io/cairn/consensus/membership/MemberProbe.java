@@ -2,55 +2,62 @@ package io.cairn.consensus.membership;
 
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.raft.MemberChanges;
+import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.TermRequest;
-import io.cairn.store.model.Configuration;
-import io.cairn.store.model.Configuration.Participant;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
- * Finds the members that a change may count on. A recent response to the leader is not enough: a script that stops or
- * moves one peer and then changes another takes less time than the leader needs to miss the first.
- *
- * @param aliveMillis peers silent for longer than this count as down, and are not called
+ * Finds out whether a membership change or a leadership transfer may count on a member. The member must be {@linkplain
+ * MemberChanges#replication in sync}, and must also answer a call now: a script that stops or moves one peer and then
+ * changes another takes less time than the leader needs to miss the first. Thread-safe; never blocks.
  */
-record MemberProbe(MemberChanges raft, PeerCalls calls, long aliveMillis) {
-    /** What the 7 s request timeout leaves beside one step of a change. Only a peer that hangs takes that long. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+record MemberProbe(MemberChanges raft, PeerCalls calls) {
+    /** How long a request waits for a member that {@linkplain #isCatchingUp is catching up}, of its 7 s in all. */
+    static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
 
-    /**
-     * Returns the leader and the members that respond now at their configured addresses, and are not shutting down.
-     * Blocks, with a timeout.
-     */
-    Set<Long> alive() {
-        Configuration now = raft.configuration();
-        Map<Long, CompletableFuture<Boolean>> responses = now.current().stream()
-                .map(Participant::id)
-                .collect(Collectors.toMap(Function.identity(), id -> responds(now, id)));
-        return responses.entrySet().stream()
-                .filter(response -> response.getValue().join())
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toUnmodifiableSet());
+    /** Only a peer that hangs takes this long. */
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final String SILENT = "does not respond";
+
+    /** Whether the member may be in sync in a moment, for example after an election or a burst of writes. */
+    boolean isCatchingUp(long id) {
+        ReplicationState state = raft.replication(id);
+        return state == ReplicationState.UNKNOWN || state == ReplicationState.LAGGING;
     }
 
-    private CompletableFuture<Boolean> responds(Configuration now, long id) {
-        if (id == raft.leader()) {
-            return CompletableFuture.completedFuture(true);
-        }
-        if (raft.silentMillis(id) > aliveMillis) {
-            return CompletableFuture.completedFuture(false);
+    /** Completes with the reason not to count on the member, in words that follow its name; empty if there is none. */
+    CompletableFuture<Optional<String>> check(long id) {
+        Optional<String> known = cause(raft.replication(id));
+        if (known.isPresent() || id == raft.leader()) {
+            return CompletableFuture.completedFuture(known);
         }
         PeerRequest.Builder request = PeerRequest.newBuilder().setTerm(TermRequest.getDefaultInstance());
-        return calls.among(now)
-                .quickCall(id, request, TIMEOUT)
-                .handle((response, failure) ->
-                        failure == null && !response.getTerm().getStopping())
-                .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return calls.among(raft.configuration())
+                .quickCall(id, request, CALL_TIMEOUT)
+                .thenApply(MemberProbe::cause)
+                .exceptionally(failure -> Optional.of(SILENT))
+                .completeOnTimeout(Optional.of(SILENT), CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static Optional<String> cause(PeerResponse response) {
+        return response.getTerm().getStopping() ? Optional.of("is shutting down") : Optional.empty();
+    }
+
+    static Optional<String> cause(ReplicationState state) {
+        return switch (state) {
+            case IN_SYNC -> Optional.empty();
+            case LAGGING -> Optional.of("lags behind the leader");
+            case STALLED -> Optional.of("answers heartbeats without acknowledging entries");
+            case NEEDS_SNAPSHOT -> Optional.of("has yet to receive a snapshot");
+            case NO_SPACE -> Optional.of("has no disk space for entries");
+            case UNREACHABLE -> Optional.of(SILENT);
+            case UNKNOWN -> Optional.of("has not caught up with this leader yet");
+        };
     }
 }

@@ -1,5 +1,7 @@
 package io.cairn.consensus.membership;
 
+import io.cairn.common.WarningThrottle;
+import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.consensus.MemberControl.MemberChange;
 import io.cairn.consensus.MemberControl.MemberChangeException;
@@ -23,14 +25,19 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Handles membership changes on the leader, one at a time on a dedicated thread, since each takes Raft rounds. */
 public final class MemberService implements PeerService.Call, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberService.class);
+
     /** The maximum number of queued changes. It is small, because membership changes are manual. */
     private static final int WAITING_MAX = 16;
 
     private final LeaderMembers leader;
     private final ThreadPoolExecutor thread;
+    private final WarningThrottle refusals = new WarningThrottle();
 
     /**
      * @param learnersMax how many learners there may be at once
@@ -43,22 +50,37 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
             PeerCalls calls,
             int learnersMax,
             Duration electionTimeout,
-            BooleanSupplier stopping) {
-        this.leader = new LeaderMembers(raft, store, proposals, calls, learnersMax, electionTimeout, stopping);
+            BooleanSupplier stopping,
+            Clock clock) {
+        this.leader = new LeaderMembers(raft, store, proposals, calls, learnersMax, electionTimeout, stopping, clock);
         this.thread = new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), DaemonThreads.named("members"));
     }
 
     @Override
     public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
-        MemberChange change = read(request.getMemberChange());
+        MemberChangeRequest asked = request.getMemberChange();
+        MemberChange change = MemberMessages.change(asked.hasDryRun() ? asked.getDryRun() : asked);
         try {
-            return CompletableFuture.supplyAsync(() -> leader.execute(change), thread)
-                    .thenApply(index -> MemberChangeResponse.newBuilder().setIndex(index))
+            return CompletableFuture.supplyAsync(() -> asked.hasDryRun() ? dryRun(change) : execute(change), thread)
                     .exceptionally(MemberService::rejection)
                     .thenApply(result -> PeerResponse.newBuilder().setMemberChange(result));
         } catch (RejectedExecutionException e) {
             throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "too many membership changes are queued");
+        }
+    }
+
+    private MemberChangeResponse.Builder dryRun(MemberChange change) {
+        return MemberMessages.response(leader.dryRun(change));
+    }
+
+    private MemberChangeResponse.Builder execute(MemberChange change) {
+        try {
+            return MemberChangeResponse.newBuilder().setIndex(leader.execute(change));
+        } catch (MemberChangeException refusal) {
+            // etcd's clients show only etcd's fixed error texts. A caller that waits for a learner asks every second.
+            refusals.log(LOG::info, "refused " + change + " with " + refusal.reason() + ": " + refusal.detail());
+            throw refusal;
         }
     }
 
@@ -68,52 +90,9 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
 
     private static MemberChangeResponse.Builder rejection(Throwable failure) {
         if (failure.getCause() instanceof MemberChangeException rejected) {
-            return MemberChangeResponse.newBuilder()
-                    .setRefusal(rejected.reason().name());
+            return MemberMessages.response(rejected);
         }
         throw failure.getCause() instanceof RuntimeException known ? known : new IllegalStateException(failure);
-    }
-
-    static MemberChange read(MemberChangeRequest request) {
-        return switch (request.getChangeCase()) {
-            case ADD ->
-                new MemberChange.Add(
-                        request.getAdd().getId(),
-                        request.getAdd().getName(),
-                        request.getAdd().getPeerUrlsList(),
-                        request.getAdd().getLearner());
-            case REMOVE -> new MemberChange.Remove(request.getRemove());
-            case PROMOTE -> new MemberChange.Promote(request.getPromote());
-            case UPDATE ->
-                new MemberChange.Update(
-                        request.getUpdate().getId(), request.getUpdate().getPeerUrlsList());
-            case REPLACE ->
-                new MemberChange.Replace(
-                        request.getReplace().getId(), request.getReplace().getBy());
-            case CHANGE_NOT_SET -> throw new PeerRefusalException(Refusal.Reason.INVALID, "no change");
-        };
-    }
-
-    static MemberChangeRequest write(MemberChange change) {
-        MemberChangeRequest.Builder request = MemberChangeRequest.newBuilder();
-        if (change instanceof MemberChange.Add add) {
-            request.setAdd(MemberChangeRequest.Add.newBuilder()
-                    .setName(add.name())
-                    .setId(add.id())
-                    .addAllPeerUrls(add.peerUrls())
-                    .setLearner(add.learner()));
-        } else if (change instanceof MemberChange.Remove remove) {
-            request.setRemove(remove.id());
-        } else if (change instanceof MemberChange.Promote promote) {
-            request.setPromote(promote.id());
-        } else if (change instanceof MemberChange.Replace replace) {
-            request.setReplace(
-                    MemberChangeRequest.Replace.newBuilder().setId(replace.id()).setBy(replace.by()));
-        } else if (change instanceof MemberChange.Update update) {
-            request.setUpdate(
-                    MemberChangeRequest.Update.newBuilder().setId(update.id()).addAllPeerUrls(update.peerUrls()));
-        }
-        return request.build();
     }
 
     @Override

@@ -27,11 +27,11 @@ import io.cairn.consensus.bootstrap.Bootstrap;
 import io.cairn.consensus.bootstrap.DataDirectory;
 import io.cairn.consensus.bootstrap.Identity;
 import io.cairn.consensus.bootstrap.JoinProgress;
-import io.cairn.consensus.bootstrap.JoinService;
 import io.cairn.consensus.bootstrap.MemberWatch;
 import io.cairn.consensus.bootstrap.RestoredFounding;
 import io.cairn.consensus.bootstrap.StartBarrier;
 import io.cairn.consensus.disk.DiskWatch;
+import io.cairn.consensus.membership.JoinService;
 import io.cairn.consensus.membership.LeaderHandover;
 import io.cairn.consensus.membership.LeaderMoves;
 import io.cairn.consensus.membership.MemberCalls;
@@ -272,7 +272,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 core.calls(),
                 core.options().maxLearners(),
                 silenceMax,
-                applier::isStopping));
+                applier::isStopping,
+                core.clock()));
         core.serve(CallCase.MEMBER_CHANGE, service);
         core.serve(CallCase.JOIN, new JoinService(core.raft(), core.store(), proposer, silenceMax));
         core.serve(CallCase.REMOVED, new Removal(this::removed, SharedScheduler.newScheduler()));
@@ -431,7 +432,14 @@ public final class RaftNode implements Consensus, AutoCloseable {
 
     @Override
     public LeaderTransfer leadership() {
-        return new LeaderMoves(core.id(), core.raft(), core.clock(), SharedScheduler.newScheduler());
+        return new LeaderMoves(
+                core.id(),
+                core.raft(),
+                core.calls(),
+                core.store()::cluster,
+                core.clock(),
+                SharedScheduler.newScheduler(),
+                task -> DaemonThreads.start("transfer", task));
     }
 
     @Override

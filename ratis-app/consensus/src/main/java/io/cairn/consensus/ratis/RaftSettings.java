@@ -49,8 +49,6 @@ final class RaftSettings {
         LeaderElection.setLeaderStepDownWaitTime(p, millis(timeout.toMillis()));
         // A long pause must not close the server; terms keep a resumed leader from doing harm.
         RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(1, TimeUnit.DAYS));
-        // A joiner may take a long time to fetch a snapshot; the timeout applies to its replies, not the total.
-        RaftServerConfigKeys.setStagingTimeout(p, TimeDuration.valueOf(60, TimeUnit.SECONDS));
     }
 
     private static void log(RaftProperties p, long segmentBytes) {

@@ -1,9 +1,12 @@
 package io.cairn.consensus.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.MemberControl.MemberChange;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.MemberControl.MemberChangeException.Reason;
@@ -14,6 +17,7 @@ import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.raft.RefusedException;
+import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
@@ -27,6 +31,7 @@ import io.cairn.store.command.Command.PublishMember;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Member;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,11 +41,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** Peer 1 is the leader; 2 and 3 are followers. */
 class LeaderMembersTest {
@@ -53,6 +62,7 @@ class LeaderMembersTest {
     @TempDir
     Path directory;
 
+    private final SimulatedTime time = new SimulatedTime();
     private final ScriptedRaft raft = new ScriptedRaft();
     private final List<String> notified = new ArrayList<>();
     private final Set<String> closedAddresses = new HashSet<>();
@@ -60,6 +70,7 @@ class LeaderMembersTest {
     private AppliedEntries entries;
     private LeaderMembers leader;
     private long sequence;
+    private Runnable whenNotified = () -> {};
     private UnavailableException.@Nullable Reason proposalsFail;
 
     @BeforeEach
@@ -80,7 +91,8 @@ class LeaderMembersTest {
                 calls,
                 1,
                 Duration.ofSeconds(1),
-                () -> stoppingAddresses.contains("h:1"));
+                () -> stoppingAddresses.contains("h:1"),
+                time);
     }
 
     @AfterEach
@@ -99,6 +111,7 @@ class LeaderMembersTest {
                 response.getTermBuilder().setStopping(stoppingAddresses.contains(address));
             } else {
                 notified.add(address + " " + read.getTarget() + " " + read.getCallCase());
+                whenNotified.run();
                 response.setRemoved(RemovedResponse.getDefaultInstance());
             }
             return CompletableFuture.completedFuture(response.build().toByteArray());
@@ -135,12 +148,29 @@ class LeaderMembersTest {
         return new MemberChange.Add(id, "", List.of("http://h:" + id), learner);
     }
 
-    private void assertRejected(Reason reason, MemberChange change) {
-        assertEquals(
-                reason,
-                assertThrows(MemberChangeException.class, () -> leader.execute(change))
-                        .reason());
+    /** Also checks that a dry run predicts the refusal. Returns its detail. */
+    private String assertRejected(Reason reason, MemberChange change) {
+        MemberChangeException predicted = reason == Reason.NOT_FOUND
+                ? assertThrows(MemberChangeException.class, () -> leader.dryRun(change))
+                : leader.dryRun(change).refusal();
+        MemberChangeException refusal = assertThrows(MemberChangeException.class, () -> leader.execute(change));
+        assertEquals(reason, refusal.reason());
+        assertNotNull(predicted, "the dry run allows what the leader refuses");
+        assertEquals(reason, predicted.reason());
+        assertEquals(refusal.detail(), predicted.detail());
         assertEquals(List.of(), raft.reconfigured);
+        assertEquals(List.of(), raft.transferred);
+        return refusal.detail();
+    }
+
+    private void haveLearner() {
+        leader.execute(add(NEW, true));
+        have(N1, N2, N3, LEARNER);
+        publish(NEW);
+    }
+
+    private static MemberChange.Add replacement(long id, long replaced) {
+        return new MemberChange.Add(id, "n" + id, List.of("http://h:" + id), true, replaced);
     }
 
     private void configured(Participant... participants) {
@@ -180,7 +210,7 @@ class LeaderMembersTest {
 
     @Test
     void shouldAddOnlyLearnersWhileAVoterIsDown() {
-        raft.silentMillis.put(3L, 2001L);
+        raft.replication.put(3L, ReplicationState.UNREACHABLE);
         assertRejected(Reason.UNHEALTHY, add(NEW, false));
         leader.execute(add(NEW, true));
     }
@@ -232,15 +262,171 @@ class LeaderMembersTest {
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
     }
 
-    /** It will join once it has caught up, with or without an invitation. */
     @Test
-    void shouldNotRemoveAMemberThatIsJoining() {
+    void shouldNotWaitForALearnerThatIsJoining() {
         leader.execute(add(NEW, false));
-        raft.silentMillis.put(NEW, 0L);
-        PeerRefusalException refused =
-                assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(NEW)));
-        assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
-        assertEquals(4, members().size());
+        have(N1, N2, N3, LEARNER);
+        raft.replication.put(NEW, ReplicationState.LAGGING);
+        long start = time.nanoTime();
+        leader.execute(new MemberChange.Remove(3));
+        leader.execute(new MemberChange.Remove(NEW));
+        assertEquals(List.of(List.of(N1, N2, LEARNER), List.of(N1, N2, N3)), raft.reconfigured);
+        assertEquals(start, time.nanoTime());
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = Mode.EXCLUDE, names = "IN_SYNC")
+    void shouldNotCountOnAVoterThatCannotTakeTheNextEntry(ReplicationState state) {
+        raft.replication.put(3L, state);
+        String cause = "n3 " + MemberProbe.cause(state).orElseThrow();
+        for (MemberChange change : List.of(
+                new MemberChange.Remove(1),
+                new MemberChange.Remove(2),
+                new MemberChange.Update(2, List.of("http://x:1")),
+                add(NEW, false))) {
+            String detail = assertRejected(Reason.UNHEALTHY, change);
+            assertTrue(detail.contains(cause), detail);
+        }
+        leader.execute(new MemberChange.Remove(3));
+        configured(N1, N2);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = Mode.EXCLUDE, names = "IN_SYNC")
+    void shouldNotPromoteALearnerThatCannotTakeTheNextEntry(ReplicationState state) {
+        haveLearner();
+        raft.replication.put(NEW, state);
+        String cause = "n44 " + MemberProbe.cause(state).orElseThrow();
+        assertEquals(cause, assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW)));
+        assertEquals(cause, assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Replace(3, NEW)));
+    }
+
+    @Test
+    void shouldNameTheMembersThatAreInTheWay() {
+        raft.replication.put(3L, ReplicationState.NEEDS_SNAPSHOT);
+        assertEquals(
+                "writes would need 2 of 2 voters, but n3 has yet to receive a snapshot",
+                assertRejected(Reason.UNHEALTHY, new MemberChange.Remove(2)));
+        assertEquals(
+                "the peer URL belongs to n2",
+                assertRejected(Reason.URL_EXISTS, new MemberChange.Add(45, "", List.of("http://h:2"), true)));
+        haveLearner();
+        assertEquals(
+                "--max-learners is 1 on the leader; raise it, or first promote or remove a learner: n44",
+                assertRejected(Reason.TOO_MANY_LEARNERS, add(45, true)));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNKNOWN", "LAGGING"})
+    void shouldWaitBrieflyForAVoterThatIsCatchingUp(ReplicationState state) {
+        raft.replication.put(3L, state);
+        time.newScheduler().schedule(Duration.ofSeconds(1), () -> raft.replication.remove(3L));
+        leader.execute(new MemberChange.Remove(2));
+        configured(N1, N3);
+    }
+
+    @Test
+    void shouldNotHandOverToAVoterThatIsNotInSync() {
+        have(N1, N2, N3, new Participant(4, "h:4", true));
+        publish(4);
+        raft.replication.put(2L, ReplicationState.STALLED);
+        raft.commits.put(3L, 99L);
+        assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(1)));
+        assertEquals(List.of(4L), raft.transferred);
+    }
+
+    @Test
+    void shouldRemoveAStaleVoterBeforeItPromotesItsReplacement() {
+        haveLearner();
+        raft.replication.put(3L, ReplicationState.NEEDS_SNAPSHOT);
+        raft.reconfigures = true;
+        leader.execute(new MemberChange.Replace(3, NEW));
+        assertEquals(List.of(N1, N2, LEARNER), raft.reconfigured.get(0));
+    }
+
+    @Test
+    void shouldNotClaimThatAHalfDoneReplacementHadNoEffect() {
+        haveLearner();
+        raft.reconfigures = true;
+        whenNotified = () -> raft.reconfiguration =
+                CompletableFuture.failedFuture(new RefusedException(RefusedException.Reason.TOO_BUSY));
+        raft.replication.put(3L, ReplicationState.UNREACHABLE);
+        UnavailableException unknown =
+                assertThrows(UnavailableException.class, () -> leader.execute(new MemberChange.Replace(3, NEW)));
+        assertEquals(UnavailableException.Reason.TIMED_OUT, unknown.reason());
+    }
+
+    @Test
+    void shouldAddOneReplacementBesideAsManyReadReplicasAsAreAllowed() {
+        haveLearner();
+        leader.execute(replacement(45, 3));
+        assertEquals(5, members().size());
+        assertRejected(Reason.TOO_MANY_LEARNERS, replacement(46, 2));
+    }
+
+    @Test
+    void shouldNotAddAReplacementThatCouldNotTakeItsPlace() {
+        assertRejected(Reason.NOT_FOUND, replacement(45, 7));
+        have(N1);
+        assertEquals(
+                "no member can take over leadership from n1: it is the only voter; add a voter first",
+                assertRejected(Reason.UNHEALTHY, replacement(45, 1)));
+    }
+
+    @Test
+    void shouldNotReplaceALearnerWithItself() {
+        haveLearner();
+        assertRejected(Reason.URL_EXISTS, new MemberChange.Replace(NEW, NEW));
+    }
+
+    @Test
+    void shouldChangeNothingInADryRun() {
+        haveLearner();
+        EntryId last = entries.store().lastEntry();
+        for (MemberChange change : List.of(
+                add(45, false),
+                replacement(45, 1),
+                new MemberChange.Remove(1),
+                new MemberChange.Remove(NEW),
+                new MemberChange.Promote(NEW),
+                new MemberChange.Replace(3, NEW),
+                new MemberChange.Update(2, List.of("http://x:1")))) {
+            assertNull(leader.dryRun(change).refusal(), change::toString);
+        }
+        assertEquals(last, entries.store().lastEntry());
+        assertEquals(List.of(), raft.reconfigured);
+        assertEquals(List.of(), raft.transferred);
+        assertEquals(List.of(), notified);
+    }
+
+    @Test
+    void shouldPlanTheQuorumsThatAChangeLeadsThrough() {
+        assertEquals("3/3 4/4", quorums(add(NEW, false)));
+        assertEquals("3/3", quorums(add(NEW, true)));
+        assertEquals("3/3 2/2", quorums(new MemberChange.Remove(2)));
+        assertEquals("3/3 4/4 3/3", quorums(replacement(NEW, 3)));
+        assertEquals("3/3 2/3 3/3", quorums(new MemberChange.Update(2, List.of("http://x:1"))));
+        raft.replication.put(3L, ReplicationState.NO_SPACE);
+        assertEquals("2/3 2/2 3/3", quorums(replacement(NEW, 3)));
+        assertEquals("2/3 1/2", quorums(new MemberChange.Remove(2)), "also of a change that is refused");
+    }
+
+    private String quorums(MemberChange change) {
+        return leader.dryRun(change).quorums().stream()
+                .map(quorum -> quorum.inSync() + "/" + quorum.voters())
+                .collect(Collectors.joining(" "));
+    }
+
+    @Test
+    void shouldDescribeTheStepsOfAReplacementInOrder() {
+        assertEquals(
+                List.of(
+                        "n44 is added at http://h:44 and does not vote yet",
+                        "you start its peer with --initial-cluster-state existing; it copies a snapshot and the Raft log",
+                        "n1 is the leader, so it first transfers leadership to another voter",
+                        "n44 is promoted to a voter once it has caught up",
+                        "n1 is removed, and its peer exits with code 4 when it learns of that"),
+                leader.dryRun(replacement(NEW, 1)).steps());
     }
 
     @Test
@@ -254,7 +440,7 @@ class LeaderMembersTest {
 
     @Test
     void shouldRemoveAFailedMemberButNotOneNeededForQuorum() {
-        raft.silentMillis.put(3L, Long.MAX_VALUE);
+        raft.replication.put(3L, ReplicationState.UNREACHABLE);
         assertRejected(Reason.UNHEALTHY, new MemberChange.Remove(2));
         leader.execute(new MemberChange.Remove(3));
         configured(N1, N2);
@@ -287,9 +473,7 @@ class LeaderMembersTest {
     /** The change could not commit, and would keep that voter from restoring the majority when it returns. */
     @Test
     void shouldNotRemoveAVoterThatDoesNotRespondIfTheRestHaveNoQuorum() {
-        leader.execute(add(NEW, true));
-        have(N1, N2, N3, LEARNER);
-        publish(NEW);
+        haveLearner();
         closedAddresses.addAll(List.of("h:2", "h:3"));
         assertRejected(Reason.UNHEALTHY, new MemberChange.Remove(2));
         assertRejected(Reason.UNHEALTHY, new MemberChange.Replace(2, NEW));
@@ -309,9 +493,7 @@ class LeaderMembersTest {
 
     @Test
     void shouldNotPromoteALearnerThatHasJustStopped() {
-        leader.execute(add(NEW, true));
-        have(N1, N2, N3, LEARNER);
-        publish(NEW);
+        haveLearner();
         closedAddresses.add("h:4");
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Replace(3, NEW));
@@ -342,12 +524,9 @@ class LeaderMembersTest {
         have(N1, N2, N3, LEARNER);
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
         publish(NEW);
-        raft.commits.put(NEW, 89L);
+        raft.replication.put(NEW, ReplicationState.LAGGING);
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
-        raft.commits.put(NEW, 90L);
-        raft.silentMillis.put(NEW, 2001L);
-        assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
-        raft.silentMillis.put(NEW, 0L);
+        raft.replication.remove(NEW);
         leader.execute(new MemberChange.Promote(NEW));
         configured(N1, N2, N3, new Participant(NEW, "h:4", true));
     }
@@ -366,10 +545,10 @@ class LeaderMembersTest {
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Replace(3, NEW));
         have(N1, N2, N3, LEARNER);
         publish(NEW);
-        raft.silentMillis.put(3L, Long.MAX_VALUE);
-        raft.commits.put(NEW, 89L);
+        raft.replication.put(3L, ReplicationState.UNREACHABLE);
+        raft.replication.put(NEW, ReplicationState.LAGGING);
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Replace(3, NEW));
-        raft.commits.put(NEW, 90L);
+        raft.replication.remove(NEW);
         assertRejected(Reason.NOT_FOUND, new MemberChange.Replace(7, NEW));
         assertRejected(Reason.NOT_A_LEARNER, new MemberChange.Replace(3, 2));
         raft.reconfigures = true;
@@ -382,9 +561,7 @@ class LeaderMembersTest {
 
     @Test
     void shouldPromoteTheReplacementOfALiveVoterFirst() {
-        leader.execute(add(NEW, true));
-        have(N1, N2, N3, LEARNER);
-        publish(NEW);
+        haveLearner();
         raft.commits.put(NEW, 100L);
         raft.reconfigures = true;
         leader.execute(new MemberChange.Replace(3, NEW));
@@ -401,9 +578,7 @@ class LeaderMembersTest {
 
     @Test
     void shouldTransferLeadershipBeforeReplacingTheLeader() {
-        leader.execute(add(NEW, true));
-        have(N1, N2, N3, LEARNER);
-        publish(NEW);
+        haveLearner();
         assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Replace(1, NEW)));
         assertEquals(List.of(2L), raft.transferred);
         assertEquals(List.of(), raft.reconfigured);
@@ -447,7 +622,7 @@ class LeaderMembersTest {
 
     @Test
     void shouldNotMoveAMemberNeededForQuorum() {
-        raft.silentMillis.put(3L, Long.MAX_VALUE);
+        raft.replication.put(3L, ReplicationState.UNREACHABLE);
         assertRejected(Reason.UNHEALTHY, new MemberChange.Update(2, List.of("http://x:1")));
         assertRejected(Reason.UNHEALTHY, new MemberChange.Update(1, List.of("http://x:1")));
         assertEquals(List.of("http://h:2"), members().get(1).peerUrls(), "not half done");
@@ -490,11 +665,12 @@ class LeaderMembersTest {
         for (MemberChange change : List.of(
                 add(NEW, true),
                 add(NEW, false),
+                replacement(NEW, -5),
                 new MemberChange.Remove(-1),
                 new MemberChange.Promote(-2),
                 new MemberChange.Replace(-4, 5),
                 new MemberChange.Update(-3, List.of("a", "b")))) {
-            assertEquals(change, MemberService.read(MemberService.write(change)));
+            assertEquals(change, MemberMessages.change(MemberMessages.request(change)));
         }
     }
 }

@@ -1,26 +1,49 @@
 package io.cairn.consensus.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.LeaderTransfer.Result;
+import io.cairn.consensus.MemberControl.MemberChangeException;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 class LeaderMovesTest {
     private final SimulatedTime time = new SimulatedTime();
     private final ScriptedRaft raft = new ScriptedRaft();
-    private final LeaderMoves moves = new LeaderMoves(1, raft, time, time.newScheduler());
+    private final PeerCalls calls =
+            new PeerCalls((address, request, timeout, quick) -> respond(), 1, () -> 0, id -> null);
+    private final LeaderMoves moves =
+            new LeaderMoves(1, raft, calls, () -> StoreMetadata.EMPTY, time, time.newScheduler(), Runnable::run);
+    private boolean stopped;
+
+    private CompletableFuture<byte[]> respond() {
+        return stopped
+                ? CompletableFuture.failedFuture(new IOException("connection refused"))
+                : CompletableFuture.completedFuture(
+                        PeerResponse.newBuilder().setResponder(2).build().toByteArray());
+    }
 
     @BeforeEach
     void lead() {
         raft.leader = 1;
+        raft.replication.put(2L, ReplicationState.IN_SYNC);
         raft.configuration = new Configuration(
                 List.of(
                         new Participant(1, "h:1", true),
@@ -43,6 +66,39 @@ class LeaderMovesTest {
         assertEquals(Result.BAD_TRANSFEREE, moves.transfer(99).join());
         assertEquals(Result.DONE, moves.transfer(1).join());
         assertEquals(List.of(), raft.transferred);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = Mode.EXCLUDE, names = "IN_SYNC")
+    void shouldNotTransferToAVoterThatCannotTakeTheNextEntry(ReplicationState state) {
+        raft.replication.put(2L, state);
+        assertEquals("2 " + MemberProbe.cause(state).orElseThrow(), refusal());
+    }
+
+    @Test
+    void shouldNotTransferToAVoterThatHasJustStopped() {
+        stopped = true;
+        assertEquals("2 does not respond", refusal());
+    }
+
+    private String refusal() {
+        CompletableFuture<Result> moved = moves.transfer(2);
+        time.advance(Duration.ofSeconds(3));
+        assertEquals(List.of(), raft.transferred);
+        Throwable failure = assertThrows(CompletionException.class, () -> moved.getNow(null))
+                .getCause();
+        return ((MemberChangeException) failure).detail();
+    }
+
+    @Test
+    void shouldWaitBrieflyForAVoterThatIsCatchingUp() {
+        raft.replication.put(2L, ReplicationState.UNKNOWN);
+        moves.transfer(2);
+        time.advance(Duration.ofSeconds(1));
+        assertEquals(List.of(), raft.transferred);
+        raft.replication.put(2L, ReplicationState.IN_SYNC);
+        time.advance(Duration.ofMillis(100));
+        assertEquals(List.of(2L), raft.transferred);
     }
 
     @Test

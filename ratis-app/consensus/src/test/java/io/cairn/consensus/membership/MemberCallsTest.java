@@ -9,10 +9,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.MemberControl.MemberChange;
 import io.cairn.consensus.MemberControl.MemberChangeException;
+import io.cairn.consensus.MemberControl.Plan;
+import io.cairn.consensus.MemberControl.Quorum;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.raft.ScriptedRaft;
+import io.cairn.protocol.MemberChangeRequest;
 import io.cairn.protocol.MemberChangeResponse;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
@@ -45,6 +48,7 @@ class MemberCallsTest {
     private final ScriptedRaft raft = new ScriptedRaft();
     private final Queue<CompletableFuture<PeerResponse.Builder>> responses = new ArrayDeque<>();
     private final Queue<MemberChange> requests = new ConcurrentLinkedQueue<>();
+    private final Queue<MemberChangeRequest> sent = new ConcurrentLinkedQueue<>();
     private AppliedEntries entries;
     private MemberService own;
     private MemberCalls members;
@@ -62,7 +66,8 @@ class MemberCallsTest {
                 calls,
                 1,
                 Duration.ofSeconds(1),
-                () -> false);
+                () -> false,
+                time);
         members = new MemberCalls(
                 1, raft, own, calls, entries.progress().appliedIndex(), entries.store(), time, time.newScheduler());
     }
@@ -76,7 +81,9 @@ class MemberCallsTest {
     private CompletableFuture<byte[]> transport(String address, byte[] bytes, Duration timeout, boolean quick) {
         try {
             PeerRequest request = PeerRequest.parseFrom(bytes);
-            requests.add(MemberService.read(request.getMemberChange()));
+            MemberChangeRequest asked = request.getMemberChange();
+            sent.add(asked);
+            requests.add(MemberMessages.change(asked.hasDryRun() ? asked.getDryRun() : asked));
             CompletableFuture<PeerResponse.Builder> response = responses.poll();
             return response == null
                     ? new CompletableFuture<>()
@@ -125,6 +132,30 @@ class MemberCallsTest {
         respond(1, "");
         settled(members.change(REMOVE)).join();
         assertEquals(List.of(REMOVE, REMOVE, REMOVE), List.copyOf(requests));
+    }
+
+    @Test
+    void shouldReturnTheLeadersPlanWithItsRefusal() {
+        MemberChangeException refusal = new MemberChangeException(MemberChangeException.Reason.UNHEALTHY, "n2 is down");
+        Plan planned = new Plan(List.of("n3 is removed"), List.of(new Quorum(3, 2), new Quorum(2, 1)), refusal);
+        responses.add(CompletableFuture.completedFuture(
+                PeerResponse.newBuilder().setMemberChange(MemberMessages.response(planned))));
+        Plan plan = members.plan(REMOVE).join();
+        assertEquals(planned.steps(), plan.steps());
+        assertEquals(planned.quorums(), plan.quorums());
+        assertEquals("n2 is down", plan.refusal().detail());
+    }
+
+    /** Version 1.0.0 skips the field that it does not know, finds no change, and refuses the request as invalid. */
+    @Test
+    void shouldShowAnOlderLeaderNoChangeThatItCouldExecute() {
+        reject(Refusal.Reason.INVALID);
+        Throwable failure = assertThrows(CompletionException.class, members.plan(REMOVE)::join)
+                .getCause();
+        assertEquals(MemberChangeException.Reason.NO_DRY_RUN, ((MemberChangeException) failure).reason());
+        assertEquals(
+                MemberChangeRequest.getDefaultInstance(),
+                sent.remove().toBuilder().clearDryRun().build());
     }
 
     @Test

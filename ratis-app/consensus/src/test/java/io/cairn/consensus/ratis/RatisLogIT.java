@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -139,6 +140,21 @@ class RatisLogIT {
         RefusedException refused = assertInstanceOf(RefusedException.class, failure.getCause());
         assertEquals(RefusedException.Reason.TOO_BUSY, refused.reason());
         assertEquals(now, server.raft().configuration());
+    }
+
+    /** Ratis would wait for each learner to catch up, and refuse all other changes meanwhile. */
+    @Test
+    void shouldAddAndRemoveLearnersThatNeverRespond() throws Exception {
+        Participant self = server.raft().configuration().current().get(0);
+        Participant first = new Participant(7, "127.0.0.1:" + Ports.free(), false);
+        Participant second = new Participant(8, "127.0.0.1:" + Ports.free(), false);
+        for (List<Participant> next :
+                List.of(List.of(self, first), List.of(self, first, second), List.of(self, second))) {
+            server.raft().reconfigure(server.raft().configuration(), next).get(WITHIN.toSeconds(), TimeUnit.SECONDS);
+            assertEquals(
+                    Set.copyOf(next), Set.copyOf(server.raft().configuration().current()));
+        }
+        append(1);
     }
 
     @Test

@@ -25,6 +25,8 @@ import io.cairn.api.admin.NoteBackupRequest;
 import io.cairn.api.admin.NoteBackupResponse;
 import io.cairn.api.admin.PeerStatusRequest;
 import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.PlanMemberChangeRequest;
+import io.cairn.api.admin.PlanMemberChangeResponse;
 import io.cairn.api.admin.ProbePeersRequest;
 import io.cairn.api.admin.ProbePeersResponse;
 import io.cairn.api.admin.ReadEntriesRequest;
@@ -152,6 +154,16 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     public void replaceMember(ReplaceMemberRequest request, StreamObserver<ReplaceMemberResponse> call) {
         MemberChange.Replace replace = new MemberChange.Replace(request.getId(), request.getBy());
         replies.later(members.change(replace), call, cluster -> ReplaceMemberResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void planMemberChange(PlanMemberChangeRequest request, StreamObserver<PlanMemberChangeResponse> call) {
+        replies.later(
+                CompletableFuture.completedFuture(request)
+                        .thenApply(MemberPlans::change)
+                        .thenCompose(members::plan),
+                call,
+                MemberPlans::response);
     }
 
     @Override

@@ -193,6 +193,7 @@ final class MethodRules {
                 entry(AdminGrpc.getListSnapshotsMethod(), USER),
                 entry(AdminGrpc.getExplainRaftLogMethod(), USER),
                 entry(AdminGrpc.getListStandingsMethod(), USER),
+                entry(AdminGrpc.getPlanMemberChangeMethod(), USER),
                 entry(AdminGrpc.getProbePeersMethod(), USER),
                 entry(AdminGrpc.getCreateSnapshotMethod(), ADMIN),
                 entry(AdminGrpc.getReplaceMemberMethod(), ADMIN),

@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Every error that clients may see, with etcd's code and text. The text is the API: clients recognize an error by it,
@@ -114,6 +115,7 @@ public enum EtcdError {
             Code.INVALID_ARGUMENT),
     ALREADY_APPLIED("cairn: the write was applied, but its answer was lost", Code.ALREADY_EXISTS),
     COMMAND_COUNT("cairn: a request must have 1 to 256 commands", Code.INVALID_ARGUMENT),
+    NO_DRY_RUN("cairn: the leader runs an older version, which cannot plan a membership change", Code.UNIMPLEMENTED),
     /** Not an etcd error: the command failed identically on every peer and was rolled back. */
     INTERNAL(Code.UNKNOWN, "internal error, the request changed nothing; see the log of the server");
 
@@ -123,6 +125,13 @@ public enum EtcdError {
      */
     private static final Metadata.Key<String> NOT_SENT_TRAILER =
             Metadata.Key.of("cairn-not-sent", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** Explains an error in UTF-8. The text cannot, because etcd's clients recognize an error by its exact text. */
+    private static final Metadata.Key<byte[]> DETAIL_TRAILER =
+            Metadata.Key.of("cairn-detail-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+    /** A detail quotes names that users chose, and gRPC's clients accept only 8 KiB of trailers. */
+    private static final int DETAIL_CHARS_MAX = 1000;
 
     @SuppressWarnings("ImmutableEnumChecker") // A Status without a cause is immutable.
     private final Status status;
@@ -148,7 +157,17 @@ public enum EtcdError {
     }
 
     public StatusRuntimeException exception() {
+        return exception("");
+    }
+
+    StatusRuntimeException exception(String detail) {
         Metadata trailers = new Metadata();
+        if (!detail.isEmpty()) {
+            trailers.put(
+                    DETAIL_TRAILER,
+                    detail.substring(0, Math.min(detail.length(), DETAIL_CHARS_MAX))
+                            .getBytes(StandardCharsets.UTF_8));
+        }
         if (this == NOT_SENT) {
             trailers.put(NOT_SENT_TRAILER, "true");
         }
@@ -191,7 +210,7 @@ public enum EtcdError {
         };
     }
 
-    static EtcdError of(MemberChangeException.Reason reason) {
+    public static EtcdError of(MemberChangeException.Reason reason) {
         return switch (reason) {
             case ID_EXISTS -> MEMBER_ID_EXISTS;
             case URL_EXISTS -> PEER_URL_EXISTS;
@@ -201,6 +220,8 @@ public enum EtcdError {
             case NOT_IN_SYNC -> LEARNER_NOT_IN_SYNC;
             case NOT_ENOUGH_STARTED -> NOT_ENOUGH_STARTED;
             case UNHEALTHY -> UNHEALTHY;
+            case BAD_TRANSFEREE -> BAD_TRANSFEREE;
+            case NO_DRY_RUN -> NO_DRY_RUN;
         };
     }
 

@@ -54,7 +54,7 @@ public final class Failures {
                     .asRuntimeException();
         }
         if (cause instanceof MemberChangeException rejection) {
-            return EtcdError.of(rejection.reason()).exception();
+            return EtcdError.of(rejection.reason()).exception(rejection.detail());
         }
         if (cause instanceof RejectedExecutionException) {
             return EtcdError.TOO_MANY_REQUESTS.exception();

@@ -17,6 +17,8 @@ import io.cairn.api.admin.ListStandingsResponse;
 import io.cairn.api.admin.NoteBackupRequest;
 import io.cairn.api.admin.PeerStatusRequest;
 import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.PlanMemberChangeRequest;
+import io.cairn.api.admin.PlanMemberChangeResponse;
 import io.cairn.api.admin.ReadEntriesRequest;
 import io.cairn.api.admin.ReplaceMemberRequest;
 import io.cairn.api.admin.ReplaceMemberResponse;
@@ -144,6 +146,30 @@ class AdminServiceIT {
                 assertThrows(StatusRuntimeException.class, () -> server.admin().replaceMember(request));
         assertEquals(
                 "etcdserver: can only promote a learner member which is in sync with leader",
+                rejected.getStatus().getDescription());
+    }
+
+    @Test
+    void shouldPlanAMemberChangeWithoutMakingIt() {
+        server.peer.changeFails = new MemberChangeException(MemberChangeException.Reason.UNHEALTHY, "n3 is down");
+        PlanMemberChangeResponse plan = server.admin()
+                .planMemberChange(
+                        PlanMemberChangeRequest.newBuilder().setRemove(-3).build());
+        assertEquals(List.of(new MemberChange.Remove(-3)), List.copyOf(server.peer.planned));
+        assertEquals(List.of(), List.copyOf(server.peer.changes));
+        assertEquals("etcdserver: unhealthy cluster", plan.getError());
+        assertEquals("n3 is down", plan.getDetail());
+        assertEquals(2, plan.getQuorums(0).getInSync());
+    }
+
+    @Test
+    void shouldNotPlanAMemberWithAnInvalidUrl() {
+        PlanMemberChangeRequest.Builder request = PlanMemberChangeRequest.newBuilder();
+        request.getAddBuilder().addPeerUrls("no-url");
+        StatusRuntimeException rejected =
+                assertThrows(StatusRuntimeException.class, () -> server.admin().planMemberChange(request.build()));
+        assertEquals(
+                "etcdserver: given member URLs are invalid",
                 rejected.getStatus().getDescription());
     }
 

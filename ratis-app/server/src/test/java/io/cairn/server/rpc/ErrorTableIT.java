@@ -366,7 +366,10 @@ class ErrorTableIT {
                 memberChange(
                         "UNKNOWN etcdserver: re-configuration failed due to not enough started members",
                         Reason.NOT_ENOUGH_STARTED),
-                memberChange("UNAVAILABLE etcdserver: unhealthy cluster", Reason.UNHEALTHY));
+                memberChange("UNAVAILABLE etcdserver: unhealthy cluster", Reason.UNHEALTHY),
+                memberChange(
+                        "UNIMPLEMENTED cairn: the leader runs an older version, which cannot plan a membership change",
+                        Reason.NO_DRY_RUN));
     }
 
     private static Row memberChange(String expected, Reason reason) {

@@ -133,6 +133,7 @@ public final class FakePeer
     public volatile List<Alarm> alarms = List.of();
     public volatile BackupStatus backups = BackupStatus.NONE;
     public volatile CheckStatus checks = CheckStatus.NONE;
+    public final Queue<MemberChange> planned = new ConcurrentLinkedQueue<>();
     public final Queue<MemberChange> changes = new ConcurrentLinkedQueue<>();
     public volatile @Nullable RuntimeException changeFails = null;
     public volatile List<Lease> leases = List.of();
@@ -225,6 +226,13 @@ public final class FakePeer
         changes.add(change);
         RuntimeException failure = changeFails;
         return failure == null ? CompletableFuture.completedFuture(cluster()) : CompletableFuture.failedFuture(failure);
+    }
+
+    @Override
+    public CompletableFuture<Plan> plan(MemberChange change) {
+        planned.add(change);
+        MemberChangeException refusal = changeFails instanceof MemberChangeException known ? known : null;
+        return CompletableFuture.completedFuture(new Plan(List.of("a step"), List.of(new Quorum(3, 2)), refusal));
     }
 
     @Override

@@ -71,7 +71,8 @@ public record ClusterRules(ClusterMetadata clusterMetadata, Outcome outcome) {
         return after.withAlarms(alarms);
     }
 
-    private static @Nullable Reason rejection(ClusterMetadata before, ClusterCommand command) {
+    /** See {@link ClusterState#rejection}. */
+    public static @Nullable Reason rejection(ClusterMetadata before, ClusterCommand command) {
         if (command instanceof AddMember add) {
             return rejection(before, add);
         }

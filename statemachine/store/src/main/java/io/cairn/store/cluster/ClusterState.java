@@ -1,5 +1,7 @@
 package io.cairn.store.cluster;
 
+import io.cairn.store.command.ClusterCommand;
+import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Versions;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.Configuration;
@@ -30,6 +32,12 @@ public interface ClusterState {
     List<Member> members();
 
     List<Invitation> invitations();
+
+    /**
+     * Why a command that adds, claims, updates or removes a member would be rejected if it were applied next; null if it
+     * would succeed.
+     */
+    Outcome.@Nullable Reason rejection(ClusterCommand command);
 
     List<Alarm> alarms();
 

@@ -1,8 +1,11 @@
 package io.cairn.store.engine;
 
 import io.cairn.store.cluster.ClusterMetadata;
+import io.cairn.store.cluster.ClusterRules;
 import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.cluster.DedupTable;
+import io.cairn.store.command.ClusterCommand;
+import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Versions;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.Configuration;
@@ -83,6 +86,11 @@ public record StoreMetadata(
     @Override
     public List<Invitation> invitations() {
         return clusterMetadata.invitations();
+    }
+
+    @Override
+    public Outcome.@Nullable Reason rejection(ClusterCommand command) {
+        return ClusterRules.rejection(clusterMetadata, command);
     }
 
     @Override

@@ -142,10 +142,8 @@ final class FollowerProgress {
     }
 
     private AppendEntriesRequestProto request(long next, List<LogEntryProto> entries, long early) {
-        AppendEntriesRequestProto.Builder request = template.toBuilder()
-                .setServerRequest(nextHeader())
-                .setInitializing(appender.getLeaderState().isFollowerBootstrapping(follower))
-                .addAllEntries(entries);
+        AppendEntriesRequestProto.Builder request =
+                template.toBuilder().setServerRequest(nextHeader()).addAllEntries(entries);
         long commit = limitedCommit();
         TermIndex previous = appender.getPrevious(next);
         if (previous != null) {

@@ -5,7 +5,7 @@ import io.cairn.consensus.raft.Pipelining;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.EntryPause;
-import io.cairn.consensus.ratis.repair.StagedListener;
+import io.cairn.consensus.ratis.repair.MemberStaging;
 import io.cairn.store.command.Entry;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -61,6 +61,10 @@ public final class Replicator extends LogAppenderBase {
     private final FollowerLag lag;
     private final Shared shared;
     private final long id;
+
+    /** Whether this leader has added the follower to the configuration. */
+    private final boolean added;
+
     private final AppendWindow window = new AppendWindow();
     private final RoundTrip roundTrip = new RoundTrip();
 
@@ -96,6 +100,14 @@ public final class Replicator extends LogAppenderBase {
                 getRaftLog().getNextIndex() - 1);
         this.shared = shared;
         this.id = RaftIds.id(follower.getId());
+        this.added = leader.isFollowerBootstrapping(follower);
+        MemberStaging.skip(leader, follower);
+    }
+
+    /** A new member starts from a snapshot even if the whole Raft log is left, which spares it the replay. */
+    @Override
+    public boolean shouldInstallSnapshot(boolean hasSnapshot) {
+        return added && !getFollower().hasAttemptedToInstallSnapshot() || super.shouldInstallSnapshot(hasSnapshot);
     }
 
     /** Ratis gives each appender a thread, and interrupts it to stop. */
@@ -229,7 +241,6 @@ public final class Replicator extends LogAppenderBase {
         if (!reachable || !isRunning()) {
             return;
         }
-        StagedListener.mark(this);
         try {
             if (commitsEarly() || awaitsWhatItHas()) {
                 progress.offer(shared.earlyCommit());

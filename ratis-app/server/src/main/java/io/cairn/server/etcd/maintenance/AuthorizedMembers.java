@@ -42,6 +42,12 @@ public final class AuthorizedMembers implements MemberControl {
                 });
     }
 
+    /** A dry run changes nothing, and shows no more than every user may read. */
+    @Override
+    public CompletableFuture<Plan> plan(MemberChange change) {
+        return members.plan(change);
+    }
+
     @Override
     public List<MemberProgress> progress() {
         return members.progress();

@@ -21,13 +21,7 @@ import io.cairn.server.rpc.ServiceContext;
 import io.cairn.store.View;
 import io.cairn.store.model.Invitation;
 import io.grpc.stub.StreamObserver;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.security.SecureRandom;
 import java.util.List;
-import java.util.Set;
-import java.util.random.RandomGenerator;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** etcd's Cluster service. Its response headers have revision 0. */
@@ -35,7 +29,6 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final ServiceContext context;
     private final MemberControl members;
     private final Replies replies;
-    private final RandomGenerator ids = new SecureRandom();
 
     public ClusterService(ServiceContext context, MemberControl members) {
         this.context = context;
@@ -54,11 +47,11 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> call) {
-        List<String> urls = request.getPeerURLsList().stream().sorted().toList();
-        if (rejectIfInvalid(request, urls, call)) {
+        if (rejectIfInvalid(request, request.getPeerURLsList(), call)) {
             return;
         }
-        MemberChange.Add add = new MemberChange.Add(newId(), request.getName(), urls, request.getIsLearner());
+        MemberChange.Add add = MemberArguments.add(
+                request.getName(), request.getPeerURLsList(), request.getIsLearner(), request.getReplaces());
         replies.later(
                 members.change(add),
                 call,
@@ -67,7 +60,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                         .setMember(Member.newBuilder()
                                 .setID(add.id())
                                 .setAddedName(add.name())
-                                .addAllPeerURLs(urls)
+                                .addAllPeerURLs(add.peerUrls())
                                 .setIsLearner(add.learner()))
                         .addAllMembers(
                                 all(cluster.members(), cluster.invitations()).toList())
@@ -75,15 +68,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     }
 
     private boolean rejectIfInvalid(MessageLite request, List<String> urls, StreamObserver<?> call) {
-        return context.rejectIfInvalid(call, MemberUrls.areValid(urls) ? null : EtcdError.MEMBER_URLS_INVALID, request);
-    }
-
-    private long newId() {
-        long id = 0;
-        while (id == 0) {
-            id = ids.nextLong();
-        }
-        return id;
+        return context.rejectIfInvalid(
+                call, MemberArguments.areValidUrls(urls) ? null : EtcdError.MEMBER_URLS_INVALID, request);
     }
 
     @Override
@@ -157,32 +143,5 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .addAllClientURLs(member.clientUrls())
                 .setIsLearner(!member.voter())
                 .build();
-    }
-
-    /** etcd's rules for the URLs of a new member: a known scheme, a host with a port, and nothing after them. */
-    static final class MemberUrls {
-        private static final Set<String> SCHEMES = Set.of("http", "https", "unix", "unixs");
-
-        /** {@link URI#getHost} does not support underscores, which occur in container host names. */
-        private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[[^\\]@]+\\]|[^\\[\\]:@]+):[1-9][0-9]{0,4}");
-
-        private MemberUrls() {}
-
-        static boolean areValid(List<String> urls) {
-            return !urls.isEmpty() && urls.stream().allMatch(MemberUrls::isValid);
-        }
-
-        private static boolean isValid(String url) {
-            try {
-                URI uri = new URI(url);
-                return uri.getScheme() != null
-                        && SCHEMES.contains(uri.getScheme())
-                        && uri.getRawAuthority() != null
-                        && HOST_AND_PORT.matcher(uri.getRawAuthority()).matches()
-                        && (uri.getRawPath() == null || uri.getRawPath().isEmpty());
-            } catch (URISyntaxException e) {
-                return false;
-            }
-        }
     }
 }

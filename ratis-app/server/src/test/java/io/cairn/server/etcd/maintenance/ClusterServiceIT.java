@@ -148,18 +148,28 @@ class ClusterServiceIT {
     @Test
     void shouldRejectLikeEtcd() {
         Map<Reason, String> texts = Map.of(
-                Reason.ID_EXISTS, "FAILED_PRECONDITION etcdserver: member ID already exist",
-                Reason.URL_EXISTS, "FAILED_PRECONDITION etcdserver: Peer URLs already exists",
-                Reason.TOO_MANY_LEARNERS, "FAILED_PRECONDITION etcdserver: too many learner members in cluster",
-                Reason.NOT_FOUND, "NOT_FOUND etcdserver: member not found",
-                Reason.NOT_A_LEARNER, "FAILED_PRECONDITION etcdserver: can only promote a learner member",
+                Reason.ID_EXISTS,
+                "FAILED_PRECONDITION etcdserver: member ID already exist",
+                Reason.URL_EXISTS,
+                "FAILED_PRECONDITION etcdserver: Peer URLs already exists",
+                Reason.TOO_MANY_LEARNERS,
+                "FAILED_PRECONDITION etcdserver: too many learner members in cluster",
+                Reason.NOT_FOUND,
+                "NOT_FOUND etcdserver: member not found",
+                Reason.NOT_A_LEARNER,
+                "FAILED_PRECONDITION etcdserver: can only promote a learner member",
                 Reason.NOT_IN_SYNC,
-                        "FAILED_PRECONDITION etcdserver: can only promote a learner member which is in sync with leader",
+                "FAILED_PRECONDITION etcdserver: can only promote a learner member which is in sync with leader",
                 Reason.NOT_ENOUGH_STARTED,
-                        "UNKNOWN etcdserver: re-configuration failed due to not enough started members",
-                Reason.UNHEALTHY, "UNAVAILABLE etcdserver: unhealthy cluster");
+                "UNKNOWN etcdserver: re-configuration failed due to not enough started members",
+                Reason.UNHEALTHY,
+                "UNAVAILABLE etcdserver: unhealthy cluster",
+                Reason.BAD_TRANSFEREE,
+                "FAILED_PRECONDITION etcdserver: bad leader transferee",
+                Reason.NO_DRY_RUN,
+                "UNIMPLEMENTED cairn: the leader runs an older version, which cannot plan a membership change");
         for (Reason reason : Reason.values()) {
-            peer.changeFails = new MemberChangeException(reason);
+            peer.changeFails = new MemberChangeException(reason, "a detail, which is no part of the text");
             assertEquals(texts.get(reason), error(() -> server.cluster().memberAdd(add("http://h:1"))));
         }
         peer.changeFails = new UnavailableException(UnavailableException.Reason.NO_LEADER);

@@ -1,4 +1,4 @@
-package io.cairn.consensus.bootstrap;
+package io.cairn.consensus.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,10 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
+import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.InitialMember;
 import io.cairn.protocol.JoinRequest;
 import io.cairn.protocol.JoinRequest.Step;
+import io.cairn.protocol.JoinResponse;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.Refusal;
 import io.cairn.store.command.Batch;
@@ -37,6 +39,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** n1 is the leader; n3 was lost and rejoins with id 33. */
@@ -46,6 +50,7 @@ class JoinServiceTest {
     private static final Participant N3 = new Participant(3, "h:3", true);
     private static final long NEW = 33;
     private static final long PLACE = 44;
+    private static final Participant LEARNER = new Participant(PLACE, "h:4", false);
 
     @TempDir
     Path directory;
@@ -63,6 +68,9 @@ class JoinServiceTest {
         entries.applier().apply(entries.next(), new Entry(0, List.of(new Batch(2, 1, 1, 1, List.copyOf(names)))), 1);
         raft.ready = true;
         raft.leader = 1;
+        for (long id : List.of(2L, NEW, PLACE)) {
+            raft.replication.put(id, ReplicationState.IN_SYNC);
+        }
         raft.configuration = new Configuration(List.of(N1, N2, N3), List.of());
         service = new JoinService(raft, entries.store(), this::apply, Duration.ofSeconds(1));
     }
@@ -162,18 +170,99 @@ class JoinServiceTest {
         assertEquals(List.of(), raft.reconfigured);
     }
 
+    private void have(Participant... participants) {
+        raft.configuration = new Configuration(List.of(participants), List.of());
+        entries.store().applyConfiguration(entries.next(), raft.configuration);
+    }
+
+    private void haveReadReplica() {
+        have(N1, N2, N3, LEARNER);
+        apply(named(PLACE, "n4"), Requester.CLUSTER);
+    }
+
+    /** Runs the steps of a peer with an empty directory, and returns the response to the last. */
+    private JoinResponse rejoin(String name, long id, String address) {
+        raft.reconfigures = true;
+        service.handle(request(name, id, address, Step.LISTEN)).join();
+        return service.handle(request(name, id, address, Step.VOTE)).join().getJoin();
+    }
+
+    private void assertConfigured(Participant... members) {
+        assertEquals(Set.of(members), Set.copyOf(raft.configuration.current()));
+    }
+
     @Test
     void shouldKeepALostLearnerALearner() {
-        Participant lost = new Participant(PLACE, "h:3", false);
-        raft.configuration = new Configuration(List.of(N1, N2, lost), List.of());
-        join(Step.LISTEN);
-        changedTo(N1, N2, joiner(false));
-        raft.configuration = new Configuration(List.of(N1, N2, joiner(false)), List.of());
-        raft.reconfigured.clear();
-        assertTrue(service.handle(request("n3", NEW, "h:3", Step.VOTE))
-                .join()
-                .getJoin()
-                .getLearner());
+        haveReadReplica();
+        assertTrue(rejoin("n4", NEW, "h:9").getLearner());
+        assertConfigured(N1, N2, N3, new Participant(NEW, "h:9", false));
+    }
+
+    @Test
+    void shouldNotReplaceALearnerThatStillResponds() {
+        haveReadReplica();
+        raft.silentMillis.put(PLACE, 0L);
+        assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n4", NEW, "h:9", Step.LISTEN)));
+    }
+
+    @Test
+    void shouldGiveAVoteToAnInvitedVoterThatLostItsDiskTwiceWhileItCaughtUp() {
+        invite(false);
+        have(N1, N2, N3, LEARNER);
+        raft.reconfigures = true;
+        service.handle(request("n4", 32, "h:4", Step.LISTEN)).join();
+        assertFalse(rejoin("n4", NEW, "h:4").getLearner());
+        assertConfigured(N1, N2, N3, new Participant(NEW, "h:4", true));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LISTEN", "VOTE"})
+    void shouldRefuseAJoinerWithOneMembersNameAndAnothersAddress(Step step) {
+        PeerRefusalException refusal =
+                assertThrows(PeerRefusalException.class, () -> service.handle(request("n3", NEW, "h:2", step)));
+        assertEquals(Refusal.Reason.TAKEN, refusal.reason());
+        assertTrue(refusal.getMessage().contains("its name is n3, but its address h:2 belongs to n2"));
+        assertEquals(List.of(), raft.reconfigured);
+    }
+
+    @Test
+    void shouldNotEvictALearnerWhoseAddressAJoinerHas() {
+        haveReadReplica();
+        assertEquals(Refusal.Reason.TAKEN, refusal(request("n3", NEW, "h:4", Step.LISTEN)));
+    }
+
+    /** Its predecessor is gone, so the address is all that would match. */
+    @Test
+    void shouldNotReplaceASecondMemberAfterARestartAtItsAddress() {
+        have(N1, N2, joiner(false));
+        assertEquals(Refusal.Reason.TAKEN, refusal(request("n3", NEW, "h:2", Step.LISTEN)));
+    }
+
+    @Test
+    void shouldAdmitAJoinerOnceTheAddressIsFree() {
+        have(N1, new Participant(2, "x:2", true), N3);
+        rejoin("n3", NEW, "h:2");
+        assertConfigured(N1, new Participant(2, "x:2", true), new Participant(NEW, "h:2", true));
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = Mode.EXCLUDE, names = "IN_SYNC")
+    void shouldChangeNoVoterForAJoinerThatCannotTakeTheNextEntry(ReplicationState state) {
+        invite(false);
+        service.handle(invited(7, "n4", Step.CLAIM)).join();
+        have(N1, N2, N3, joiner(false), LEARNER);
+        raft.replication.put(NEW, state);
+        raft.replication.put(PLACE, state);
+        assertEquals(Refusal.Reason.NOT_READY, refusal(request("n3", NEW, "h:3", Step.VOTE)));
+        assertEquals(Refusal.Reason.NOT_READY, refusal(invited(7, "n4", Step.VOTE)));
+    }
+
+    @Test
+    void shouldKeepTheLostVoterWhileTheOthersHaveNoQuorumThatIsInSync() {
+        have(N1, N2, N3, joiner(false));
+        raft.replication.put(2L, ReplicationState.NEEDS_SNAPSHOT);
+        PeerRefusalException refusal = assertThrows(PeerRefusalException.class, () -> join(Step.VOTE));
+        assertEquals("writes would need 2 of 2 voters, but n2 has yet to receive a snapshot", refusal.getMessage());
         assertEquals(List.of(), raft.reconfigured);
     }
 
@@ -326,27 +415,6 @@ class JoinServiceTest {
     void shouldNotDecideDuringAnotherChange() {
         raft.configuration = new Configuration(List.of(N1, N2), List.of(N1, N2, N3));
         assertEquals(Refusal.Reason.TOO_BUSY, refusal(request("n3", NEW, "h:3", Step.LISTEN)));
-    }
-
-    /** A joiner's catch-up may outlast its requests, so it keeps retrying. */
-    @Test
-    void shouldWaitForTheSameChangeOnARetry() {
-        CompletableFuture<Object> change = new CompletableFuture<>();
-        raft.reconfiguration = change;
-        PeerRequest request = request("n3", NEW, "h:3", Step.LISTEN);
-        CompletableFuture<?> first = service.handle(request);
-        CompletableFuture<?> again = service.handle(request);
-        changedTo(N1, N2, N3, joiner(false));
-        assertFalse(first.isDone() || again.isDone());
-
-        raft.term++;
-        service.handle(request);
-        assertEquals(2, raft.reconfigured.size(), "a leader of a later term knows nothing of it");
-        change.complete(null);
-        first.join();
-        again.join();
-        service.handle(request).join();
-        assertEquals(3, raft.reconfigured.size(), "it is over");
     }
 
     @Test

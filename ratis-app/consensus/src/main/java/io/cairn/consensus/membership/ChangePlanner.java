@@ -1,0 +1,309 @@
+package io.cairn.consensus.membership;
+
+import io.cairn.consensus.MemberControl.MemberChange;
+import io.cairn.consensus.MemberControl.MemberChangeException;
+import io.cairn.consensus.MemberControl.MemberChangeException.Reason;
+import io.cairn.consensus.MemberControl.Plan;
+import io.cairn.consensus.MemberControl.Quorum;
+import io.cairn.consensus.bootstrap.PeerUrls;
+import io.cairn.consensus.raft.MemberChanges;
+import io.cairn.store.command.ClusterCommand.AddMember;
+import io.cairn.store.command.ClusterCommand.RemoveMember;
+import io.cairn.store.command.ClusterCommand.UpdateMember;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.Member;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules for membership changes. Turns one change into steps, and refuses it if the voters after any step would have no
+ * quorum that is in sync. It changes nothing, so a dry run and the real change share it. A refusal does not end the
+ * planning, because a dry run also shows the steps of a change that is refused. Not thread-safe.
+ */
+final class ChangePlanner {
+    private final MemberChanges raft;
+    private final Configuration configuration;
+    private final MemberTable table;
+    private final Map<Long, String> unavailable;
+    private final int learnersMax;
+
+    private final List<ChangeStep> steps = new ArrayList<>();
+    private final List<String> descriptions = new ArrayList<>();
+    private final List<Quorum> quorums = new ArrayList<>();
+    private @Nullable MemberChangeException refusal;
+
+    /** The voters after the steps so far. */
+    private VoterSet voters;
+
+    /** @param unavailable see {@link VoterSet}; covers the voters and a learner that the change promotes */
+    ChangePlanner(MemberChanges raft, MemberTable table, Map<Long, String> unavailable, int learnersMax) {
+        this.raft = raft;
+        this.configuration = raft.configuration();
+        this.table = table;
+        this.unavailable = unavailable;
+        this.learnersMax = learnersMax;
+        this.voters = new VoterSet(VoterSet.idsOf(configuration), unavailable);
+        quorums.add(voters.quorum());
+    }
+
+    /**
+     * Plans the change. Call once.
+     *
+     * @throws MemberChangeException if the change names an unknown member, so that there is nothing to plan
+     */
+    Plan plan(MemberChange change) {
+        if (change instanceof MemberChange.Add add) {
+            add(add);
+        } else if (change instanceof MemberChange.Remove remove) {
+            remove(remove.id());
+        } else if (change instanceof MemberChange.Promote promote) {
+            promote(promote.id());
+        } else if (change instanceof MemberChange.Replace replace) {
+            replace(replace.id(), replace.by());
+        } else if (change instanceof MemberChange.Update update) {
+            update(update);
+        }
+        return new Plan(descriptions, quorums, refusal);
+    }
+
+    /** The steps of the plan that the request itself executes. */
+    List<ChangeStep> steps() {
+        return steps.stream()
+                .takeWhile(step -> !(step instanceof ChangeStep.AwaitJoin))
+                .toList();
+    }
+
+    private void add(MemberChange.Add add) {
+        String name = add.name().isEmpty() ? "the new member" : add.name();
+        boolean replaces = add.learner() && add.replaces() != 0;
+        if (!add.learner()) {
+            requireStartedForOneMore();
+            // Like etcd, this does not count on a voter that has yet to start, unless the cluster has only one.
+            if (voters.size() > 1) {
+                requireQuorum(voters.with(add.id()).withUnavailable(add.id(), name + " has not started"));
+            }
+        }
+        // A replacement is a learner only while it catches up, so read replicas must not use up its place.
+        int limit = replaces ? learnersMax + 1 : learnersMax;
+        step(
+                new ChangeStep.Propose(new AddMember(add.id(), add.name(), add.peerUrls(), add.learner(), limit)),
+                name + " is added at " + String.join(",", add.peerUrls()) + " and does not vote yet");
+        step(
+                new ChangeStep.AwaitJoin(),
+                "you start its peer with --initial-cluster-state existing; it copies a snapshot and the Raft log");
+        if (replaces) {
+            swap(participant(add.replaces()), add.id(), name);
+        } else if (add.learner()) {
+            descriptions.add("it serves serializable reads, and votes only after cairn member promote");
+        } else {
+            addVoter(add.id(), name);
+        }
+    }
+
+    private void remove(long id) {
+        if (!configuration.includes(id)) {
+            requireKnown(id);
+            step(
+                    new ChangeStep.Propose(new RemoveMember(id)),
+                    "the unstarted member is removed; a peer that is started for it is rejected");
+            return;
+        }
+        Participant leaving = participant(id);
+        if (leaving.voter()) {
+            requireStartedWithout(id);
+        }
+        leaveLeadership(id);
+        drop(leaving);
+    }
+
+    private void promote(long id) {
+        requireLearner(id);
+        requireCaughtUp(id);
+        requireStartedForOneMore();
+        addVoter(id, table.label(id));
+    }
+
+    private void replace(long id, long by) {
+        if (!configuration.includes(id) && voters.ids().contains(by)) {
+            descriptions.add("nothing is left to do: " + table.label(by) + " has replaced the member");
+            return;
+        }
+        Participant leaving = participant(id);
+        requireLearner(by);
+        if (id == by) {
+            refuse(
+                    Reason.URL_EXISTS,
+                    table.label(id) + " cannot replace itself; the new member needs its own peer URL");
+        }
+        swap(leaving, by, table.label(by));
+        // This refusal comes last, because callers take it to mean that they only have to wait.
+        requireCaughtUp(by);
+    }
+
+    /**
+     * Takes two changes if a voter is replaced, in the order that never tolerates fewer failures than before: a voter
+     * that is in sync leaves last, and any other leaves first.
+     */
+    private void swap(Participant leaving, long by, String name) {
+        leaveLeadership(leaving.id());
+        if (!leaving.voter()) {
+            drop(leaving);
+        } else if (voters.isInSync(leaving.id())) {
+            addVoter(by, name);
+            drop(leaving);
+        } else {
+            drop(leaving);
+            addVoter(by, name);
+        }
+    }
+
+    /**
+     * Once the configuration changes, others connect to the new address, where the peer may not be listening yet. So
+     * the moving peer must not be the leader or be needed for a quorum, unless it is the only voter.
+     */
+    private void update(MemberChange.Update update) {
+        long id = update.id();
+        requireKnown(id);
+        String address = PeerUrls.address(update.peerUrls());
+        boolean moves = address != null
+                && configuration.address(id).filter(old -> !old.equals(address)).isPresent();
+        if (moves && voters.ids().contains(id) && voters.size() > 1) {
+            VoterSet moving = voters.withUnavailable(id, table.label(id) + " is down until it runs at the new address");
+            requireQuorum(moving);
+            leaveLeadership(id);
+            quorums.addAll(List.of(moving.quorum(), voters.quorum()));
+        }
+        step(
+                new ChangeStep.Propose(new UpdateMember(id, update.peerUrls())),
+                "its peer URLs become " + String.join(",", update.peerUrls()));
+        if (moves && address != null) {
+            step(new ChangeStep.Move(id, address), "the other members call it at " + address + " from then on");
+            descriptions.add("you restart it with its data directory and the new --listen-peer-urls");
+        }
+    }
+
+    private void addVoter(long id, String name) {
+        step(new ChangeStep.Promote(id), name + " is promoted to a voter once it has caught up");
+        changeVoters(voters.with(id));
+    }
+
+    private void drop(Participant leaving) {
+        step(
+                new ChangeStep.Remove(leaving),
+                table.label(leaving.id()) + " is removed, and its peer exits with code 4 when it learns of that");
+        if (leaving.voter()) {
+            changeVoters(voters.without(leaving.id()));
+        }
+    }
+
+    private void changeVoters(VoterSet next) {
+        requireQuorum(next);
+        voters = next;
+        quorums.add(next.quorum());
+    }
+
+    /** A leader that removed or moved itself could not ensure that the others learn of the change. */
+    private void leaveLeadership(long id) {
+        if (id != raft.leader()) {
+            return;
+        }
+        VoterSet others = voters.without(id);
+        Optional<Long> successor =
+                others.ids().stream().filter(others::isInSync).max(Comparator.comparingLong(raft::commitOf));
+        if (successor.isPresent()) {
+            step(
+                    new ChangeStep.TransferLeadership(successor.get()),
+                    table.label(id) + " is the leader, so it first transfers leadership to another voter");
+        } else {
+            String cause = others.size() == 0 ? "it is the only voter; add a voter first" : others.causes();
+            refuse(Reason.UNHEALTHY, "no member can take over leadership from " + table.label(id) + ": " + cause);
+        }
+    }
+
+    private void requireQuorum(VoterSet planned) {
+        if (!planned.hasQuorum()) {
+            refuse(Reason.UNHEALTHY, planned.shortfall());
+        }
+    }
+
+    /** A single started member may always add a second. */
+    private void requireStartedForOneMore() {
+        List<Member> listed = listedVoters();
+        if (listed.size() > 1) {
+            requireStarted(listed, listed.size() + 1);
+        }
+    }
+
+    private void requireStartedWithout(long id) {
+        if (voters.size() == 1) {
+            refuse(Reason.NOT_ENOUGH_STARTED, table.label(id) + " is the only voter");
+        }
+        List<Member> remaining =
+                listedVoters().stream().filter(member -> member.id() != id).toList();
+        requireStarted(remaining, remaining.size());
+    }
+
+    /** etcd's strict reconfiguration check. It counts a member that was added as a voter before its peer has joined. */
+    private void requireStarted(List<Member> listed, int plannedVoters) {
+        List<String> unstarted = listed.stream()
+                .filter(member -> member.name().isEmpty())
+                .map(member -> table.label(member.id()))
+                .toList();
+        int started = listed.size() - unstarted.size();
+        if (started < VoterSet.majority(plannedVoters)) {
+            refuse(
+                    Reason.NOT_ENOUGH_STARTED,
+                    "only " + started + " of " + plannedVoters + " voters would have started; first start or remove "
+                            + String.join(", ", unstarted));
+        }
+    }
+
+    private List<Member> listedVoters() {
+        return table.state().members().stream().filter(Member::voter).toList();
+    }
+
+    private void requireLearner(long id) {
+        boolean addedAsVoter = requireKnown(id).voter() && !configuration.includes(id);
+        if (addedAsVoter || voters.ids().contains(id)) {
+            refuse(Reason.NOT_A_LEARNER, table.label(id) + " is not a learner");
+        }
+    }
+
+    private void requireCaughtUp(long id) {
+        if (!configuration.includes(id)) {
+            refuse(Reason.NOT_IN_SYNC, table.label(id) + " has not started");
+        } else if (unavailable.containsKey(id)) {
+            refuse(Reason.NOT_IN_SYNC, unavailable.get(id));
+        } else if (table.publishedName(id).isEmpty()) {
+            refuse(Reason.NOT_IN_SYNC, table.label(id) + " is still joining");
+        }
+    }
+
+    private Member requireKnown(long id) {
+        return table.member(id).orElseThrow(() -> new MemberChangeException(Reason.NOT_FOUND));
+    }
+
+    private Participant participant(long id) {
+        return configuration.current().stream()
+                .filter(p -> p.id() == id)
+                .findFirst()
+                .orElseThrow(() -> new MemberChangeException(Reason.NOT_FOUND));
+    }
+
+    private void step(ChangeStep step, String description) {
+        steps.add(step);
+        descriptions.add(description);
+    }
+
+    /** Keeps the first refusal. */
+    private void refuse(Reason reason, String detail) {
+        if (refusal == null) {
+            refusal = new MemberChangeException(reason, detail);
+        }
+    }
+}

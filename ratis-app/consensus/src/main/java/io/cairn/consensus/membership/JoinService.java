@@ -1,0 +1,243 @@
+package io.cairn.consensus.membership;
+
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Requester;
+import io.cairn.consensus.bootstrap.PeerUrls;
+import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
+import io.cairn.consensus.peer.PeerService;
+import io.cairn.consensus.raft.MemberChanges;
+import io.cairn.protocol.InitialMember;
+import io.cairn.protocol.JoinRequest;
+import io.cairn.protocol.JoinResponse;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.protocol.Refusal;
+import io.cairn.store.ReplicatedState;
+import io.cairn.store.command.ClusterCommand.ClaimMember;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.Invitation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The leader's side of a join. An invited peer is admitted if it holds the claim. A peer that lost its data directory
+ * replaces its {@link Predecessor}, provided that one is dead. Either becomes a learner at once, so other changes do not
+ * wait while it catches up, and gets its vote only when it is in sync. Every step is idempotent, and the joiner repeats it
+ * until it succeeds. Thread-safe; never blocks.
+ */
+public record JoinService(MemberChanges raft, ReplicatedState store, Proposals proposals, Duration electionTimeout)
+        implements PeerService.Call {
+    private static final Logger LOG = LoggerFactory.getLogger(JoinService.class);
+
+    /**
+     * A predecessor that responded within this many election timeouts is alive, so the joiner was started with a
+     * mistyped data directory.
+     */
+    private static final int SILENT_ELECTION_TIMEOUTS = 3;
+
+    @Override
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
+        JoinRequest join = request.getJoin();
+        if (!raft.leadsReady()) {
+            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "not the leader");
+        }
+        if (request.getSender() != join.getMe().getId()) {
+            throw new PeerRefusalException(Refusal.Reason.INVALID, "a peer can only join for itself");
+        }
+        requireVersion(join);
+        if (join.getStep() == JoinRequest.Step.CLAIM) {
+            return claim(join);
+        }
+        if (!PeerUrls.isAddress(join.getMe().getPeerUrl())) {
+            throw new PeerRefusalException(Refusal.Reason.INVALID, "no host:port to reach the joiner at");
+        }
+        Configuration now = raft.configuration();
+        if (!now.isStable()) {
+            throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "another configuration change is in progress");
+        }
+        return join.getClaim() == 0 ? admitReplacement(now, request) : admitInvited(now, join);
+    }
+
+    private CompletableFuture<PeerResponse.Builder> admitInvited(Configuration now, JoinRequest join) {
+        long id = join.getMe().getId();
+        Optional<Invitation> invitation = table().invitation(id);
+        if (invitation.isEmpty() && now.includes(id)) {
+            // The member was removed just as the joiner was added to the configuration.
+            return reconfigure(now, without(now.current(), id)).thenApply(done -> {
+                throw uninvited();
+            });
+        }
+        if (invitation.orElseThrow(JoinService::uninvited).claim() != join.getClaim()) {
+            throw taken();
+        }
+        return admit(now, now.current(), join, !invitation.get().learner());
+    }
+
+    private CompletableFuture<PeerResponse.Builder> admitReplacement(Configuration now, PeerRequest request) {
+        JoinRequest join = request.getJoin();
+        InitialMember me = join.getMe();
+        MemberTable table = table();
+        Optional<Predecessor> predecessor = Predecessor.of(me, now, table);
+        List<Participant> kept = now.current().stream()
+                .filter(p -> !Predecessor.isEarlierAttempt(p, me, table))
+                .toList();
+        if (predecessor.isEmpty() && kept.equals(now.current()) && !now.includes(me.getId())) {
+            throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "no member named '" + me.getName() + "'");
+        }
+        predecessor.ifPresent(this::requireDead);
+        if (predecessor.isPresent() && join.getStep() == JoinRequest.Step.VOTE && now.includes(me.getId())) {
+            return removeFirst(now, predecessor.get(), request);
+        }
+        boolean replacesVoter = predecessor.map(Predecessor::votes).orElse(join.getReplacesVoter());
+        return admit(now, kept, join, replacesVoter);
+    }
+
+    /** One voter changes at a time. The predecessor leaves first, so that the majority never depends on the joiner. */
+    private CompletableFuture<PeerResponse.Builder> removeFirst(
+            Configuration now, Predecessor predecessor, PeerRequest request) {
+        if (predecessor.votes()) {
+            requireInSync(request.getSender());
+            requireQuorum(voters(now).without(predecessor.id()));
+        }
+        PeerRequest rest = request.toBuilder()
+                .setJoin(request.getJoin().toBuilder().setReplacesVoter(predecessor.votes()))
+                .build();
+        return reconfigure(now, without(now.current(), predecessor.id())).thenCompose(done -> handle(rest));
+    }
+
+    /**
+     * Lists the joiner at its address, and in its last step promotes it.
+     *
+     * @param kept the participants that stay in the configuration
+     * @param isToVote false if the joiner remains a learner
+     */
+    private CompletableFuture<PeerResponse.Builder> admit(
+            Configuration now, List<Participant> kept, JoinRequest join, boolean isToVote) {
+        InitialMember me = join.getMe();
+        boolean last = join.getStep() == JoinRequest.Step.VOTE;
+        if (last && !now.includes(me.getId())) {
+            throw new PeerRefusalException(Refusal.Reason.NOT_READY, "not a learner yet");
+        }
+        boolean voter = VoterSet.idsOf(now).contains(me.getId());
+        if (last && isToVote && !voter) {
+            requireInSync(me.getId());
+            requireQuorum(voters(now).with(me.getId()));
+            voter = true;
+        }
+        List<Participant> next = new ArrayList<>(without(kept, me.getId()));
+        next.add(new Participant(me.getId(), me.getPeerUrl(), voter));
+        JoinResponse.Builder response =
+                JoinResponse.newBuilder().setLearner(last && !voter).setReplacesVoter(isToVote && join.getClaim() == 0);
+        if (Set.copyOf(next).equals(Set.copyOf(now.current()))) {
+            return CompletableFuture.completedFuture(accepted(response));
+        }
+        return reconfigure(now, next).thenApply(done -> accepted(response));
+    }
+
+    private MemberTable table() {
+        return new MemberTable(store.cluster());
+    }
+
+    private void requireVersion(JoinRequest join) {
+        int supported = join.getClusterVersion();
+        int active = store.cluster().versions().cluster();
+        if (supported < active) {
+            // NOT_FOUND is used because it makes joiners of all builds give up and show the message.
+            throw new PeerRefusalException(
+                    Refusal.Reason.NOT_FOUND,
+                    "the cluster is at version " + active + ", and this build runs only up to cluster version "
+                            + supported + "; start this peer with the build of the other members");
+        }
+    }
+
+    private PeerResponse.Builder accepted(JoinResponse.Builder response) {
+        return PeerResponse.newBuilder().setJoin(response.setCommit(raft.commit()));
+    }
+
+    private CompletableFuture<PeerResponse.Builder> claim(JoinRequest join) {
+        InitialMember me = join.getMe();
+        if (store.cluster().members().stream().anyMatch(m -> m.name().equals(me.getName()) && m.id() != me.getId())) {
+            throw new PeerRefusalException(
+                    Refusal.Reason.TAKEN, "there is another member named '" + me.getName() + "'; choose a new name");
+        }
+        return proposals
+                .propose(new ClaimMember(me.getId(), join.getClaim()), Requester.CLUSTER)
+                .thenApply(outcome -> {
+                    if (outcome instanceof Outcome.Rejected rejected) {
+                        throw rejected.reason() == Outcome.Reason.MEMBER_NOT_FOUND ? uninvited() : taken();
+                    }
+                    return accepted(JoinResponse.newBuilder());
+                });
+    }
+
+    private static PeerRefusalException uninvited() {
+        return new PeerRefusalException(
+                Refusal.Reason.NOT_FOUND, "the invitation was withdrawn: the member was removed");
+    }
+
+    private static PeerRefusalException taken() {
+        return new PeerRefusalException(
+                Refusal.Reason.TAKEN,
+                "another data directory has already joined as this member: start the peer with that one; if it is lost,"
+                        + " remove the member, add it again, and start the peer on an empty directory");
+    }
+
+    private static List<Participant> without(List<Participant> participants, long id) {
+        return participants.stream().filter(p -> p.id() != id).toList();
+    }
+
+    private void requireDead(Predecessor predecessor) {
+        // The leader gets no responses from itself, but is obviously alive.
+        long silent = predecessor.id() == raft.leader() ? 0 : raft.silentMillis(predecessor.id());
+        if (silent < SILENT_ELECTION_TIMEOUTS * electionTimeout.toMillis()) {
+            throw new PeerRefusalException(
+                    Refusal.Reason.STILL_ALIVE,
+                    "the member of that name, " + Long.toHexString(predecessor.id()) + ", responded " + silent
+                            + " ms ago");
+        }
+    }
+
+    /** The joiner knows only that it has what was committed when it was added, which may be long ago. */
+    private void requireInSync(long joiner) {
+        MemberProbe.cause(raft.replication(joiner)).ifPresent(cause -> {
+            throw new PeerRefusalException(Refusal.Reason.NOT_READY, "this peer " + cause);
+        });
+    }
+
+    private static void requireQuorum(VoterSet planned) {
+        if (!planned.hasQuorum()) {
+            throw new PeerRefusalException(Refusal.Reason.NOT_READY, planned.shortfall());
+        }
+    }
+
+    private VoterSet voters(Configuration now) {
+        List<Long> ids = VoterSet.idsOf(now);
+        Map<Long, String> unavailable = new HashMap<>();
+        for (long id : ids) {
+            MemberProbe.cause(raft.replication(id))
+                    .ifPresent(cause -> unavailable.put(id, table().label(id) + " " + cause));
+        }
+        return new VoterSet(ids, unavailable);
+    }
+
+    /** Reports every failure as a refusal, even if its outcome is unknown, because the step is safe to repeat. */
+    private CompletableFuture<?> reconfigure(Configuration from, List<Participant> to) {
+        LOG.info("changing the configuration from {} to {}", from.current(), to);
+        return raft.reconfigure(from, to).exceptionally(failure -> {
+            Throwable cause =
+                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, String.valueOf(cause));
+        });
+    }
+}

@@ -1,0 +1,31 @@
+package io.cairn.consensus.membership;
+
+import io.cairn.store.cluster.ClusterState;
+import io.cairn.store.model.Invitation;
+import io.cairn.store.model.Member;
+import java.util.Optional;
+
+/** Looks up members in the applied state, which can be an entry or two behind the configuration in the Raft log. */
+record MemberTable(ClusterState state) {
+    Optional<Member> member(long id) {
+        return state.members().stream().filter(member -> member.id() == id).findFirst();
+    }
+
+    Optional<Invitation> invitation(long id) {
+        return state.invitations().stream().filter(i -> i.id() == id).findFirst();
+    }
+
+    /** The name that the member's peer published after it had joined; empty until then. */
+    String publishedName(long id) {
+        return member(id).map(Member::name).orElse("");
+    }
+
+    /** What to call the member in a message: its published name, the name that it was added with, or its id. */
+    String label(long id) {
+        return Optional.of(publishedName(id))
+                .filter(name -> !name.isEmpty())
+                .or(() -> invitation(id).map(Invitation::name))
+                .filter(name -> !name.isEmpty())
+                .orElse(Long.toHexString(id));
+    }
+}

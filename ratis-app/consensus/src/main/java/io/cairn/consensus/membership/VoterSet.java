@@ -1,0 +1,73 @@
+package io.cairn.consensus.membership;
+
+import io.cairn.consensus.MemberControl.Quorum;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The voters of a current or planned configuration, and which of them cannot take the next entry.
+ *
+ * @param unavailable a sentence with the name and the cause for each member that is not in sync, by member id
+ */
+record VoterSet(List<Long> ids, Map<Long, String> unavailable) {
+    static List<Long> idsOf(Configuration configuration) {
+        return configuration.current().stream()
+                .filter(Participant::voter)
+                .map(Participant::id)
+                .toList();
+    }
+
+    int size() {
+        return ids.size();
+    }
+
+    boolean isInSync(long id) {
+        return !unavailable.containsKey(id);
+    }
+
+    /** Adds a voter that is in sync, as every learner is when it is promoted. */
+    VoterSet with(long id) {
+        Map<Long, String> others = new HashMap<>(unavailable);
+        others.remove(id);
+        return new VoterSet(
+                Stream.concat(ids.stream(), Stream.of(id)).distinct().toList(), others);
+    }
+
+    VoterSet without(long id) {
+        return new VoterSet(ids.stream().filter(voter -> voter != id).toList(), unavailable);
+    }
+
+    VoterSet withUnavailable(long id, String cause) {
+        Map<Long, String> more = new HashMap<>(unavailable);
+        more.putIfAbsent(id, cause);
+        return new VoterSet(ids, more);
+    }
+
+    Quorum quorum() {
+        return new Quorum(size(), (int) ids.stream().filter(this::isInSync).count());
+    }
+
+    boolean hasQuorum() {
+        return quorum().inSync() >= majority(size());
+    }
+
+    static int majority(int voters) {
+        return voters / 2 + 1;
+    }
+
+    /** Explains to an operator why these voters have no quorum. */
+    String shortfall() {
+        return "writes would need " + majority(size()) + " of " + size() + " voters, but " + causes();
+    }
+
+    String causes() {
+        return String.join(
+                ", and ",
+                ids.stream().map(unavailable::get).filter(Objects::nonNull).toList());
+    }
+}
