@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that etcdctl does not have, against real gRPC servers. Field names are those of docs/reference/cli.md. */
 class ClusterCommandsIT {
@@ -316,6 +318,23 @@ class ClusterCommandsIT {
         assertEquals(1, run.exitCode());
         assertTrue(
                 run.err().startsWith("Error: nothing was changed: --plan needs a Cairn later than 1.0.0"), run.err());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "member remove n3",
+                "member promote n3 --plan",
+                "member update n3 --peer-urls=http://h:1",
+                "member replace n3 --with n4=http://h:4 --plan",
+                "snapshot create n3"
+            })
+    void shouldBlameTheEndpointWhenItCannotLookUpAName(String command) {
+        cluster.stop(0);
+        CommandLineRun run = at(0, (command + " --dial-timeout=200ms --command-timeout=500ms").split(" "));
+        assertEquals(1, run.exitCode(), run.err());
+        assertTrue(run.err().startsWith("Error: cannot look up the member n3: "), run.err());
+        assertTrue(run.err().contains(cluster.endpoints().get(0)), run.err());
     }
 
     @Test

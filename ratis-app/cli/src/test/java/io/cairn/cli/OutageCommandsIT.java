@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What the commands say about a cluster in trouble. scripts/dev/test/outage.sh follows their advice with real peers. */
 class OutageCommandsIT {
@@ -59,6 +62,16 @@ class OutageCommandsIT {
                 "nothing was changed, because no quorum",
                 run(cluster.endpoints(), "member reset data --command-timeout=200ms")
                         .err());
+    }
+
+    @Test
+    void shouldPrintNoMadeUpTokenWhenAResetFindsNoIdentity(@TempDir Path directory) throws IOException {
+        Files.createFile(directory.resolve("lock"));
+        Files.createDirectory(directory.resolve("raft"));
+        CommandLineRun reset = run(withHashes(7, 7, 7).endpoints(), "member reset " + directory);
+        assertEquals(0, reset.exitCode(), reset.err());
+        assertFalse(reset.out().contains("--initial-cluster-token="), reset.out());
+        assertPrints("if the cluster was created with --initial-cluster-token, pass the same value", reset.out());
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds peers and calls them. Reads only their local state, so it works without a majority. */
@@ -213,7 +214,9 @@ public final class Peers {
     }
 
     private static long memberId(CairnClient client, String nameOrId, String errorPrefix) {
-        List<Peer> peers = all(client);
+        List<Response<MemberList>> responses =
+                query(client.endpoints(), client.members().async()::listAt);
+        List<Peer> peers = members(successes(client.endpoints(), responses));
         List<Peer> named =
                 peers.stream().filter(peer -> peer.name().equals(nameOrId)).toList();
         if (named.size() == 1) {
@@ -230,9 +233,20 @@ public final class Peers {
         try {
             return Long.parseUnsignedLong(nameOrId, HEX);
         } catch (NumberFormatException e) {
+            if (peers.isEmpty()) {
+                throw new CliException("cannot look up the member " + nameOrId + ": " + whyNoMembers(responses));
+            }
             String names = String.join(", ", peers.stream().map(Peer::label).toList());
             throw badArguments(errorPrefix + "no member is named " + nameOrId + "; there are " + names);
         }
+    }
+
+    private static String whyNoMembers(List<Response<MemberList>> responses) {
+        return responses.stream()
+                .map(response ->
+                        response.isSuccess() ? "a peer responds but knows no members yet" : response.errorWithAdvice())
+                .distinct()
+                .collect(Collectors.joining("; "));
     }
 
     /**

@@ -31,10 +31,19 @@ final class ResetCommand extends ClientCommand {
         long clusterId = members.header().clusterId();
         Recovery.Reset reset = new Recovery(ToolListener.NONE).reset(directory, clusterId);
         String aside = reset.movedTo().toString();
-        output(
-                new Json().put("moved_to", aside),
-                "moved the files to " + aside + "; start the peer, and delete that directory once it is ready",
-                "it needs its name and URLs, and the settings of a first start: " + joinFlags(members, reset));
+        output(() -> new Json().put("moved_to", aside), () -> {
+            console()
+                    .line("moved the files to " + aside
+                            + "; start the peer, and delete that directory once it is ready");
+            console()
+                    .line("it needs its name and URLs, and the settings of a first start: "
+                            + joinFlags(members, reset));
+            if (reset.token().isEmpty()) {
+                console()
+                        .line("its files no longer record the cluster token: if the cluster was created with"
+                                + " --initial-cluster-token, pass the same value");
+            }
+        });
         return ExitCode.OK;
     }
 
@@ -47,8 +56,10 @@ final class ResetCommand extends ClientCommand {
                 .filter(member -> !member.name().isEmpty())
                 .map(member -> member.name() + "=" + member.peerUrls().get(0))
                 .collect(Collectors.joining(","));
-        return "--initial-cluster-state=existing --initial-cluster=" + cluster + " --initial-cluster-token="
-                + reset.token().orElse("TOKEN");
+        return "--initial-cluster-state=existing --initial-cluster=" + cluster
+                + reset.token()
+                        .map(token -> " --initial-cluster-token=" + token)
+                        .orElse("");
     }
 
     private static MemberList confirmedByMajority(CairnClient client) {
