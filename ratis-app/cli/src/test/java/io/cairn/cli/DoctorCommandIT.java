@@ -73,6 +73,16 @@ class DoctorCommandIT {
     }
 
     @Test
+    void shouldAdviseMoreVotersOnlyIfAllMembersAreInSync() {
+        cluster.describeThird(Follower.State.IN_SYNC, stalls(0, 1, 0).build());
+        cluster.tolerateNoFailure();
+        assertThat(doctor("simple")).contains("needs three voters");
+
+        cluster.describeThird(Follower.State.STALLED, stalls(0, 1, 0).build());
+        assertThat(doctor("simple")).contains("attend to the members listed below");
+    }
+
+    @Test
     void shouldNotBlameTheNetworkOfAMemberThatDoesNotMeasureItsDisk() {
         assertThat(rules(Follower.State.STALLED, PeerStatusResponse.newBuilder()))
                 .containsExactly("out_of_sync");

@@ -99,6 +99,7 @@ final class FakeCairn implements AutoCloseable {
     private volatile boolean listsMembers = true;
     private volatile long clusterId;
     private volatile int upgraded;
+    private volatile int toleratedFailures = 1;
     private volatile long skewMillis;
     private volatile NoteBackupRequest backups = NoteBackupRequest.getDefaultInstance();
     private volatile Duration archiveAge = Duration.ZERO;
@@ -177,6 +178,10 @@ final class FakeCairn implements AutoCloseable {
     void closeClientPortOfThird() {
         thirdClientPortClosed = true;
         stop(2);
+    }
+
+    void tolerateNoFailure() {
+        toleratedFailures = 0;
     }
 
     void loseLeader() {
@@ -269,7 +274,7 @@ final class FakeCairn implements AutoCloseable {
                             .setSnapshotIndex(40)
                             .setSnapshotAgeMs(90_000)
                             .setRaftLogBytes(8_388_608)
-                            .setToleratedFailures(leader ? 1 : -1)
+                            .setToleratedFailures(leader ? toleratedFailures : -1)
                             .setReady(current)
                             .setActiveVersions(VersionSet.newBuilder().setCluster(5))
                             .setSupportedVersions(VersionSet.newBuilder().setCluster(peer < upgraded ? 6 : 5))

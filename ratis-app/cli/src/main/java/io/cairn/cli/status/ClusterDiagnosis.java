@@ -12,6 +12,7 @@ import io.cairn.client.admin.PeerStatus;
 import io.cairn.client.admin.PeerStatus.Replication;
 import io.cairn.client.admin.Status.EtcdStatus;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -221,13 +222,18 @@ record ClusterDiagnosis(
                                             + " members respond",
                                     withoutLeader()));
         } else if (peers.size() > 1 && tolerated().orElse(1) == 0) {
-            findings.add(new Finding(
-                    "",
-                    "writes stop when one more member fails",
-                    peers.size() == 2
-                            ? "if both run, add a third member: cairn member add NAME --peer-urls=URL"
-                            : "attend to the members listed below, and do not stop any other meanwhile"));
+            findings.add(new Finding("", "writes stop when one more member fails", withoutTolerance()));
         }
+    }
+
+    private String withoutTolerance() {
+        if (peers.size() == 2) {
+            return "if both run, add a third member: cairn member add NAME --peer-urls=URL";
+        }
+        Collection<Replication> followers = leading().orElseThrow().followers().values();
+        return !followers.isEmpty() && followers.stream().allMatch(Replication.IN_SYNC::equals)
+                ? "a cluster needs three voters to tolerate a failure: add a member, or promote a learner"
+                : "attend to the members listed below, and do not stop any other meanwhile";
     }
 
     private String withoutLeader() {

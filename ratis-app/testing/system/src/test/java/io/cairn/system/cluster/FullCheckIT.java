@@ -55,6 +55,8 @@ import org.rocksdb.RocksDBException;
 @Tag("slow")
 @Tag("storage")
 class FullCheckIT {
+    private static final String UNSCHEDULED = "--corrupt-check-time=0";
+
     private final List<ServerAddress> addresses =
             Stream.generate(ServerAddress::onLoopback).limit(3).toList();
     private final Peer[] peers = new Peer[3];
@@ -150,6 +152,35 @@ class FullCheckIT {
         assertTrue(check().complete());
         assertEquals(List.of(), client.maintenance().alarms().alarms());
         Await.until("the copies count as witnesses", () -> Files.notExists(data(2).resolve("provenance")));
+    }
+
+    /** The two voters cannot outvote the learner, because one is a copy of the other. */
+    @Test
+    void shouldNotLetALearnerWithOtherDataStopWrites() throws Exception {
+        size = 1;
+        start(0, UNSCHEDULED);
+        awaitReady(0);
+        client.kv().put("key", "value");
+        client.snapshots().create(addresses.get(0).clientUrl(), Await.LONG);
+        add(1, false);
+        add(2, true);
+        peers[2].close();
+        forge(2, 'x');
+
+        // It serves only after it has judged itself.
+        start(2, UNSCHEDULED, "--initial-corrupt-check");
+        awaitReady(2);
+
+        assertEquals(List.of(), client.maintenance().alarms().alarms());
+        assertEquals(Result.DISPUTED, member(check(), 2).result());
+        assertEquals(List.of(), List.copyOf(stops));
+    }
+
+    private void add(int i, boolean learner) throws Exception {
+        client.members().add("n" + i, List.of(addresses.get(i).peerUrl()), learner);
+        size = i + 1;
+        start(i, UNSCHEDULED, "--initial-cluster-state=existing");
+        awaitReady(i);
     }
 
     private void lead(int i) {
