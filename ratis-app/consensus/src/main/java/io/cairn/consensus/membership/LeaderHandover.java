@@ -34,13 +34,14 @@ public record LeaderHandover(long ownId, MemberChanges raft, LongPredicate hasSp
         }
     }
 
-    /** Responsive voters, most up to date first: they catch up fastest, and a peer that just died lags behind. */
+    /** Responsive voters, those in sync and most up to date first: a peer that has just died lags behind. */
     private List<Long> successors() {
         return raft.configuration().current().stream()
                 .filter(p -> p.voter() && p.id() != ownId)
                 .map(Participant::id)
                 .filter(id -> raft.silentMillis(id) < electionTimeout.toMillis())
-                .sorted(Comparator.<Long, Boolean>comparing(hasSpace::test)
+                .sorted(Comparator.comparing((Long id) -> raft.replication(id).isInSync())
+                        .thenComparing(hasSpace::test)
                         .thenComparing(raft::commitOf)
                         .reversed())
                 .toList();

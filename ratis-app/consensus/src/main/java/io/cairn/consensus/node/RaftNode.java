@@ -14,7 +14,6 @@ import io.cairn.consensus.FailStop;
 import io.cairn.consensus.LeaderTransfer;
 import io.cairn.consensus.LocalMachine;
 import io.cairn.consensus.MemberControl;
-import io.cairn.consensus.MemoryPlan;
 import io.cairn.consensus.Replica;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.SnapshotControl;
@@ -31,12 +30,12 @@ import io.cairn.consensus.bootstrap.MemberWatch;
 import io.cairn.consensus.bootstrap.RestoredFounding;
 import io.cairn.consensus.bootstrap.StartBarrier;
 import io.cairn.consensus.disk.DiskWatch;
+import io.cairn.consensus.leadership.LeaderWatchdog;
 import io.cairn.consensus.membership.JoinService;
 import io.cairn.consensus.membership.LeaderHandover;
 import io.cairn.consensus.membership.LeaderMoves;
 import io.cairn.consensus.membership.MemberCalls;
 import io.cairn.consensus.membership.MemberService;
-import io.cairn.consensus.membership.ReachabilityWatchdog;
 import io.cairn.consensus.membership.Removal;
 import io.cairn.consensus.metrics.SlowRequests;
 import io.cairn.consensus.peer.HelloClient;
@@ -106,8 +105,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
     private final Storage storage;
     private final MemberFeatures features;
     private final ClusterClock clock;
-    private final ReachabilityWatchdog reachability;
-    private final Scheduler reachabilityPolls;
+    private final LeaderWatchdog watchdog;
     private final Proposer proposer;
     private final VersionGate gate;
     private final ReadIndex readIndex;
@@ -150,13 +148,11 @@ public final class RaftNode implements Consensus, AutoCloseable {
         listeners = new ConsensusListeners(core.raft(), core.metrics(), core.proposerLoop());
         clock = resources.push(new ClusterClock(
                 core.id(), core.raft()::configuration, core.calls(), core.clock(), SharedScheduler.newScheduler()));
-        reachability = new ReachabilityWatchdog(
-                core.raft(), core.options().electionTimeout(), () -> DaemonThreads.start("handover", this::handOver));
-        core.serve(CallCase.CLOCK, request -> {
-            reachability.calledBy(request.getSender());
-            return clock.handle(request);
-        });
-        proposer = resources.push(proposer(lag, slow));
+        core.serve(CallCase.CLOCK, clock);
+        Scheduler timer = resources.push(new ThreadScheduler("proposer-timer"));
+        GroupCommit groupCommit = groupCommit(timer);
+        Forwarder forwarder = new Forwarder(core.id(), groupCommit, core.calls(), timer, core.proposerLoop()::wake);
+        proposer = resources.push(proposer(forwarder, lag, slow));
         readIndex = new ReadIndex(core.id(), core.raft(), core.progress(), core.calls());
         reads = resources.push(reads(slow));
 
@@ -173,8 +169,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
         members = memberCalls();
         bootstrap = bootstrap();
         memberWatch = resources.push(memberWatch());
-        reachabilityPolls = resources.push(SharedScheduler.newScheduler());
         stalls = resources.push(new StallWatch(core));
+        watchdog = resources.push(watchdog(new NodeProgress(core, storage, groupCommit, forwarder)));
         replica = new LocalReplica(
                 core,
                 storage,
@@ -188,28 +184,40 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 core.directory().provenance());
     }
 
-    private Proposer proposer(Lag lag, SlowRequests slow) {
-        MemoryPlan memory = core.options().memory();
-        Scheduler timer = resources.push(new ThreadScheduler("proposer-timer"));
+    private GroupCommit groupCommit(Scheduler timer) {
         GroupCommit groupCommit = new GroupCommit(
                 core.raft(),
                 clock::millis,
-                memory,
+                core.options().memory(),
                 storage.snapshots().schedule()::writeDelayNanos,
                 core.clock(),
                 timer,
                 core.proposerLoop()::wake);
         core.serve(CallCase.PROPOSE, new ProposeService(groupCommit));
+        return groupCommit;
+    }
+
+    private Proposer proposer(Forwarder forwarder, Lag lag, SlowRequests slow) {
         return new Proposer(
                 core.identity(),
-                new Forwarder(core.id(), groupCommit, core.calls(), timer, core.proposerLoop()::wake),
+                forwarder,
                 new WriteAdmission(
                         () -> joined, storage.snapshots().schedule()::isRaftLogFull, lag::entries, core.clock()),
                 slow,
                 traces(),
-                memory,
+                core.options().memory(),
                 core.clock(),
                 core.proposerLoop());
+    }
+
+    private LeaderWatchdog watchdog(NodeProgress progress) {
+        return new LeaderWatchdog(
+                core.raft(),
+                progress,
+                core.network(),
+                core.options().electionTimeout(),
+                core.clock(),
+                new ThreadScheduler("leader-watchdog"));
     }
 
     private int clusterVersion() {
@@ -343,6 +351,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         }
         proposer.start();
         stalls.start();
+        watchdog.start();
     }
 
     /** Blocks until this peer has founded or joined its cluster. */
@@ -351,7 +360,6 @@ public final class RaftNode implements Consensus, AutoCloseable {
         bootstrap.run();
         storage.start();
         clock.start();
-        reachabilityPolls.every(ClusterClock.SAMPLE_INTERVAL, reachability::poll);
         memberWatch.start(core.directory().identity(), storedIndex);
         joined = true;
         core.proposerLoop().wake();

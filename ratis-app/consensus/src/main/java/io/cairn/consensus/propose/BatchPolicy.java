@@ -104,6 +104,10 @@ final class BatchPolicy {
         return Math.max(0, sentNanos + interval - nowNanos);
     }
 
+    synchronized long bytesInFlight() {
+        return bytesInFlight;
+    }
+
     /** Records that a batch or an entry was sent. */
     synchronized void sent(int commands, long bytes, long nowNanos) {
         inFlight++;

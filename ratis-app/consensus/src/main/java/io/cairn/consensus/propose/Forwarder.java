@@ -40,6 +40,11 @@ public final class Forwarder {
         this.calls = calls;
     }
 
+    /** The size of the forwarded batches that the leader has not responded to yet. Thread-safe. */
+    public long forwardingBytes() {
+        return forwardingBytes.get();
+    }
+
     boolean knowsLeader() {
         return raft.leader() != 0;
     }

@@ -92,6 +92,11 @@ public final class GroupCommit implements ProposalTarget {
         return waiting.appended();
     }
 
+    /** The size of the entries that are appended and not applied yet. */
+    public synchronized long bytesInFlight() {
+        return policy.bytesInFlight();
+    }
+
     private synchronized boolean offer(Waiting waiting) {
         return queue.offer(waiting);
     }

@@ -29,6 +29,7 @@ public interface MemberChanges extends RaftState {
     /** Commit index that a peer has reported to this leader; 0 when it never did. */
     long commitOf(long peer);
 
-    /** Milliseconds since a peer last responded to this leader; a large number when it never did. */
+    /** Milliseconds since a peer last responded to this leader. If it never did, two election timeouts more than this
+     * leader has been trying; {@link Long#MAX_VALUE} if this peer does not replicate to it. */
     long silentMillis(long peer);
 }

@@ -1,5 +1,6 @@
 package io.cairn.consensus.ratis;
 
+import io.cairn.consensus.ratis.repair.ElectionTimer;
 import io.cairn.consensus.ratis.rpc.RaftRpcType;
 import io.cairn.consensus.ratis.storage.OneDirectoryProperties;
 import io.cairn.consensus.ratis.storage.Preallocation;
@@ -39,13 +40,13 @@ final class RaftSettings {
     }
 
     private static void elections(RaftProperties p, Duration timeout) {
-        Rpc.setTimeoutMin(p, millis(timeout.toMillis()));
-        Rpc.setTimeoutMax(p, millis(2 * timeout.toMillis()));
-        // At the first start there is no leader to wait for. Do not go lower: votes must also arrive within this
-        // timeout, and each takes several fsyncs.
-        Rpc.setFirstElectionTimeoutMin(p, millis(timeout.toMillis() / 2));
-        Rpc.setFirstElectionTimeoutMax(p, millis(timeout.toMillis()));
-        // The default of 10 s keeps an ex-leader from campaigning when it may be the only peer that can win.
+        // The ElectionTimer begins and ends elections, so Ratis' own timeouts must not expire first.
+        TimeDuration unused = millis(ElectionTimer.ratisTimeout(timeout).toMillis());
+        Rpc.setTimeoutMin(p, unused);
+        Rpc.setTimeoutMax(p, unused);
+        Rpc.setFirstElectionTimeoutMin(p, unused);
+        Rpc.setFirstElectionTimeoutMax(p, unused);
+        // A leader steps down after a pause of its process that is longer than this.
         LeaderElection.setLeaderStepDownWaitTime(p, millis(timeout.toMillis()));
         // A long pause must not close the server; terms keep a resumed leader from doing harm.
         RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(1, TimeUnit.DAYS));
@@ -77,7 +78,7 @@ final class RaftSettings {
 
     private static void replication(RaftProperties p) {
         Log.Appender.setBufferByteLimit(p, SizeInBytes.valueOf(RaftLogFiles.ENTRY_BYTES_MAX));
-        // RaftCallGuard admits one append at a time, so Ratis need not queue them on another thread.
+        // The RaftCallQueue passes one append at a time, so Ratis need not queue them on another thread.
         p.setBoolean("raft.server.log.append-entries.compose.enabled", false);
     }
 

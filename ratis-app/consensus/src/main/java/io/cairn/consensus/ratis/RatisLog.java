@@ -8,7 +8,7 @@ import io.cairn.consensus.raft.RefusedException;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.ratis.convert.RaftGroups;
 import io.cairn.consensus.ratis.convert.RaftIds;
-import io.cairn.consensus.ratis.repair.LeaderContact;
+import io.cairn.consensus.ratis.repair.ElectionTimer;
 import io.cairn.consensus.ratis.repair.OpenSegment;
 import io.cairn.consensus.ratis.rpc.Replicators;
 import io.cairn.consensus.ratis.storage.PurgeableRaftLog;
@@ -66,8 +66,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
      *
      * @param closed a future that completes when the division begins to close
      */
-    record Running(
-            Division division, Replicators replicators, FollowerMonitor followers, CompletableFuture<?> closed) {}
+    record Running(Division division, Replicators replicators, ElectionTimer timer, CompletableFuture<?> closed) {}
 
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callId = new AtomicLong();
@@ -200,8 +199,8 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
 
     /** Whether this peer follows a leader that it has heard from within the election timeout. */
     public boolean hearsLeader() {
-        Division current = division();
-        return current != null && LeaderContact.isRecent(current);
+        Running current = running;
+        return current != null && current.timer().hearsLeader();
     }
 
     @Override
@@ -368,13 +367,20 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
     @Override
     public long silentMillis(long peer) {
         Running current = running;
-        return current == null ? Long.MAX_VALUE : current.followers().silentMillis(RaftIds.peerId(peer));
+        return current == null ? Long.MAX_VALUE : current.replicators().silentMillis(peer);
     }
 
     @Override
     public long commitOf(long peer) {
-        Running current = running;
-        return current == null ? 0 : current.followers().commitOf(RaftIds.peerId(peer));
+        Division current = division();
+        if (current == null) {
+            return 0;
+        }
+        return current.getCommitInfos().stream()
+                .filter(info -> RaftIds.id(RaftPeerId.valueOf(info.getServer().getId())) == peer)
+                .mapToLong(info -> info.getCommitIndex() + 1)
+                .max()
+                .orElse(0);
     }
 
     private RaftGroupId groupId() {
@@ -387,6 +393,13 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
         return files().segments(lastIndex()).stream()
                 .map(segment -> segment.open() ? segment.withBytes(used) : segment)
                 .toList();
+    }
+
+    @Override
+    public long unreadableIndex() {
+        Running current = running();
+        long index = current.replicators().unreadableIndex();
+        return index > current.division().getRaftLog().getStartIndex() ? index : 0;
     }
 
     @Override

@@ -9,15 +9,15 @@ import io.cairn.consensus.ratis.convert.RaftGroups;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.ApplySignal;
 import io.cairn.consensus.ratis.repair.CacheEviction;
-import io.cairn.consensus.ratis.repair.CandidateOrder;
 import io.cairn.consensus.ratis.repair.DeadLeader;
 import io.cairn.consensus.ratis.repair.ElectionTimer;
+import io.cairn.consensus.ratis.repair.Elections;
 import io.cairn.consensus.ratis.repair.EntryPause;
 import io.cairn.consensus.ratis.repair.FailedApplyThread;
-import io.cairn.consensus.ratis.repair.GrantedVotes;
 import io.cairn.consensus.ratis.repair.InstallRequests;
-import io.cairn.consensus.ratis.repair.QuorumWatchdog;
+import io.cairn.consensus.ratis.repair.LeaderThread;
 import io.cairn.consensus.ratis.repair.RaftCallGuard;
+import io.cairn.consensus.ratis.repair.RatisFollower;
 import io.cairn.consensus.ratis.repair.ReplyExecutor;
 import io.cairn.consensus.ratis.repair.VoteRequests;
 import io.cairn.consensus.ratis.repair.VoterRole;
@@ -51,12 +51,9 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs Ratis behind the peer port, with Cairn's workarounds from the {@code repair} package. Thread-safe. */
 public final class RatisServer implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RatisServer.class);
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
     /**
@@ -92,6 +89,9 @@ public final class RatisServer implements AutoCloseable {
     private final TermDurability durability;
     private final CommitListener consumer;
     private final EntryPause pause;
+    private final ElectionTimer timer;
+    private final ApplySignal applySignal = new ApplySignal();
+    private final Scheduler queueThread = new ThreadScheduler("raft-calls");
     private final RaftCallGuard guard;
     private final Replicators replicators;
     private final RaftRpc rpc;
@@ -108,10 +108,9 @@ public final class RatisServer implements AutoCloseable {
     /**
      * The resources that are released when a Ratis division closes.
      *
-     * @param timers the single thread of the quorum watchdog and the election timer; the watchdog acts only on a
-     *     leader, the election timer only on a follower
+     * @param timers the thread that polls the election timer
      */
-    private record Opened(RatisLog.Running running, ElectionTimer timer, Scheduler timers) {}
+    private record Opened(RatisLog.Running running, Scheduler timers) {}
 
     RatisServer(
             Options options, Connections connections, long clusterId, Configuration members, TermDurability durability)
@@ -121,12 +120,16 @@ public final class RatisServer implements AutoCloseable {
         this.durability = durability;
         this.pause = new EntryPause(connections.paused());
         this.consumer = connections.consumer();
-        CandidateOrder order = new CandidateOrder(raft::term, options.electionTimeout());
         InstallRequests install = new InstallRequests(consumer, this::install);
-        GrantedVotes votes = new GrantedVotes();
+        Elections elections = new Elections(options.electionTimeout(), raft::term, Clock.SYSTEM);
+        timer = elections.timer();
         traffic = new PeerTraffic(options.id());
-        guard = new RaftCallGuard(raft::division, durability, install, order, () -> pause.isPaused(options.id()));
-        replicators = new Replicators(pause, Clock.SYSTEM);
+        guard = new RaftCallGuard(
+                new RatisFollower(raft::division, durability, install, applySignal),
+                elections,
+                () -> pause.isPaused(options.id()),
+                queueThread);
+        replicators = new Replicators(pause, options.electionTimeout(), Clock.SYSTEM);
         rpc = new RaftRpc(
                 options.listen(),
                 options.tls(),
@@ -135,7 +138,7 @@ public final class RatisServer implements AutoCloseable {
                         connections.handler(),
                         new DeadLeader(new Followed(), options.electionTimeout()),
                         traffic),
-                new VoteRequests(this::division, durability, order, votes),
+                new VoteRequests(raft::division, durability, elections),
                 replicators,
                 traffic);
         builder = RaftServer.newBuilder()
@@ -143,7 +146,8 @@ public final class RatisServer implements AutoCloseable {
                 .setProperties(RaftSettings.properties(options))
                 .setParameters(RaftRpcType.parameters(rpc))
                 .setOption(RaftStorage.StartupOption.RECOVER)
-                .setStateMachineRegistry(gid -> new RatisStateMachine(consumer, raft, durability, votes, install));
+                .setStateMachineRegistry(
+                        gid -> new RatisStateMachine(consumer, raft, durability, elections.granted(), install));
         if (clusterId != 0) {
             durability.watch(RatisLog.directory(options.directory(), clusterId));
             builder.setGroup(RaftGroups.group(clusterId, members));
@@ -202,9 +206,13 @@ public final class RatisServer implements AutoCloseable {
         guard.rejectCallsFrom(senders);
     }
 
-    /** Lets a test stand in for the other peers without sockets: the test calls the returned guard on their behalf. */
-    RaftCallGuard connect(RaftRpc.Network others) {
+    /** Lets a test stand in for the other peers without sockets. */
+    void connect(RaftRpc.Network others) {
         rpc.sendThrough(others);
+    }
+
+    /** For tests, which call it on behalf of other peers. */
+    RaftCallGuard guard() {
         return guard;
     }
 
@@ -218,29 +226,21 @@ public final class RatisServer implements AutoCloseable {
      */
     private void openRaftLog(RaftGroupId group) throws IOException {
         Division division = server().getDivision(group);
-        Duration timeout = options.electionTimeout();
         CacheEviction.allowStored(division);
-        ApplySignal.install(division);
+        applySignal.install(division);
         ReplyExecutor.install(division);
         VoterRole.start(division);
-        FollowerMonitor followers =
-                new FollowerMonitor(division, pause, successor -> raft.transfer(successor, timeout));
-        RatisLog.Running running = new RatisLog.Running(division, replicators, followers, new CompletableFuture<>());
+        RatisLog.Running running = new RatisLog.Running(division, replicators, timer, new CompletableFuture<>());
         raft.open(running);
         division.getRaftLog().updateCommitIndex(machine(division).storedCommit() - 1, raft.term(), false);
         Scheduler timers = new ThreadScheduler("raft-timers");
-        new QuorumWatchdog(followers, timeout, Clock.SYSTEM).start(timers);
-        ElectionTimer timer = new ElectionTimer(division, guard::betweenAppends, timeout, Clock.SYSTEM);
-        timer.start(timers);
-        opened = new Opened(running, timer, timers);
+        timer.start();
+        timers.every(timer.pollInterval(), () -> guard.pollElectionTimer(raft.role()));
+        opened = new Opened(running, timers);
     }
 
     private RaftServer server() {
         return Objects.requireNonNull(started);
-    }
-
-    private Division division(RaftGroupId group) throws IOException {
-        return server().getDivision(group);
     }
 
     private static RatisStateMachine machine(Division division) {
@@ -274,11 +274,6 @@ public final class RatisServer implements AutoCloseable {
         machine(division).closing();
         closeLog(() -> await(server().groupManagementAsync(GroupManagementRequest.newRemove(
                 ClientId.randomId(), server().getId(), 1, division.getMemberId().getGroupId(), false, false))));
-        // Ratis closes without taking its monitor, so wait for a heartbeat that may still be writing a new term under
-        // that monitor.
-        synchronized (division) {
-            LOG.debug("closed the log in term {}", division.getInfo().getCurrentTerm());
-        }
     }
 
     /** Stops the repairs, and lets Ratis close the division. */
@@ -295,6 +290,8 @@ public final class RatisServer implements AutoCloseable {
         Scheduler watch = FailedApplyThread.watch(last.running().division());
         try (watch) {
             ratis.close();
+        } finally {
+            LeaderThread.stop(last.running().division());
         }
     }
 
@@ -310,9 +307,10 @@ public final class RatisServer implements AutoCloseable {
         }
 
         @Override
-        public boolean died(RaftPeerId leader) {
-            Opened current = opened;
-            return current == null || current.timer().leaderDied(leader);
+        public void died(RaftPeerId leader) {
+            if (raft.leader() == RaftIds.id(leader)) {
+                timer.leaderDied();
+            }
         }
     }
 
@@ -337,6 +335,7 @@ public final class RatisServer implements AutoCloseable {
             RaftServer server = started;
             closeLog(server == null ? rpc : server);
         } finally {
+            queueThread.close();
             traffic.close();
         }
     }

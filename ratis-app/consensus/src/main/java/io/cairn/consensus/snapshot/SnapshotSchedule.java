@@ -143,6 +143,12 @@ public final class SnapshotSchedule {
         return newestPurgeable(snapshot -> true);
     }
 
+    /** The newest snapshot, whatever followers and holds would retain; null if the Raft log is purged up to it. */
+    @Nullable
+    EntryId newestUnpurged() {
+        return unpurged.isEmpty() ? null : unpurged.getFirst().lastIncluded();
+    }
+
     private @Nullable EntryId newestPurgeable(Predicate<ApplyPoint> eligible) {
         long limit = purgeLimit();
         for (ApplyPoint snapshot : unpurged) {

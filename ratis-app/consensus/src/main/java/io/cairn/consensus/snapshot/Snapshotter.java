@@ -109,6 +109,10 @@ final class Snapshotter implements SnapshotService.Listener {
 
     private void snapshotAndPurge() throws IOException {
         schedule.raftLogMeasured(raftLog.files().bytes());
+        long unreadable = raftLog.unreadableIndex();
+        if (unreadable > 0 && unreadable <= state.applied().index()) {
+            purgeUnreadable(unreadable);
+        }
         try {
             if (schedule.isDue(state.applied())) {
                 take();
@@ -119,6 +123,25 @@ final class Snapshotter implements SnapshotService.Listener {
             if (target != null) {
                 purge(target);
             }
+        }
+    }
+
+    /**
+     * Replaces a corrupt part of the Raft log with a snapshot, which the follower that needs it then receives instead. The
+     * store has applied those entries, so nothing is lost. Holds are ignored, since they would keep the corrupt segment.
+     */
+    private void purgeUnreadable(long index) throws IOException {
+        if (schedule.isBehind(state.applied())) {
+            take();
+        }
+        EntryId target = schedule.newestUnpurged();
+        if (target != null) {
+            purge(target);
+            LOG.warn(
+                    "entry {} of the Raft log is corrupt or unreadable, so the Raft log was purged up to snapshot {};"
+                            + " no data is lost, but check this peer's disk",
+                    index,
+                    target);
         }
     }
 

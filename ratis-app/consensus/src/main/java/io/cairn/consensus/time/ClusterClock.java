@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 public final class ClusterClock implements PeerService.Call, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
 
-    /** Bounds how long a corrected clock goes unnoticed. A leader also learns from these calls who can reach it. */
-    public static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(2);
+    /** Bounds how long a corrected clock goes unnoticed. */
+    static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(2);
 
     /** The timeout of a clock request. A sample is behind by up to the time that its response took. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);

@@ -2,6 +2,7 @@ package io.cairn.consensus.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
@@ -37,6 +38,13 @@ class LeaderHandoverTest {
     void shouldChooseTheMostUpToDateVoter() {
         handOver.run();
         assertEquals(List.of(3L), raft.transferred);
+    }
+
+    @Test
+    void shouldPreferAVoterThatCanTakeTheNextEntry() {
+        raft.replication.put(3L, ReplicationState.STALLED);
+        handOver.run();
+        assertEquals(List.of(2L), raft.transferred);
     }
 
     /** Writes block during a transfer to an unresponsive peer. */

@@ -8,6 +8,7 @@ import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.storage.TermDurability;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.testkit.Await;
 import io.cairn.testkit.Ports;
 import java.io.IOException;
 import java.io.Reader;
@@ -17,11 +18,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.RaftServer.Division;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +56,7 @@ class CandidateIT {
     private final CountDownLatch tried = new CountDownLatch(1);
     private final CountDownLatch disk = new CountDownLatch(1);
     private volatile boolean broken;
+    private volatile long voteMillis;
     private ScriptedPeer voter;
     private RatisServer server;
 
@@ -128,6 +132,34 @@ class CandidateIT {
         assertNull(asked.poll(SILENCE_MILLIS, TimeUnit.MILLISECONDS));
     }
 
+    /** The voter takes five election timeouts, as if each of its three syncs took longer than one. */
+    @Test
+    void shouldWaitLongerAfterEachElectionUntilASlowVoteCounts() throws Exception {
+        voteMillis = 1000;
+        disk.countDown();
+        takePart();
+        Await.until("it is elected", server.raft()::leads);
+    }
+
+    @Test
+    void shouldLeaveNoThreadOfItsTermBehind() throws Exception {
+        disk.countDown();
+        takePart();
+        Await.until("it is elected", server.raft()::leads);
+        Division division = server.raft().division();
+        Await.until("Ratis has started its thread", () -> hasLeaderThread(division));
+
+        server.close();
+
+        Await.until("that thread has ended", Duration.ofSeconds(3), () -> !hasLeaderThread(division));
+    }
+
+    private static boolean hasLeaderThread(Division division) {
+        return Thread.getAllStackTraces().keySet().stream()
+                .anyMatch(thread -> division.getThreadGroup().equals(thread.getThreadGroup())
+                        && thread.getClass().getName().endsWith("EventProcessor"));
+    }
+
     private Asked onDisk(long term) {
         Properties written = new Properties();
         try (Reader reader =
@@ -146,6 +178,9 @@ class CandidateIT {
             // A pre-vote promises nothing, so nothing has to be durable for it.
             if (!request.getPreVote()) {
                 asked.add(onDisk(request.getCandidateTerm()));
+                new CompletableFuture<>()
+                        .completeOnTimeout(null, voteMillis, TimeUnit.MILLISECONDS)
+                        .join();
             } else {
                 termsAtPreVotes.add(request.getCandidateTerm());
             }

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,9 +59,8 @@ class DeadLeaderIT {
 
     private static final RaftPeerId PEER = RaftIds.peerId(LEADER);
 
-    /** Answers in turn; the last answer again and again. */
-    private List<RaftPeerId> probed(Iterator<Boolean> refusals, Iterator<Boolean> accepted)
-            throws InterruptedException {
+    /** Probes a leader whose port gives these answers in turn. */
+    private List<RaftPeerId> probed(Iterator<Boolean> refusals) throws InterruptedException {
         List<RaftPeerId> died = new ArrayList<>();
         DeadLeader.Followed followed = new DeadLeader.Followed() {
             @Override
@@ -71,9 +69,8 @@ class DeadLeaderIT {
             }
 
             @Override
-            public boolean died(RaftPeerId leader) {
+            public void died(RaftPeerId leader) {
                 died.add(leader);
-                return accepted.next();
             }
         };
         new DeadLeader(followed, Duration.ofSeconds(1), address -> refusals.next()).probe(PEER, "unused:1");
@@ -83,14 +80,12 @@ class DeadLeaderIT {
     /** As a firewall does while it loads its rules. */
     @Test
     void shouldIgnoreASingleRefusedConnection() throws InterruptedException {
-        assertEquals(
-                List.of(), probed(List.of(true, false).iterator(), List.of(true).iterator()));
+        assertEquals(List.of(), probed(List.of(true, false).iterator()));
     }
 
     @Test
-    void shouldRetryWhileAnAppendIsBeingWritten() throws InterruptedException {
-        Iterator<Boolean> refused = Stream.generate(() -> true).iterator();
-        assertEquals(List.of(PEER, PEER), probed(refused, List.of(false, true).iterator()));
+    void shouldReportALeaderThatRefusesTwice() throws InterruptedException {
+        assertEquals(List.of(PEER), probed(List.of(false, true, true).iterator()));
     }
 
     /** A connection may also end because the network broke it, or the leader began a new one. */

@@ -24,7 +24,7 @@ public final class Race {
     /** The election timer takes a longer jump of the clock for a pause of the process. */
     private static final Duration TICK = RacedPeer.ELECTION_TIMEOUT.dividedBy(4);
 
-    /** Ratis' own timer waits for up to two election timeouts. */
+    /** The election timer waits for up to two election timeouts. */
     private static final int TICKS_PER_TIMEOUT = 9;
 
     private static final Sender LEADER = new Sender(2, 1);

@@ -39,7 +39,7 @@ record RaceNetwork(LongFunction<Answer> answers, Consumer<Message> sent) impleme
     }
 
     @Override
-    public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    public CompletableFuture<RequestVoteReplyProto> requestVote(RequestVoteRequestProto request, Duration timeout) {
         long term = request.getCandidateTerm();
         Answer answer = answers.apply(term);
         boolean granted = request.getPreVote() || answer == Answer.GRANT;
@@ -47,14 +47,14 @@ record RaceNetwork(LongFunction<Answer> answers, Consumer<Message> sent) impleme
             sent.accept(new Asked(term, TermIndex.valueOf(request.getCandidateLastEntry()), granted));
         }
         if (answer == Answer.NONE) {
-            throw new IOException("unreachable");
+            return CompletableFuture.failedFuture(new IOException("unreachable"));
         }
         RequestVoteReplyProto.Builder reply = RequestVoteReplyProto.newBuilder().setTerm(term);
         reply.getServerReplyBuilder()
                 .setRequestorId(request.getServerRequest().getRequestorId())
                 .setReplyId(request.getServerRequest().getReplyId())
                 .setSuccess(granted);
-        return reply.build();
+        return CompletableFuture.completedFuture(reply.build());
     }
 
     @Override

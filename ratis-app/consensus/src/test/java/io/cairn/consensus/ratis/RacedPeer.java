@@ -64,7 +64,8 @@ final class RacedPeer {
         RatisServer.Options options =
                 new RatisServer.Options(directory, ID, null, ELECTION_TIMEOUT, null, MemoryPlan.DEFAULT);
         server = new Consumer().raft(options, CLUSTER, new Configuration(VOTERS, List.of()));
-        guard = server.connect(new RaceNetwork(answers, this::sent));
+        server.connect(new RaceNetwork(answers, this::sent));
+        guard = server.guard();
     }
 
     /** The server is never closed: Fray ends its threads. */
@@ -98,7 +99,7 @@ final class RacedPeer {
                 .setCandidateTerm(candidate.term())
                 .setCandidateLastEntry(FIRST.toProto())
                 .build();
-        if (guard.requestVote(request).getServerReply().getSuccess()) {
+        if (guard.requestVote(request).join().getServerReply().getSuccess()) {
             sent(new Voted(candidate.term(), candidate.id(), FIRST));
         }
     }
@@ -118,8 +119,8 @@ final class RacedPeer {
                 .request().toBuilder()
                         .setLastRaftConfigurationLogEntryProto(configuration(FIRST))
                         .build();
-        guard.installSnapshot(request);
-        guard.installSnapshot(request);
+        guard.installSnapshot(request).join();
+        guard.installSnapshot(request).join();
     }
 
     /** Has the election timer campaign soon. */

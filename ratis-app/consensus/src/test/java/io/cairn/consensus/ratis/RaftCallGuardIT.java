@@ -21,6 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -173,6 +175,42 @@ class RaftCallGuardIT {
     }
 
     @Test
+    void shouldGrantAPreVoteWithoutTheDisk() throws IOException {
+        server.acceptRaftCalls();
+        CompletableFuture<?> vote = sendToSlowDisk(RpcMethod.REQUEST_VOTE);
+        RequestVoteRequestProto preVote = ((RequestVoteRequestProto) request(RpcMethod.REQUEST_VOTE, OWN, TERM))
+                .toBuilder().setPreVote(true).build();
+
+        assertTrue(RequestVoteReplyProto.parseFrom(ScriptedPeer.send(port, RpcMethod.REQUEST_VOTE, preVote))
+                .getServerReply()
+                .getSuccess());
+
+        assertFalse(vote.isDone());
+        assertEquals(1, syncs.get());
+    }
+
+    /** Otherwise a leader would take a follower with a slow disk for dead, and its clients would wait for each sync. */
+    @Test
+    void shouldAnswerHeartbeatsAndApplyWhatTheyCommitWhileEntriesAreBeingWritten() throws Exception {
+        server.acceptRaftCalls();
+        assertTrue(sendConfigurations(0, configuration(0, OWN, LEADER)));
+        AppendEntriesRequestProto next = ((AppendEntriesRequestProto) request(RpcMethod.HEARTBEAT, OWN, TERM))
+                .toBuilder()
+                        .setPreviousLog(TermIndex.valueOf(TERM, 0).toProto())
+                        .build();
+        server.raft().closeSegment();
+        CompletableFuture<?> append = sendToSlowDisk(
+                RpcMethod.APPEND_ENTRIES,
+                next.toBuilder().addEntries(configuration(1, OWN, LEADER)).build());
+
+        ScriptedPeer.send(
+                port, RpcMethod.HEARTBEAT, next.toBuilder().setLeaderCommit(0).build());
+
+        Await.until("it applies the first entry", () -> delivered.last.index() == 1);
+        assertFalse(append.isDone());
+    }
+
+    @Test
     void shouldSyncForEveryGrantedVote() {
         server.acceptRaftCalls();
         send(RpcMethod.REQUEST_VOTE);
@@ -181,25 +219,29 @@ class RaftCallGuardIT {
     }
 
     @Test
-    void shouldNotAcknowledgeAResentEntryBeforeItIsDurable() {
+    void shouldNotAcknowledgeAResentEntryBeforeItIsDurable() throws IOException {
         server.acceptRaftCalls();
         send(RpcMethod.REQUEST_VOTE);
         CompletableFuture<?> first = sendToSlowDisk(RpcMethod.APPEND_ENTRIES);
-        assertRefused("still writing", RpcMethod.APPEND_ENTRIES, OWN, TERM);
+        CompletableFuture<?> resent =
+                server.guard().appendEntries((AppendEntriesRequestProto) request(RpcMethod.APPEND_ENTRIES, OWN, TERM));
+        assertWaits(resent);
         disk.complete(null);
         first.join();
-        send(RpcMethod.APPEND_ENTRIES);
+        resent.join();
     }
 
     @Test
-    void shouldNotInstallWhileEntriesAreBeingWritten() {
+    void shouldNotInstallWhileEntriesAreBeingWritten() throws IOException {
         server.acceptRaftCalls();
         send(RpcMethod.REQUEST_VOTE);
         CompletableFuture<?> first = sendToSlowDisk(RpcMethod.APPEND_ENTRIES);
-        assertRefused("still writing", RpcMethod.INSTALL_SNAPSHOT, OWN, TERM);
+        CompletableFuture<?> install =
+                server.guard().installSnapshot(new ForgedInstall(CLUSTER, TERM, LEADER, OWN, 10).request());
+        assertWaits(install);
         disk.complete(null);
         first.join();
-        send(RpcMethod.INSTALL_SNAPSHOT);
+        install.join();
     }
 
     /** Ratis checks an append's term under its lock, but adds the entries after releasing it. */
@@ -207,22 +249,19 @@ class RaftCallGuardIT {
     void shouldNotVoteAgainstAnEntryThatItIsAboutToAcknowledge() throws Exception {
         server.acceptRaftCalls();
         CompletableFuture<byte[]> append;
-        CompletableFuture<byte[]> vote;
+        CompletableFuture<RequestVoteReplyProto> vote;
         AutoCloseableLock log = ((RaftLogBase) server.raft().division().getRaftLog()).writeLock();
         try (log) {
             append = sendAsync(RpcMethod.APPEND_ENTRIES, TERM);
             Await.until("the append has passed its check", () -> server.raft().term() == TERM);
-            CompletableFuture<byte[]> asked = sendAsync(RpcMethod.REQUEST_VOTE, TERM + 1);
-            Await.until("the vote is decided or waits", () -> asked.isDone() || isWaitingForTheAppend());
-            vote = asked;
+            vote = server.guard().requestVote((RequestVoteRequestProto) request(RpcMethod.REQUEST_VOTE, OWN, TERM + 1));
+            assertWaits(vote);
         }
 
         assertEquals(
                 AppendResult.SUCCESS,
                 AppendEntriesReplyProto.parseFrom(append.join()).getResult());
-        assertFalse(
-                RequestVoteReplyProto.parseFrom(vote.join()).getServerReply().getSuccess(),
-                "voted for a candidate whose log lacks the entry");
+        assertFalse(vote.join().getServerReply().getSuccess(), "voted for a candidate whose log lacks the entry");
     }
 
     /** Elected without the entry, it would commit another in its place, and then acknowledge this one. */
@@ -230,15 +269,13 @@ class RaftCallGuardIT {
     void shouldNotCampaignWithoutAnEntryThatItIsAboutToAcknowledge() throws Exception {
         server.acceptRaftCalls();
         CompletableFuture<byte[]> append;
-        CompletableFuture<byte[]> transfer;
+        CompletableFuture<?> transfer;
         AutoCloseableLock log = ((RaftLogBase) server.raft().division().getRaftLog()).writeLock();
         try (log) {
             append = sendAsync(RpcMethod.APPEND_ENTRIES, TERM);
             Await.until("the append has passed its check", () -> server.raft().term() == TERM);
-            CompletableFuture<byte[]> asked = sendAsync(RpcMethod.START_ELECTION, TERM);
-            Await.until("the request is decided or waits", () -> asked.isDone() || isWaitingForTheAppend());
-            assertFalse(asked.isDone(), "decided by a log that lacks the entry");
-            transfer = asked;
+            transfer = startElection(TERM);
+            assertWaits(transfer);
         }
         append.join();
         transfer.join();
@@ -263,7 +300,7 @@ class RaftCallGuardIT {
         CompletableFuture<?> append = sendToSlowDisk(RpcMethod.APPEND_ENTRIES, replacing);
         ScriptedPeer.send(port, RpcMethod.HEARTBEAT, heartbeat);
         assertEquals(0, server.raft().commit());
-        assertRefused("still replacing", RpcMethod.START_ELECTION, OWN, TERM + 1);
+        assertWaits(startElection(TERM + 1));
 
         disk.complete(null);
         append.join();
@@ -277,10 +314,14 @@ class RaftCallGuardIT {
                 task -> DaemonThreads.start("caller", task));
     }
 
-    private static boolean isWaitingForTheAppend() {
-        return Thread.getAllStackTraces().entrySet().stream()
-                .filter(thread -> thread.getKey().getState() == Thread.State.BLOCKED && thread.getValue().length > 0)
-                .anyMatch(thread -> thread.getValue()[0].getClassName().equals(RaftCallGuard.class.getName()));
+    private CompletableFuture<?> startElection(long term) throws IOException {
+        return server.guard()
+                .startElection((StartLeaderElectionRequestProto) request(RpcMethod.START_ELECTION, OWN, term));
+    }
+
+    /** A call that did not wait for the disk would be complete well within this time. */
+    private static void assertWaits(CompletableFuture<?> call) {
+        assertThrows(TimeoutException.class, () -> call.get(200, TimeUnit.MILLISECONDS));
     }
 
     /** A closed connection may still deliver what was sent on it, after its successor has delivered more. */

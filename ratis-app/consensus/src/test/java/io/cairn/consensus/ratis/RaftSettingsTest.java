@@ -79,11 +79,11 @@ class RaftSettingsTest {
     }
 
     @Test
-    void shouldTakeItsTimeoutsFromTheElectionTimeout() {
-        assertEquals(millis(1000), Rpc.timeoutMin(p));
-        assertEquals(millis(2000), Rpc.timeoutMax(p));
-        assertEquals(millis(500), Rpc.firstElectionTimeoutMin(p));
-        assertEquals(millis(1000), Rpc.firstElectionTimeoutMax(p));
+    void shouldLeaveElectionTimeoutsToTheElectionTimer() {
+        assertEquals(millis(32_000), Rpc.timeoutMin(p));
+        assertEquals(millis(32_000), Rpc.timeoutMax(p));
+        assertEquals(millis(32_000), Rpc.firstElectionTimeoutMin(p));
+        assertEquals(millis(32_000), Rpc.firstElectionTimeoutMax(p));
         assertEquals(millis(1000), LeaderElection.leaderStepDownWaitTime(p));
     }
 

@@ -20,6 +20,7 @@ import io.cairn.store.model.Configuration.Participant;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Ports;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -354,6 +355,30 @@ class ReplicatorIT {
         awaitHeartbeats();
         int before = installs.get();
         Await.until("it keeps asking", () -> installs.get() > before + 1);
+    }
+
+    @Test
+    void shouldReportACorruptSegmentUntilItIsPurged() throws Exception {
+        server.raft().closeSegment();
+        // Ratis drops old segments from its cache when it has filled new ones.
+        for (int segment = 0; segment < 5; segment++) {
+            append((int) RatisLog.SEGMENT_BYTES * 5 / 8);
+            awaitCommit();
+        }
+        Path oldest = server.raft().files().directory().resolve("log_0-0");
+        byte[] bytes = Files.readAllBytes(oldest);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(oldest, bytes);
+        assertEquals(0, server.raft().unreadableIndex());
+
+        reply = honest ->
+                honest.setResult(AppendResult.INCONSISTENCY).setMatchIndex(-1).setFollowerCommit(-1);
+        Await.until("it cannot read the first entry", () -> server.raft().unreadableIndex() == 1);
+
+        delivered.purgeable = true;
+        server.raft().purge(Await.LONG).join();
+        Await.until("the follower is told to fetch a snapshot", () -> installs.get() > 0);
+        assertEquals(0, server.raft().unreadableIndex());
     }
 
     private final class Follower extends ScriptedPeer {

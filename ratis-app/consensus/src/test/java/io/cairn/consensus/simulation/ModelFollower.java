@@ -2,8 +2,8 @@ package io.cairn.consensus.simulation;
 
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.InstallRequests;
-import io.cairn.consensus.ratis.repair.SimulatedLogWrites;
-import io.cairn.consensus.ratis.rpc.PendingAppends;
+import io.cairn.consensus.ratis.repair.LeaderRequests;
+import io.cairn.consensus.ratis.repair.RaftCallQueue;
 import io.cairn.store.model.EntryId;
 import java.io.IOException;
 import java.util.List;
@@ -15,33 +15,39 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
  * Models how Ratis 3.3.0 handles a leader's requests, including the quirks that Cairn guards against. The guards in
- * front of it, {@link PendingAppends}, RaftLogWrites and {@link InstallRequests}, are real. Indices count from 0.
+ * front of it, {@link RaftCallQueue}, {@link LeaderRequests} and {@link InstallRequests}, are real. Indices count from 0.
  */
-final class ModelFollower {
+final class ModelFollower implements LeaderRequests.Follower {
     private static final long NONE = RaftLog.INVALID_LOG_INDEX;
     private static final int THREAD_SWITCH_MICROS = 200;
 
-    /** Far more than other stalls, since a heartbeat holds nothing up. */
+    /** Far more than other stalls, since a heartbeat holds up few other requests. */
     private static final double HEARTBEAT_STALLS = 0.2;
 
     private final SimulatedPeer peer;
     private final ModelRaft raft;
     private final ModelRaftLog raftLog;
-    private final SimulatedLogWrites writes = new SimulatedLogWrites();
-    private final PendingAppends pending;
+    final RaftCallQueue queue;
+    final LeaderRequests requests;
     private final InstallRequests installs;
+
+    /** Version 1.0.0 passes every heartbeat straight to Ratis, and a leader must cope with that during an upgrade. */
+    private final boolean firstVersion;
 
     ModelFollower(SimulatedPeer peer) {
         this.peer = peer;
+        this.firstVersion = peer.world.random.nextBoolean();
         this.raft = peer.raft;
         this.raftLog = peer.disk.raftLog;
-        this.pending = new PendingAppends(this::write, task -> peer.later(THREAD_SWITCH_MICROS, task));
+        this.queue = new RaftCallQueue(task -> peer.later(THREAD_SWITCH_MICROS, task));
+        this.requests = new LeaderRequests(queue, this);
         this.installs = new InstallRequests(peer.applier, raft::install);
     }
 
@@ -50,11 +56,11 @@ final class ModelFollower {
     }
 
     CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request) {
-        return handle(request);
+        return firstVersion ? append(request) : requests.heartbeat(request);
     }
 
-    CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
-        return pending.append(request).whenComplete((reply, failure) -> {
+    CompletableFuture<AppendEntriesReplyProto> receive(AppendEntriesRequestProto request) {
+        return requests.append(request).whenComplete((reply, failure) -> {
             if (failure == null
                     && reply.getMatchIndex() > request.getPreviousLog().getIndex() + request.getEntriesCount()) {
                 peer.record(Event.APPENDS_JOINED, () -> "up to " + (reply.getMatchIndex() + 1));
@@ -62,18 +68,29 @@ final class ModelFollower {
         });
     }
 
-    private CompletableFuture<AppendEntriesReplyProto> write(AppendEntriesRequestProto request) {
-        try {
-            writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
-        } catch (IOException rejected) {
-            return CompletableFuture.failedFuture(rejected);
-        }
-        return handle(request).whenComplete((reply, failure) -> writes.end());
+    @Override
+    public long term() {
+        return raft.term();
     }
 
-    private CompletableFuture<AppendEntriesReplyProto> handle(AppendEntriesRequestProto request) {
-        int leader =
-                (int) RaftIds.id(RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
+    @Override
+    public long commitIndex() {
+        return raft.commitIndex();
+    }
+
+    @Override
+    public void commit(long index) {
+        raft.commitUpTo(index);
+    }
+
+    @Override
+    public boolean isRoutine(AppendEntriesRequestProto request) {
+        return request.getLeaderTerm() == raft.term();
+    }
+
+    @Override
+    public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
+        int leader = sender(request.getServerRequest());
         AppendEntriesReplyProto.Builder reply = AppendEntriesReplyProto.newBuilder()
                 .setTerm(raft.term())
                 .setFollowerCommit(raft.commitIndex())
@@ -157,17 +174,16 @@ final class ModelFollower {
                 .build();
     }
 
-    CompletableFuture<InstallSnapshotReplyProto> install(int leader, InstallSnapshotRequestProto request)
-            throws IOException {
+    @Override
+    public InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
         if (request.getLeaderTerm() < raft.term()) {
             throw new IOException("install by a leader of an older term");
         }
-        writes.begin(request.getLeaderTerm(), request.getServerRequest().getCallId());
-        try {
-            raft.follow(leader, request.getLeaderTerm());
-            return CompletableFuture.completedFuture(installs.handle(request));
-        } finally {
-            writes.end();
-        }
+        raft.follow(sender(request.getServerRequest()), request.getLeaderTerm());
+        return installs.handle(request);
+    }
+
+    private static int sender(RaftRpcRequestProto header) {
+        return (int) RaftIds.id(RaftPeerId.valueOf(header.getRequestorId()));
     }
 }

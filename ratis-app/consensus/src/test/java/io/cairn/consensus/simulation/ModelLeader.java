@@ -19,7 +19,6 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
-import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
@@ -40,8 +39,6 @@ import org.apache.ratis.util.Timestamp;
 final class ModelLeader implements LeaderState {
     private static final RaftProperties PROPERTIES = new RaftProperties();
     private static final RaftServer SERVER = Stub.of(RaftServer.class, (method, arguments) -> PROPERTIES);
-    private static final DivisionProperties TIMEOUTS =
-            Stub.of(DivisionProperties.class, (method, arguments) -> Scenario.ELECTION_TIMEOUT_MICROS / 1000);
     private static final Constructor<?> FOLLOWER_INFO = followerInfoConstructor();
 
     private final SimulatedPeer peer;
@@ -198,7 +195,6 @@ final class ModelLeader implements LeaderState {
         return Stub.of(Division.class, (method, arguments) -> switch (method) {
             case "getRaftLog" -> stub;
             case "getInfo" -> info;
-            case "properties" -> TIMEOUTS;
             case "getStateMachine" -> latestSnapshot;
             case "getMemberId" -> self;
             case "getPeer" -> members.get(peer.id - 1);

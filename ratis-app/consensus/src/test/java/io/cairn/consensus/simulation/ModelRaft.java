@@ -179,7 +179,7 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
                                 voter,
                                 VOTE_TIMEOUT,
                                 request,
-                                callee -> CompletableFuture.completedFuture(callee.raft.vote(request)))
+                                callee -> callee.follower.queue.submit(() -> callee.raft.vote(request)))
                         .thenAcceptAsync(vote -> count(request, vote), peer.thread);
             }
         }

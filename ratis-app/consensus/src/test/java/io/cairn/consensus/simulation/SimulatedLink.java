@@ -38,7 +38,7 @@ final class SimulatedLink implements FollowerLink {
 
     @Override
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request, Duration timeout) {
-        return call(request, timeout, callee -> callee.follower.append(request));
+        return call(request, timeout, callee -> callee.follower.receive(request));
     }
 
     @Override
@@ -53,7 +53,7 @@ final class SimulatedLink implements FollowerLink {
 
     @Override
     public CompletableFuture<InstallSnapshotReplyProto> install(InstallSnapshotRequestProto request, Duration timeout) {
-        return call(request, timeout, callee -> callee.follower.install(leader.id, request));
+        return call(request, timeout, callee -> callee.follower.requests.install(request));
     }
 
     private <R> CompletableFuture<R> call(Object request, Duration timeout, Network.Handler<R> handler) {

@@ -79,7 +79,8 @@ final class SimulatedPeer {
         progress = new ApplyProgress(state, from, new ApplyMeter(UNMEASURED, world.time));
         service = new PeerService(id, () -> 0);
         calls = new PeerCalls(this::send, id, () -> 0, Long::toString);
-        replicators = new Replicators(new EntryPause(any -> false), world.time);
+        replicators = new Replicators(
+                new EntryPause(any -> false), Duration.ofNanos(1000L * Scenario.ELECTION_TIMEOUT_MICROS), world.time);
         raft = new ModelRaft(this, from, elected);
         snapshots = new ModelSnapshots(this, from);
 

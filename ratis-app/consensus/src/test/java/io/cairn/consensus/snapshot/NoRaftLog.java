@@ -36,6 +36,11 @@ record NoRaftLog(Path directory) implements PurgeableRaftLog {
     }
 
     @Override
+    public long unreadableIndex() {
+        return 0;
+    }
+
+    @Override
     public void closeSegment() {}
 
     @Override

@@ -25,6 +25,8 @@ final class RaftLogOnDisk implements PurgeableRaftLog {
     private final ApplyProgress progress;
     private volatile long lastIndex;
 
+    volatile long unreadable;
+
     /** How many of the next purges fail. */
     final AtomicInteger failingPurges = new AtomicInteger();
 
@@ -68,6 +70,11 @@ final class RaftLogOnDisk implements PurgeableRaftLog {
     @Override
     public List<Segment> segments() throws IOException {
         return files().segments(lastIndex());
+    }
+
+    @Override
+    public long unreadableIndex() {
+        return unreadable > progress.reported().index() ? unreadable : 0;
     }
 
     @Override

@@ -379,6 +379,25 @@ class SnapshotterTest {
                 "purged without the hold", () -> entries.progress().reported().index() > held);
     }
 
+    @Test
+    void shouldPurgeAnUnreadableSegmentDespiteAHold() throws Exception {
+        start(NEVER, NEVER, NOT_TODAY);
+        long held = entries.last();
+        holds = List.of(new RaftLogHolds.Hold(held, "transfer to n2"));
+        entries.put();
+        raftLog.addFile(held + 1, held + 1);
+        entries.put();
+        raftLog.addFile(held + 2, held + 3);
+        assertNewestAfterAWhile(0);
+
+        raftLog.unreadable = held + 1;
+
+        assertNewestAfterAWhile(held + 2);
+        assertEquals(held + 2, firstIndex());
+        entries.put();
+        assertNewestAfterAWhile(held + 2);
+    }
+
     /** Begins a truncation of a Raft log with one segment. */
     private CompletableFuture<SnapshotResult> truncate() throws IOException {
         raftLog.addFile(1, entries.last());

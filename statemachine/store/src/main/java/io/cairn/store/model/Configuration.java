@@ -34,6 +34,15 @@ public record Configuration(List<Participant> current, List<Participant> previou
         return current.stream().map(Participant::id).toList();
     }
 
+    /** The ids of the voters, during joint consensus of both configurations. */
+    public List<Long> voterIds() {
+        return Stream.concat(current.stream(), previous.stream())
+                .filter(Participant::voter)
+                .map(Participant::id)
+                .distinct()
+                .toList();
+    }
+
     /** Whether the peer is in the current or the previous configuration. */
     public boolean includes(long id) {
         return current.stream().anyMatch(p -> p.id() == id) || previous.stream().anyMatch(p -> p.id() == id);

@@ -16,7 +16,7 @@ public final class ApplySignal extends AwaitForSignal {
 
     private final Semaphore signals = new Semaphore(0);
 
-    ApplySignal() {
+    public ApplySignal() {
         super("apply");
     }
 
@@ -26,13 +26,13 @@ public final class ApplySignal extends AwaitForSignal {
     }
 
     /** Replaces the signal of a division's apply thread, or logs a warning if the JVM does not allow that. */
-    public static void install(Division division) {
+    public void install(Division division) {
         install(signal -> RatisInternals.get().setApplySignal(division, signal));
     }
 
-    static void install(Slot slot) {
+    void install(Slot slot) {
         try {
-            slot.set(new ApplySignal());
+            slot.set(this);
         } catch (IllegalAccessException denied) {
             LOG.warn("this JVM denies writes to final fields, so some commands will be applied up to 100 ms late;"
                     + " start it with --enable-final-field-mutation=ALL-UNNAMED");

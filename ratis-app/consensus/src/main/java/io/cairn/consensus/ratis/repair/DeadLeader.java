@@ -39,8 +39,8 @@ public final class DeadLeader {
         @Nullable
         String addressOf(RaftPeerId peer);
 
-        /** @return false if the caller should retry; see {@link ElectionTimer#leaderDied} */
-        boolean died(RaftPeerId leader);
+        /** Called if the peer has exited. It may no longer be the leader by then. */
+        void died(RaftPeerId leader);
     }
 
     public DeadLeader(Followed followed, Duration electionTimeout) {
@@ -73,7 +73,7 @@ public final class DeadLeader {
     }
 
     /**
-     * Blocks for up to an election timeout. One refusal proves nothing: a firewall that is being reloaded refuses for a
+     * Blocks for a fraction of a second. One refusal proves nothing: a firewall that is being reloaded refuses for a
      * moment as well.
      */
     public void probe(RaftPeerId leader, String address) throws InterruptedException {
@@ -85,10 +85,8 @@ public final class DeadLeader {
             TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
         }
         TimeUnit.NANOSECONDS.sleep(electionTimeout.toNanos() / RECHECK_DIVISOR);
-        while (refuses.test(address)
-                && !followed.died(leader)
-                && System.nanoTime() - since < electionTimeout.toNanos()) {
-            TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
+        if (refuses.test(address)) {
+            followed.died(leader);
         }
     }
 

@@ -1,156 +1,147 @@
 package io.cairn.consensus.ratis.repair;
 
 import io.cairn.common.concurrent.Clock;
-import io.cairn.common.concurrent.Scheduler;
+import io.cairn.consensus.Role;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServer.Division;
-import org.apache.ratis.util.Timestamp;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.LongSupplier;
 
 /**
- * Starts an election when the timeout has elapsed since the last contact with the leader. Ratis 3.3.0 checks only at
- * the end of each timeout and waits another full one if there was any contact, so detecting a dead leader takes up to
- * four times the minimum timeout. If the leader's process is known to have exited, the timeout is skipped.
+ * Decides when this peer campaigns, and how long it waits for votes. Ratis 3.3.0 takes up to four election timeouts to
+ * notice a dead leader, and gives every election the same time, so that none succeeds if votes take longer to sync. Its
+ * own timeouts are therefore set beyond all of these, see {@link #ratisTimeout}.
+ *
+ * <p>The waits double with each term that ends without a leader. Counting terms makes the backoff the same on all
+ * peers, and keeps it from growing during a partition, since a failed pre-vote begins no term. Thread-safe.
  */
 public final class ElectionTimer {
-    private static final Logger LOG = LoggerFactory.getLogger(ElectionTimer.class);
-
     private static final int POLLS_PER_TIMEOUT = 20;
 
-    private final Follower follower;
-    private final long timeoutMillis;
+    /** The longest election then lasts 16 election timeouts, in which a voter has to sync three times. */
+    private static final int DOUBLINGS_MAX = 4;
+
+    private static final long NO_TERM = -1;
+
+    private final long timeoutNanos;
+    private final LongSupplier term;
     private final Clock clock;
 
-    /** The randomized timeout of the current round. */
-    private long waitMillis;
+    private long deadlineNanos;
+    private long polledNanos;
 
-    private long lastPollNanos;
-    private long awakeSinceNanos;
+    /** The last term in which this peer knew a leader, or the term in which it started. */
+    private long leaderTerm = NO_TERM;
 
-    /** The follower operations that the timer needs. */
-    interface Follower {
-        /** Time since the last contact with the leader; 0 if none is known, which Ratis' own timeout handles. */
-        long silentMillis();
+    /** Whether this peer has heard from a leader that is not known to have exited, and when. */
+    private boolean heard;
 
-        /**
-         * Backdates the last contact with the given peer to {@code millis} ago, if it is still the leader.
-         *
-         * @return false if the caller should retry; see {@link #leaderDied}
-         */
-        boolean backdateContact(RaftPeerId leader, long millis);
+    private long heardNanos;
 
-        void campaign();
-    }
-
-    /** @param betweenAppends runs a task on the calling thread, while no entries are entering the log */
-    public ElectionTimer(Division division, Executor betweenAppends, Duration electionTimeout, Clock clock) {
-        this(
-                new RatisFollower(division, betweenAppends, electionTimeout, RatisInternals.get()),
-                electionTimeout,
-                clock);
-    }
-
-    ElectionTimer(Follower follower, Duration electionTimeout, Clock clock) {
-        this.follower = follower;
-        this.timeoutMillis = electionTimeout.toMillis();
+    /** @param term the current term; does not block */
+    public ElectionTimer(Duration electionTimeout, LongSupplier term, Clock clock) {
+        this.timeoutNanos = electionTimeout.toNanos();
+        this.term = term;
         this.clock = clock;
-        this.waitMillis = randomTimeout();
-        this.lastPollNanos = clock.nanoTime();
-        this.awakeSinceNanos = lastPollNanos;
-    }
-
-    /** Polls until the scheduler is closed. */
-    public void start(Scheduler scheduler) {
-        scheduler.every(Duration.ofMillis(timeoutMillis).dividedBy(POLLS_PER_TIMEOUT), this::poll);
     }
 
     /**
-     * Between 1.25 and 1.75 timeouts. Heartbeats reach followers up to half a timeout apart, and a follower that heard
-     * from the leader within the last timeout refuses to vote.
+     * The value for Ratis' election timeouts: twice the longest election. Its timer then fires only if this peer could
+     * not begin a campaign for that long, and even then not during an append.
      */
-    private long randomTimeout() {
-        return timeoutMillis * 5 / 4 + ThreadLocalRandom.current().nextLong(timeoutMillis / 2);
+    public static Duration ratisTimeout(Duration electionTimeout) {
+        return electionTimeout.multipliedBy(2 << DOUBLINGS_MAX);
     }
 
-    /**
-     * Called when the leader's process has exited. Lets this peer vote immediately and cuts its remaining wait to
-     * between 1/20 and 1/4 of a timeout. Campaigning before the other peers have noticed would be rejected and cost
-     * more time than that. Thread-safe.
-     *
-     * @return false while an append from that leader is being written, because its completion counts as contact
-     */
-    public synchronized boolean leaderDied(RaftPeerId leader) {
-        long left = ThreadLocalRandom.current().nextLong(timeoutMillis / 20, timeoutMillis / 4);
-        if (!follower.backdateContact(leader, waitMillis - left)) {
-            return false;
+    /** How often to call {@link #poll}. */
+    public Duration pollInterval() {
+        return Duration.ofNanos(timeoutNanos / POLLS_PER_TIMEOUT);
+    }
+
+    /** Call when the Raft log has been opened. After a process start there is no leader to wait long for. */
+    public synchronized void start() {
+        polledNanos = clock.nanoTime();
+        if (leaderTerm == NO_TERM) {
+            leaderTerm = term.getAsLong();
+            deadlineNanos = polledNanos + random(timeoutNanos / 2, timeoutNanos);
+        } else {
+            restart();
         }
-        // Even if this process was paused, there are no unread messages from the leader.
-        awakeSinceNanos -= TimeUnit.MILLISECONDS.toNanos(waitMillis);
-        return true;
     }
 
-    synchronized void poll() {
+    /** Records a request from the leader of a term. A request from a deposed leader is ignored. */
+    synchronized void leaderHeard(long requestTerm) {
+        if (requestTerm >= term.getAsLong()) {
+            leaderTerm = requestTerm;
+            heard = true;
+            heardNanos = clock.nanoTime();
+            restart();
+        }
+    }
+
+    /** Whether the leader of the current term has sent a request within the election timeout. */
+    public synchronized boolean hearsLeader() {
+        return heard && leaderTerm >= term.getAsLong() && clock.nanoTime() - heardNanos < timeoutNanos;
+    }
+
+    /**
+     * Call when the leader's process has exited. This peer then grants pre-votes at once, and campaigns after 1/20 to
+     * 1/4 of a timeout. Campaigning before the other peers have noticed the exit would fail, and cost more time.
+     */
+    public synchronized void leaderDied() {
+        heard = false;
+        deadlineNanos = clock.nanoTime() + random(timeoutNanos / POLLS_PER_TIMEOUT, timeoutNanos / 4);
+    }
+
+    /** Starts the wait again, for example because this peer has granted a vote. */
+    synchronized void restart() {
+        deadlineNanos = clock.nanoTime() + randomWait();
+    }
+
+    /**
+     * Between 1.25 and 1.75 timeouts without backoff. Heartbeats reach followers up to half a timeout apart, and a
+     * follower that has heard from the leader within the last timeout refuses a pre-vote.
+     */
+    private long randomWait() {
+        return timeoutNanos * 5 / 4 + random(0, timeoutNanos / 2 << doublings());
+    }
+
+    private int doublings() {
+        return (int) Math.max(0, Math.min(DOUBLINGS_MAX, term.getAsLong() - leaderTerm));
+    }
+
+    private static long random(long from, long to) {
+        return ThreadLocalRandom.current().nextLong(from, to);
+    }
+
+    /** How long a candidate waits for votes or pre-votes in the current term: 2 to 16 election timeouts. */
+    synchronized Duration voteTimeout() {
+        return Duration.ofNanos(timeoutNanos << Math.max(1, doublings()));
+    }
+
+    /** Returns whether it is time to campaign. */
+    synchronized boolean poll(Role role) {
         long now = clock.nanoTime();
-        if (TimeUnit.NANOSECONDS.toMillis(now - lastPollNanos) > timeoutMillis / 2) {
-            // This process was paused and may have unread messages from the leader.
-            awakeSinceNanos = now;
+        // After a pause of this process, requests of the leader may be waiting to be read.
+        boolean paused = heard && now - polledNanos > timeoutNanos / 2;
+        polledNanos = now;
+        if (role == Role.LEADER) {
+            // A leader that steps down has a reason to, so the other peers get the first chance to succeed it.
+            leaderTerm = term.getAsLong();
+            heard = false;
+            deadlineNanos = now + 2 * randomWait();
+        } else if (role != Role.FOLLOWER || paused) {
+            restart();
         }
-        lastPollNanos = now;
-        long silent = Math.min(follower.silentMillis(), TimeUnit.NANOSECONDS.toMillis(now - awakeSinceNanos));
-        if (silent >= waitMillis) {
-            LOG.info("no heartbeat from the leader for {} ms: starting an election", silent);
-            waitMillis = randomTimeout();
-            follower.campaign();
-        }
+        return now - deadlineNanos >= 0;
     }
 
-    private record RatisFollower(Division division, Executor betweenAppends, Duration timeout, RatisInternals internals)
-            implements Follower {
-        @Override
-        public long silentMillis() {
-            if (!isFollower()) {
-                return 0;
-            }
-            FollowerInfoProto info = division.getInfo().getRoleInfoProto().getFollowerInfo();
-            // An append in progress counts as contact with the leader, however slow the disk is.
-            return info.getOutstandingOp() > 0 ? 0 : info.getLeaderInfo().getLastRpcElapsedTimeMs();
+    /** Restarts the timer if it is still expired, and returns whether it was. */
+    synchronized boolean restartIfExpired() {
+        boolean expired = clock.nanoTime() - deadlineNanos >= 0;
+        if (expired) {
+            heard = false;
+            restart();
         }
-
-        @Override
-        public boolean backdateContact(RaftPeerId leader, long millis) {
-            Thread thread = internals.followerThread(division).orElse(null);
-            if (thread == null || !leader.equals(division.getInfo().getLeaderId())) {
-                return true;
-            }
-            if (division.getInfo().getRoleInfoProto().getFollowerInfo().getOutstandingOp() > 0) {
-                return false;
-            }
-            internals.setLastContact(thread, Timestamp.currentTime().addTimeMs(-millis));
-            return true;
-        }
-
-        /** Starts with a pre-vote, so nothing changes if the other peers still hear from the leader. */
-        @Override
-        public void campaign() {
-            betweenAppends.execute(() -> {
-                // Ratis changes roles under this monitor.
-                synchronized (division) {
-                    // An append may have arrived since the timer looked.
-                    if (silentMillis() >= timeout.toMillis()) {
-                        internals.startPreVote(division);
-                    }
-                }
-            });
-        }
-
-        private boolean isFollower() {
-            return division.getInfo().isFollower() && division.getInfo().isAlive();
-        }
+        return expired;
     }
 }

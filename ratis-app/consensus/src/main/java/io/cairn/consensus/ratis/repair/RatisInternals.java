@@ -10,10 +10,10 @@ import java.net.URL;
 import java.net.URLConnection;
 import java.nio.channels.FileChannel;
 import java.util.List;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -24,7 +24,6 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIndex;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.AwaitToRun;
-import org.apache.ratis.util.Timestamp;
 import org.apache.ratis.util.function.CheckedFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -48,14 +47,12 @@ public final class RatisInternals {
 
     private final Method changeToCandidate;
     private final Method getRole;
-    private final Method getFollowerState;
     private final Method transitionRole;
     private final Method startAsPeer;
     private final Method changeToFollower;
     private final Method grantVote;
     private final Method removeConfigurations;
     private final Method addConfiguration;
-    private final Field lastRpcTime;
     private final Method catchUp;
     private final Method getState;
     private final Method getStateMachineUpdater;
@@ -84,22 +81,22 @@ public final class RatisInternals {
             }
             changeToCandidate = method(loader, IMPL + "RaftServerImpl", "changeToCandidate", boolean.class);
             getRole = method(loader, IMPL + "RaftServerImpl", "getRole");
-            getFollowerState = method(loader, IMPL + "RoleInfo", "getFollowerState");
             transitionRole =
                     method(loader, IMPL + "RoleInfo", "transitionRole", loader.loadClass(RaftPeerRole.class.getName()));
             startAsPeer = method(loader, IMPL + "RaftServerImpl", "startAsPeer", transitionRole.getParameterTypes());
             changeToFollower = method(
                     loader,
                     IMPL + "RaftServerImpl",
-                    "changeToFollowerAndPersistMetadata",
+                    "changeToFollower",
                     long.class,
                     boolean.class,
-                    Object.class);
+                    boolean.class,
+                    Object.class,
+                    AtomicBoolean.class);
             grantVote = method(loader, IMPL + "ServerState", "grantVote", loader.loadClass(RaftPeerId.class.getName()));
             removeConfigurations = method(loader, IMPL + "ServerState", "truncate", long.class);
             addConfiguration = method(
                     loader, IMPL + "ServerState", "setRaftConf", loader.loadClass(RaftConfiguration.class.getName()));
-            lastRpcTime = field(loader, IMPL + "FollowerState", "lastRpcTime");
             catchUp = method(loader, IMPL + "FollowerInfoImpl", "catchUp");
             getState = method(loader, IMPL + "RaftServerImpl", "getState");
             getStateMachineUpdater = method(loader, IMPL + "ServerState", "getStateMachineUpdater");
@@ -184,25 +181,6 @@ public final class RatisInternals {
         call(changeToCandidate, follower, false);
     }
 
-    /** The thread that times elections; empty unless the division is a follower or a listener. */
-    Optional<Thread> followerThread(Division division) {
-        return ((Optional<?>) call(getFollowerState, call(getRole, division))).map(Thread.class::cast);
-    }
-
-    /** Sets the time at which a {@link #followerThread} last heard from its leader. */
-    void setLastContact(Thread followerThread, Timestamp time) {
-        try {
-            lastRpcTime.set(followerThread, time);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    /** When a {@link #followerThread} last heard from its leader. */
-    Timestamp lastContact(Thread followerThread) {
-        return (Timestamp) read(lastRpcTime, followerThread);
-    }
-
     /** Switches between follower and listener, which differ in nothing but the role. */
     void setRole(Division division, RaftPeerRole role) {
         call(transitionRole, call(getRole, division), role);
@@ -214,12 +192,13 @@ public final class RatisInternals {
     }
 
     /**
-     * Raises the term, and ends a candidacy or leadership.
+     * Raises the term in memory only, and ends a candidacy or leadership.
      *
      * @return completes when the threads of the old role have ended; do not wait for it under the division's monitor
      */
     CompletableFuture<?> follow(Division division, long term) {
-        return (CompletableFuture<?>) call(changeToFollower, division, term, true, "a vote");
+        return (CompletableFuture<?>)
+                call(changeToFollower, division, term, false, true, "a later term", new AtomicBoolean());
     }
 
     /** Records a vote in memory. */

@@ -28,11 +28,14 @@ final class FollowerLag {
     /** The newest sample that is older than the permitted lag, or the first sample until there is one. */
     private volatile Sample baseline;
 
+    private final Duration electionTimeout;
     private volatile long respondedNanos;
+    private volatile boolean hasResponded;
 
     /** @param lastIndex the leader's last entry, which the follower must acknowledge before it first counts as in sync */
     FollowerLag(Clock clock, Duration electionTimeout, long lastIndex) {
         this.clock = clock;
+        this.electionTimeout = electionTimeout;
         this.lagMaxNanos = electionTimeout.toNanos() * ELECTION_TIMEOUTS_MAX;
         this.respondedNanos = clock.nanoTime();
         this.baseline = new Sample(respondedNanos, Math.max(0, lastIndex), -1);
@@ -49,6 +52,16 @@ final class FollowerLag {
     /** Call with each reply of the follower. */
     void responded() {
         respondedNanos = clock.nanoTime();
+        hasResponded = true;
+    }
+
+    /**
+     * The time since the follower's last reply. One that has not replied to this leader begins at two election timeouts.
+     * It then neither counts as responsive, nor as gone for so long that another peer may take its place.
+     */
+    Duration silence() {
+        Duration since = Duration.ofNanos(clock.nanoTime() - respondedNanos);
+        return hasResponded ? since : since.plus(electionTimeout.multipliedBy(2));
     }
 
     boolean isSilent() {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -19,6 +20,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,7 @@ final class FollowerProgress {
     private final FollowerInfo follower;
     private final RaftLog raftLog;
     private final LongSupplier commitLimit;
+    private final LongConsumer unreadable;
 
     /** The ids and the term, which are the same in every request. */
     private final AppendEntriesRequestProto template;
@@ -48,8 +51,10 @@ final class FollowerProgress {
      * Ratis creates appenders under the server's monitor, so the current term is the leader's.
      *
      * @param commitLimit the highest commit index to tell the follower for now; thread-safe
+     * @param unreadable is told the index of each entry that cannot be read, for example because its segment is corrupt
      */
-    FollowerProgress(LogAppender appender, LongSupplier commitLimit) {
+    FollowerProgress(LogAppender appender, LongSupplier commitLimit, LongConsumer unreadable) {
+        this.unreadable = unreadable;
         this.appender = appender;
         this.commitLimit = commitLimit;
         this.follower = appender.getFollower();
@@ -128,10 +133,7 @@ final class FollowerProgress {
         List<LogEntryProto> entries = new ArrayList<>();
         long bytes = 0;
         for (long index = next; index < end; index++) {
-            LogEntryProto entry = raftLog.get(index);
-            if (entry == null) {
-                throw new IOException("the entries that it needs were purged");
-            }
+            LogEntryProto entry = read(index);
             bytes += entry.getSerializedSize();
             if (bytes > REQUEST_BYTES_GOAL && !entries.isEmpty()) {
                 break;
@@ -139,6 +141,20 @@ final class FollowerProgress {
             entries.add(entry);
         }
         return request(next, entries, offered);
+    }
+
+    private LogEntryProto read(long index) throws IOException {
+        LogEntryProto entry;
+        try {
+            entry = raftLog.get(index);
+        } catch (RaftLogIOException e) {
+            unreadable.accept(index);
+            throw e;
+        }
+        if (entry == null) {
+            throw new IOException("the entries that it needs were purged");
+        }
+        return entry;
     }
 
     private AppendEntriesRequestProto request(long next, List<LogEntryProto> entries, long early) {

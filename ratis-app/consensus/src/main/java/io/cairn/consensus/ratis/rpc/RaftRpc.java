@@ -7,8 +7,10 @@ import io.cairn.consensus.transport.RpcMethod;
 import io.cairn.tls.endpoint.TlsEndpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -50,17 +52,17 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
 
     /** How vote requests and entries reach the other peers. */
     public interface Network {
-        /** Sends the request once and blocks for the reply. */
-        RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException;
+        /** Sends the request once. */
+        CompletableFuture<RequestVoteReplyProto> requestVote(RequestVoteRequestProto request, Duration timeout);
 
         FollowerLink link(RaftPeerId follower);
     }
 
     private final class Transport implements Network {
         @Override
-        public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-            return elections.call(
-                    request.getServerRequest(), RpcMethod.REQUEST_VOTE, request, RequestVoteReplyProto.parser());
+        public CompletableFuture<RequestVoteReplyProto> requestVote(RequestVoteRequestProto request, Duration timeout) {
+            RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+            return elections.send(voter, RpcMethod.REQUEST_VOTE, request, RequestVoteReplyProto.parser(), timeout);
         }
 
         @Override
@@ -115,7 +117,7 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return votes.send(request, () -> network.requestVote(request));
+        return votes.send(request, timeout -> network.requestVote(request, timeout));
     }
 
     @Override

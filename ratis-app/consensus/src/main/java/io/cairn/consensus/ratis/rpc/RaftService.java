@@ -8,12 +8,10 @@ import io.cairn.consensus.transport.PeerPort;
 import io.cairn.consensus.transport.RpcMethod;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -23,14 +21,11 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
-import org.apache.ratis.util.JavaUtils;
-import org.apache.ratis.util.function.CheckedFunction;
-import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dispatches the requests that arrive at the peer port. Quick calls and routine appends run on the port's thread, because
- * a thread switch costs more than they do. Whatever may wait for the disk runs on a worker. Thread-safe.
+ * Dispatches the requests that arrive at the peer port. Quick calls run on the port's thread, because a thread switch
+ * costs more than they do. Cairn's other calls may block, and run on a worker. Thread-safe.
  */
 public final class RaftService {
     /** Far more than healthy peers keep busy; reached only while the disk hangs. Further requests fail. */
@@ -45,7 +40,6 @@ public final class RaftService {
     private final PeerHandler calls;
     private final DeadLeader deadLeader;
     private final PeerTraffic traffic;
-    private final PendingAppends appends;
     private final ExecutorService workers = new ThreadPoolExecutor(
             0,
             WORKERS_MAX,
@@ -59,7 +53,6 @@ public final class RaftService {
         this.calls = calls;
         this.deadLeader = deadLeader;
         this.traffic = traffic;
-        this.appends = new PendingAppends(request -> handle(request, guard::appendEntries), workers);
     }
 
     PeerPort.Responder newResponder() {
@@ -74,17 +67,16 @@ public final class RaftService {
         public CompletableFuture<byte[]> respond(RpcMethod method, byte[] request) throws IOException {
             return switch (method) {
                 case QUICK_CALL -> calls.handle(request);
-                case CALL -> onWorker(() -> calls.handle(request)).thenCompose(response -> response);
-                case APPEND_ENTRIES -> encoded(appends.append(fromLeader(request)));
-                case HEARTBEAT -> encoded(handle(fromLeader(request), guard::heartbeat));
-                case REQUEST_VOTE ->
-                    encoded(onWorker(() -> guard.requestVote(parse(RequestVoteRequestProto.parser(), request))));
+                case CALL ->
+                    CompletableFuture.supplyAsync(() -> calls.handle(request), workers)
+                            .thenCompose(response -> response);
+                case APPEND_ENTRIES -> encoded(guard.appendEntries(fromLeader(request)));
+                case HEARTBEAT -> encoded(guard.heartbeat(fromLeader(request)));
+                case REQUEST_VOTE -> encoded(guard.requestVote(parse(RequestVoteRequestProto.parser(), request)));
                 case INSTALL_SNAPSHOT ->
-                    encoded(onWorker(
-                            () -> guard.installSnapshot(parse(InstallSnapshotRequestProto.parser(), request))));
+                    encoded(guard.installSnapshot(parse(InstallSnapshotRequestProto.parser(), request)));
                 case START_ELECTION ->
-                    encoded(onWorker(
-                            () -> guard.startElection(parse(StartLeaderElectionRequestProto.parser(), request))));
+                    encoded(guard.startElection(parse(StartLeaderElectionRequestProto.parser(), request)));
             };
         }
 
@@ -104,19 +96,6 @@ public final class RaftService {
         }
     }
 
-    private CompletableFuture<AppendEntriesReplyProto> handle(
-            AppendEntriesRequestProto request,
-            CheckedFunction<AppendEntriesRequestProto, CompletableFuture<AppendEntriesReplyProto>, IOException>
-                    method) {
-        try {
-            return guard.isRoutine(request)
-                    ? method.apply(request)
-                    : onWorker(() -> method.apply(request)).thenCompose(reply -> reply);
-        } catch (IOException | RuntimeException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
-
     private <Q> Q parse(Parser<Q> parser, byte[] request) throws IOException {
         CodedInputStream in =
                 UnsafeByteOperations.unsafeWrap(traffic.received(request)).newCodedInput();
@@ -126,10 +105,6 @@ public final class RaftService {
 
     private CompletableFuture<byte[]> encoded(CompletableFuture<? extends MessageLite> reply) {
         return reply.thenApply(message -> traffic.sent(message.toByteArray()));
-    }
-
-    private <T> CompletableFuture<T> onWorker(CheckedSupplier<T, IOException> task) {
-        return CompletableFuture.supplyAsync(() -> JavaUtils.callAsUnchecked(task, CompletionException::new), workers);
     }
 
     void close() {

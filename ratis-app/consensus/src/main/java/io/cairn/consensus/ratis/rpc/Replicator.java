@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -54,7 +55,15 @@ public final class Replicator extends LogAppenderBase {
     /** The round trip to a follower that does not respond. */
     static final long UNKNOWN = -1;
 
-    record Shared(EntryPause pause, EarlyCommit earlyCommit, LeavingVoters leaving, Hedging hedging, Clock clock) {}
+    /** @param unreadable the index of the last entry that could not be read from the Raft log */
+    record Shared(
+            EntryPause pause,
+            EarlyCommit earlyCommit,
+            LeavingVoters leaving,
+            Hedging hedging,
+            AtomicLong unreadable,
+            Duration electionTimeout,
+            Clock clock) {}
 
     private final FollowerLink link;
     private final FollowerProgress progress;
@@ -93,11 +102,9 @@ public final class Replicator extends LogAppenderBase {
         super(division, leader, follower);
         this.link = link;
         this.timing = new CommitTiming(shared.clock());
-        this.progress = new FollowerProgress(this, timing::limit);
+        this.progress = new FollowerProgress(this, timing::limit, shared.unreadable()::set);
         this.lag = new FollowerLag(
-                shared.clock(),
-                Duration.ofMillis(division.properties().minRpcTimeoutMs()),
-                getRaftLog().getNextIndex() - 1);
+                shared.clock(), shared.electionTimeout(), getRaftLog().getNextIndex() - 1);
         this.shared = shared;
         this.id = RaftIds.id(follower.getId());
         this.added = leader.isFollowerBootstrapping(follower);
@@ -164,6 +171,11 @@ public final class Replicator extends LogAppenderBase {
                 : lag.state(getFollower().getMatchIndex());
     }
 
+    /** Thread-safe. */
+    long silentMillis() {
+        return isRunning() ? lag.silence().toMillis() : Long.MAX_VALUE;
+    }
+
     /** In nanoseconds, or {@link #UNKNOWN}. Thread-safe. */
     long roundTripNanos() {
         return reachable ? roundTrip.nanos().orElse(UNKNOWN) : UNKNOWN;
@@ -224,7 +236,7 @@ public final class Replicator extends LogAppenderBase {
 
     /** Sends two heartbeats per election timeout, and more to a follower that is down, to find it soon after its return. */
     private void tick() {
-        long period = getServer().properties().minRpcTimeoutMs() / 2;
+        long period = shared.electionTimeout().toMillis() / 2;
         link.schedule(Duration.ofMillis(reachable ? period : Math.min(period, RETRY_AFTER.toMillis())), this::tick);
         getLeaderState().checkHealth(getFollower());
         lag.sample(getRaftLog().getFlushIndex(), getFollower().getMatchIndex());

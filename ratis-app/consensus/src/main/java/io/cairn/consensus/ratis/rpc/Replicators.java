@@ -7,9 +7,11 @@ import io.cairn.consensus.ratis.repair.EntryPause;
 import io.cairn.store.command.Entry;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -19,11 +21,14 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /** The {@link Replicator}s of this peer while it leads, and what they share. Thread-safe. */
 public final class Replicators {
     private final EntryPause pause;
+    private final Duration electionTimeout;
     private final Clock clock;
     private final EarlyCommit earlyCommit = new EarlyCommit();
+    private final AtomicLong unreadable = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
     private final Map<Long, Replicator> byFollower = new ConcurrentHashMap<>();
 
-    public Replicators(EntryPause pause, Clock clock) {
+    public Replicators(EntryPause pause, Duration electionTimeout, Clock clock) {
+        this.electionTimeout = electionTimeout;
         this.pause = pause;
         this.clock = clock;
     }
@@ -31,7 +36,13 @@ public final class Replicators {
     /** Replaces the follower's previous replicator, if any. */
     public Replicator add(Division division, LeaderState leader, FollowerInfo follower, FollowerLink link) {
         Replicator.Shared shared = new Replicator.Shared(
-                pause, earlyCommit, new LeavingVoters(this::matchIndex), new Hedging(this::matchIndex), clock);
+                pause,
+                earlyCommit,
+                new LeavingVoters(this::matchIndex),
+                new Hedging(this::matchIndex),
+                unreadable,
+                electionTimeout,
+                clock);
         Replicator replicator = new Replicator(division, leader, follower, link, shared);
         byFollower.put(RaftIds.id(follower.getId()), replicator);
         return replicator;
@@ -65,6 +76,17 @@ public final class Replicators {
     public ReplicationState state(long follower) {
         Replicator replicator = byFollower.get(follower);
         return replicator == null ? ReplicationState.UNKNOWN : replicator.state();
+    }
+
+    /** The index of the last entry that could not be read from the Raft log, purged or not; 0 if there is none. */
+    public long unreadableIndex() {
+        return unreadable.get() + 1;
+    }
+
+    /** See {@link io.cairn.consensus.raft.MemberChanges#silentMillis}. */
+    public long silentMillis(long follower) {
+        Replicator replicator = byFollower.get(follower);
+        return replicator == null ? Long.MAX_VALUE : replicator.silentMillis();
     }
 
     /** See {@link io.cairn.consensus.raft.RaftState#earlyCommit}. */

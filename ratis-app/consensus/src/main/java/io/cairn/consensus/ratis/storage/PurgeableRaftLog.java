@@ -14,6 +14,9 @@ public interface PurgeableRaftLog {
 
     RaftLogFiles files();
 
+    /** The index of an entry that this peer could not read for a follower and has not purged since; 0 if there is none. */
+    long unreadableIndex();
+
     /** The log's segments, oldest first, with the size of their entries. */
     List<Segment> segments() throws IOException;
 

@@ -52,7 +52,7 @@ class ApplySignalIT {
         lines.start();
         logger.addAppender(lines);
         try {
-            ApplySignal.install(signal -> {
+            new ApplySignal().install(signal -> {
                 throw new IllegalAccessException("final field");
             });
         } finally {

@@ -1,13 +1,11 @@
 package io.cairn.consensus.ratis.repair;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
@@ -16,13 +14,11 @@ import org.junit.jupiter.api.Test;
 /** Peer 2 stands for election. */
 class CandidateOrderTest {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration SOON = Duration.ofSeconds(60);
     private static final long TERM = 3;
     private static final long LAST = 7;
 
-    private volatile long currentTerm = TERM;
-    private volatile long now;
-    private final CandidateOrder order = new CandidateOrder(() -> currentTerm, ELECTION_TIMEOUT, () -> now);
+    private final SimulatedTime time = new SimulatedTime();
+    private final CandidateOrder order = new CandidateOrder(ELECTION_TIMEOUT, time);
 
     private static RequestVoteRequestProto request(long candidate, long lastIndex) {
         return RequestVoteRequestProto.newBuilder()
@@ -34,25 +30,12 @@ class CandidateOrderTest {
                 .build();
     }
 
-    private CompletableFuture<Void> awaitTurn() {
-        return CompletableFuture.runAsync(() -> {
-            try {
-                order.awaitTurn(request(2, LAST));
-            } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-            }
-        });
-    }
-
     private void assertProceeds() {
-        assertTimeoutPreemptively(SOON, () -> awaitTurn().join());
+        assertFalse(order.yields(request(2, LAST)));
     }
 
-    private void assertWaitsUntilAskedForItsVote() throws Exception {
-        CompletableFuture<Void> waiting = awaitTurn();
-        assertThrows(TimeoutException.class, () -> waiting.get(200, TimeUnit.MILLISECONDS));
-        currentTerm++;
-        waiting.get(SOON.toSeconds(), TimeUnit.SECONDS);
+    private void assertYields() {
+        assertTrue(order.yields(request(2, LAST)));
     }
 
     @Test
@@ -61,26 +44,26 @@ class CandidateOrderTest {
     }
 
     @Test
-    void shouldLetTheLowerIdGoFirst() throws Exception {
+    void shouldLetTheLowerIdGoFirst() {
         order.rival(request(3, LAST));
         assertProceeds();
         order.rival(request(1, LAST));
         order.rival(request(3, LAST));
-        assertWaitsUntilAskedForItsVote();
+        assertYields();
     }
 
     @Test
-    void shouldLetTheLongerLogGoFirst() throws Exception {
+    void shouldLetTheLongerLogGoFirst() {
         order.rival(request(1, LAST - 1));
         assertProceeds();
         order.rival(request(3, LAST + 1));
-        assertWaitsUntilAskedForItsVote();
+        assertYields();
     }
 
     @Test
-    void shouldNotWaitTwiceForACandidateThatCannotWin() {
+    void shouldNotYieldTwiceToACandidateThatCannotWin() {
         order.rival(request(1, LAST));
-        now = ELECTION_TIMEOUT.toNanos() / 2;
+        time.advance(ELECTION_TIMEOUT.dividedBy(2));
         assertProceeds();
         order.rival(request(1, LAST));
         assertProceeds();

@@ -9,15 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RatisInternalsTest {
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "RaftServerImpl",
-                "RoleInfo",
-                "FollowerState",
-                "FollowerInfoImpl",
-                "ServerState",
-                "StateMachineUpdater"
-            })
+    @ValueSource(strings = {"RaftServerImpl", "RoleInfo", "FollowerInfoImpl", "ServerState", "StateMachineUpdater"})
     void shouldRefuseARatisThatLacksAMember(String changedClass) {
         ClassLoader changed = new ClassLoader(getClass().getClassLoader()) {
             @Override

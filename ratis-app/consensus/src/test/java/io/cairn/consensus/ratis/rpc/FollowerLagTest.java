@@ -37,6 +37,16 @@ class FollowerLagTest {
         return states;
     }
 
+    /** A joiner replaces a member only after a longer silence, which a new leader must not assume. */
+    @Test
+    void shouldCountTheSilenceOfANewFollowerFromTwoElectionTimeouts() {
+        time.advance(ELECTION_TIMEOUT);
+        assertEquals(ELECTION_TIMEOUT.multipliedBy(3), lag.silence());
+        lag.responded();
+        time.advance(ELECTION_TIMEOUT);
+        assertEquals(ELECTION_TIMEOUT, lag.silence());
+    }
+
     @Test
     void shouldKeepTheFollowerOfAnIdleClusterInSync() {
         assertEquals(List.of(IN_SYNC), states(beat -> 0, beat -> 0));

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 class AddressChangeIT {
     private static final int MORE_WRITES = 100;
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration HANDOVER_DELAY = Duration.ofSeconds(10);
-    private static final String HANDOVER_WARNING = "does not reach its peer port";
+    private static final Duration HANDOVER_DELAY = Duration.ofSeconds(5);
+    private static final String HANDOVER_WARNING = "work has waited for this leader";
 
     @RegisterExtension
     final Clusters clusters = new Clusters();

@@ -1,0 +1,142 @@
+package io.cairn.consensus.leadership;
+
+import com.google.protobuf.ByteString;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
+import io.cairn.consensus.peer.PeerService;
+import io.cairn.consensus.raft.Pipelining;
+import io.cairn.consensus.raft.RaftState;
+import io.cairn.protocol.EstimateRequest;
+import io.cairn.protocol.EstimateResponse;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.protocol.PingRequest;
+import io.cairn.protocol.Refusal;
+import io.cairn.store.model.Configuration;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the leader how fast this follower could do its work. The follower knows how long its own syncs and applies take,
+ * and measures the network by sending the other voters a sample of the bytes that are pending. Thread-safe; never blocks.
+ */
+final class EstimateService implements PeerService.Call {
+    /** Several frames of any network, and little beside the traffic that it stands for. More bytes are extrapolated. */
+    static final int SAMPLE_BYTES_MAX = 64 << 10;
+
+    /** Twice what a leader has in flight. A follower that lacks more is catching up, and could not take over. */
+    static final int MISSING_ENTRIES_MAX = 2 * Pipelining.DEPTH_MAX;
+
+    private final long ownId;
+    private final RaftState raft;
+    private final LocalProgress local;
+    private final PeerCalls calls;
+    private final LeadershipLimits limits;
+    private final Clock clock;
+    private final IndexDelay sync;
+    private final IndexDelay apply;
+
+    /** The attempts to reach the leader of one term. Guarded by this. */
+    private @Nullable LeaderPings leaderPings;
+
+    EstimateService(
+            long ownId, RaftState raft, LocalProgress local, PeerCalls calls, LeadershipLimits limits, Clock clock) {
+        this.ownId = ownId;
+        this.raft = raft;
+        this.local = local;
+        this.calls = calls;
+        this.limits = limits;
+        this.clock = clock;
+        this.sync = new IndexDelay(local::lastIndex, local::flushIndex, clock);
+        this.apply = new IndexDelay(raft::commit, local::appliedIndex, clock);
+    }
+
+    /** Call at each {@link LeadershipLimits#pollInterval}. */
+    void poll() {
+        sync.poll();
+        apply.poll();
+    }
+
+    @Override
+    public CompletableFuture<PeerResponse.Builder> handle(PeerRequest call) {
+        EstimateRequest request = call.getEstimate();
+        long missing = request.getLastIndex() - local.lastIndex();
+        long entryBytes = missing > 0 ? request.getEntryBytes() : 0;
+        long proposalBytes = Math.max(request.getProposalBytes(), local.proposalBytes());
+        int sampleBytes = (int) Math.min(SAMPLE_BYTES_MAX, Math.max(entryBytes, proposalBytes));
+        EstimateResponse.Builder response = EstimateResponse.newBuilder().setProposalBytes(local.proposalBytes());
+        if (missing > MISSING_ENTRIES_MAX || local.isCutOff()) {
+            return CompletableFuture.completedFuture(PeerResponse.newBuilder().setEstimate(response));
+        }
+        long leader = call.getSender();
+        long start = clock.nanoTime();
+        LeaderPings pings = leaderPings();
+        pings.send(() -> ping(leader, sampleBytes, limits.stall()));
+        return pingMajorityWithout(leader, sampleBytes).thenApply(reached -> {
+            if (reached) {
+                long sampleNanos = clock.nanoTime() - start;
+                response.setCanLead(true)
+                        .setEntryNanos(localNanos() + extrapolate(sampleNanos, entryBytes))
+                        .setProposalNanos(extrapolate(sampleNanos, proposalBytes))
+                        .setLeaderNanos(pings.waitedNanos());
+            }
+            return PeerResponse.newBuilder().setEstimate(response);
+        });
+    }
+
+    private long localNanos() {
+        return sync.recentNanos(limits.stall()) + apply.recentNanos(limits.stall());
+    }
+
+    /** Errs on the slow side, since it also multiplies the round trip. That can only keep a leader in place. */
+    private static long extrapolate(long sampleNanos, long bytes) {
+        return sampleNanos * Math.max(1, bytes / SAMPLE_BYTES_MAX);
+    }
+
+    private synchronized LeaderPings leaderPings() {
+        long term = raft.term();
+        if (leaderPings == null || leaderPings.term() != term) {
+            leaderPings = new LeaderPings(term, clock);
+        }
+        return leaderPings;
+    }
+
+    /** Completes with true as soon as this peer and those that have responded are a majority, or else with false. */
+    private CompletableFuture<Boolean> pingMajorityWithout(long leader, int bytes) {
+        Configuration members = raft.configuration();
+        Set<Long> reached = new HashSet<>(Set.of(ownId));
+        CompletableFuture<Boolean> majority = new CompletableFuture<>();
+        List<CompletableFuture<Void>> pings = members.voterIds().stream()
+                .filter(voter -> voter != ownId && voter != leader)
+                .map(voter -> ping(voter, bytes, limits.electionTimeout()).thenAccept(responded -> {
+                    synchronized (reached) {
+                        if (responded && reached.add(voter) && members.isMajority(reached)) {
+                            majority.complete(true);
+                        }
+                    }
+                }))
+                .toList();
+        CompletableFuture.allOf(pings.toArray(CompletableFuture[]::new)).thenRun(() -> majority.complete(false));
+        return majority;
+    }
+
+    /** Completes with whether the peer responded. A sample must not hold up the reads that share the quick connection. */
+    private CompletableFuture<Boolean> ping(long peer, int bytes, Duration timeout) {
+        PeerRequest.Builder request = PeerRequest.newBuilder()
+                .setPing(PingRequest.newBuilder().setPadding(ByteString.copyFrom(new byte[bytes])));
+        return (bytes == 0 ? calls.quickCall(peer, request, timeout) : calls.call(peer, request, timeout))
+                .handle((response, failure) -> failure == null || isUnknownCall(failure));
+    }
+
+    /** Whether the callee responded, but runs version 1.0.0, which lacks the calls of this package. */
+    static boolean isUnknownCall(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof PeerRefusalException refusal && refusal.reason() == Refusal.Reason.NOT_READY;
+    }
+}

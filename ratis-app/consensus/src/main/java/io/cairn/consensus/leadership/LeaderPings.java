@@ -1,0 +1,63 @@
+package io.cairn.consensus.leadership;
+
+import io.cairn.common.concurrent.Clock;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * How long a follower takes to reach the leader of one term. Raft needs only the connections that the leader opens, so it
+ * would keep a leader to which the followers can forward neither reads nor writes. Thread-safe.
+ */
+final class LeaderPings {
+    private final long term;
+    private final Clock clock;
+
+    private boolean inFlight;
+
+    /** Whether a ping was sent since the last one that succeeded, and when the first of those was. */
+    private boolean waiting;
+
+    private long sinceNanos;
+    private long tookNanos;
+
+    LeaderPings(long term, Clock clock) {
+        this.term = term;
+        this.clock = clock;
+    }
+
+    long term() {
+        return term;
+    }
+
+    /** Sends a ping, which completes with whether the leader responded, unless the previous one is still in flight. */
+    void send(Supplier<CompletableFuture<Boolean>> ping) {
+        if (begin()) {
+            ping.get().thenAccept(this::end);
+        }
+    }
+
+    private synchronized boolean begin() {
+        if (inFlight) {
+            return false;
+        }
+        if (!waiting) {
+            sinceNanos = clock.nanoTime();
+        }
+        inFlight = true;
+        waiting = true;
+        return true;
+    }
+
+    private synchronized void end(boolean responded) {
+        inFlight = false;
+        if (responded) {
+            waiting = false;
+            tookNanos = clock.nanoTime() - sinceNanos;
+        }
+    }
+
+    /** How long the last successful ping took, or how long this follower has been trying since, whichever is longer. */
+    synchronized long waitedNanos() {
+        return Math.max(tookNanos, waiting ? clock.nanoTime() - sinceNanos : 0);
+    }
+}

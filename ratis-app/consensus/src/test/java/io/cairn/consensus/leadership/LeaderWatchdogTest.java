@@ -1,0 +1,263 @@
+package io.cairn.consensus.leadership;
+
+import static io.cairn.consensus.leadership.ModelCluster.FOREVER;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.consensus.leadership.ModelCluster.Peer;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class LeaderWatchdogTest {
+    /** Leaves half of the promised ten election timeouts for a failed transfer and an election. */
+    private static final Duration HANDOVER_MAX = Duration.ofSeconds(5);
+
+    private static final Duration LONG = Duration.ofMinutes(2);
+    private static final int ENTRY_BYTES = 200_000;
+
+    private ModelCluster cluster = new ModelCluster(3);
+
+    enum Fault {
+        HUNG_DISK(peer -> peer.sync = FOREVER),
+        SLOW_DISK(peer -> peer.sync = Duration.ofMillis(700)),
+        VERY_SLOW_DISK(peer -> peer.sync = Duration.ofSeconds(6)),
+        STUCK_APPLY(peer -> peer.apply = FOREVER),
+        SLOW_APPLY(peer -> peer.apply = Duration.ofSeconds(2)),
+        THIN_LINK(peer -> peer.bytesPerSecond = 100_000),
+        SMALL_FRAMES(peer -> peer.frameBytesMax = 1000),
+        FIREWALL(peer -> peer.acceptsCalls = false);
+
+        final Consumer<Peer> inject;
+
+        Fault(Consumer<Peer> inject) {
+            this.inject = inject;
+        }
+    }
+
+    private void start() {
+        cluster.all().forEach(Peer::startWatchdog);
+    }
+
+    private void startWriting() {
+        start();
+        cluster.write(ENTRY_BYTES, Duration.ZERO);
+        assertStaysFor(Duration.ofMillis(3210));
+    }
+
+    private List<Long> transfers() {
+        return cluster.leader.raft.transferred;
+    }
+
+    private void assertStaysFor(Duration time) {
+        cluster.time.advance(time);
+        assertEquals(List.of(), transfers());
+    }
+
+    /** Returns the successor, or null if the leader stepped down without one. */
+    private Long awaitTransfer(Duration within) {
+        long start = cluster.time.nanoTime();
+        while (transfers().isEmpty()) {
+            assertTrue(cluster.time.nanoTime() - start < within.toNanos(), "still the leader after " + within);
+            cluster.time.advance(Duration.ofMillis(10));
+        }
+        return transfers().remove(0);
+    }
+
+    private void assertHandsOver() {
+        assertTrue(awaitTransfer(HANDOVER_MAX) > 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldHandOverWhateverKeepsTheLeaderBehind(Fault fault) {
+        for (int voters : List.of(3, 5)) {
+            cluster = new ModelCluster(voters);
+            startWriting();
+            fault.inject.accept(cluster.leader);
+            assertHandsOver();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldStayIfAllPeersHaveTheSameFault(Fault fault) {
+        startWriting();
+        cluster.all().forEach(fault.inject);
+        assertStaysFor(LONG);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldStayIfOneFollowerHasAFault(Fault fault) {
+        startWriting();
+        fault.inject.accept(cluster.peer(2));
+        assertStaysFor(LONG);
+    }
+
+    /** Every majority then includes a peer that is as slow as the leader. */
+    @ParameterizedTest
+    @EnumSource
+    void shouldStayIfNoMajorityIsFreeOfTheFault(Fault fault) {
+        startWriting();
+        fault.inject.accept(cluster.leader);
+        fault.inject.accept(cluster.peer(2));
+        assertStaysFor(LONG);
+    }
+
+    @Test
+    void shouldStayIfItIsOnlyTwiceAsSlow() {
+        startWriting();
+        cluster.all().forEach(peer -> peer.sync = Duration.ofMillis(peer.id == 1 ? 1400 : 700));
+        assertStaysFor(LONG);
+    }
+
+    @Test
+    void shouldStayIfItIsMuchSlowerButStillFast() {
+        startWriting();
+        cluster.leader.sync = Duration.ofMillis(200);
+        assertStaysFor(LONG);
+    }
+
+    @Test
+    void shouldStayThroughOccasionalSlowSyncs() {
+        startWriting();
+        for (int i = 0; i < 20; i++) {
+            cluster.leader.sync = Duration.ofSeconds(1);
+            assertStaysFor(Duration.ofMillis(100));
+            cluster.leader.sync = Duration.ofMillis(2);
+            assertStaysFor(Duration.ofSeconds(3));
+        }
+    }
+
+    @Test
+    void shouldHandOverASlowDiskUnderFewWrites() {
+        start();
+        cluster.leader.sync = Duration.ofMillis(700);
+        cluster.write(100, Duration.ofSeconds(2));
+        assertTrue(awaitTransfer(Duration.ofSeconds(30)) > 1);
+    }
+
+    /** The followers have the entries, so their size must not make the estimates slow. */
+    @Test
+    void shouldHandOverAHungDiskBetweenDistantPeersWithLargeEntries() {
+        cluster.all().forEach(peer -> peer.delay = Duration.ofMillis(50));
+        start();
+        cluster.write(8 << 20, Duration.ZERO);
+        assertStaysFor(Duration.ofSeconds(10));
+        cluster.peer(2).proposalBytes = 8 << 20;
+        cluster.leader.sync = FOREVER;
+        assertHandsOver();
+    }
+
+    /** The leader has nothing pending, because the commands never reach it. */
+    @Test
+    void shouldHandOverIfTheCommandsOfOneFollowerCannotReachIt() {
+        start();
+        cluster.leader.frameBytesMax = 1000;
+        assertStaysFor(LONG);
+        cluster.peer(2).proposalBytes = 20_000;
+        assertHandsOver();
+    }
+
+    @Test
+    void shouldSendNoSamplesWhileNothingIsPending() {
+        start();
+        assertStaysFor(Duration.ofSeconds(100));
+        assertTrue(cluster.peer(2).receivedBytes < 10_000, cluster.peer(2).receivedBytes + " bytes");
+    }
+
+    @Test
+    void shouldNotCountOnAFollowerThatTakesNoEntries() {
+        startWriting();
+        cluster.peer(2).cutOff = true;
+        cluster.leader.apply = FOREVER;
+        assertStaysFor(LONG);
+        cluster.peer(2).cutOff = false;
+        assertHandsOver();
+    }
+
+    @Test
+    void shouldNotCountOnAFollowerThatIsCatchingUp() {
+        startWriting();
+        cluster.leader.apply = FOREVER;
+        cluster.time.advance(Duration.ofMillis(100));
+        cluster.peer(2).last -= EstimateService.MISSING_ENTRIES_MAX + 1;
+        assertStaysFor(LONG);
+    }
+
+    @Test
+    void shouldHandOverToFollowersOfTheFirstVersion() {
+        cluster.leader.startWatchdog();
+        cluster.write(ENTRY_BYTES, Duration.ZERO);
+        assertStaysFor(LONG);
+        cluster.leader.sync = FOREVER;
+        assertHandsOver();
+    }
+
+    @Test
+    void shouldChooseTheSuccessorThatHasCommittedMost() {
+        startWriting();
+        cluster.leader.raft.commits.put(3L, 5L);
+        cluster.leader.sync = FOREVER;
+        assertEquals(3, awaitTransfer(HANDOVER_MAX));
+    }
+
+    @Test
+    void shouldStepDownIfTheTransferFails() {
+        startWriting();
+        cluster.leader.raft.transfer = CompletableFuture.failedFuture(new IOException("not up to date"));
+        cluster.leader.sync = FOREVER;
+        assertHandsOver();
+        assertEquals(Arrays.asList((Long) null), transfers());
+    }
+
+    /** The model keeps its leader, as if the load that slows a leader had come back to this one each time. */
+    @Test
+    void shouldHandOverLessOftenIfThatDoesNotHelpButNotStayHung() {
+        startWriting();
+        Fault.SLOW_DISK.inject.accept(cluster.leader);
+        cluster.time.advance(LONG);
+        assertTrue(transfers().size() <= 6, transfers().size() + " transfers");
+
+        transfers().clear();
+        cluster.leader.sync = FOREVER;
+        assertTrue(awaitTransfer(HANDOVER_MAX.plusSeconds(1)) > 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0, true", "2, 1, false", "3, 1, true", "3, 2, false", "4, 2, false", "5, 2, true", "5, 3, false"})
+    void shouldStepDownUnlessAMajorityResponds(int voters, int silent, boolean stays) {
+        cluster = new ModelCluster(voters);
+        for (long id = 2; id < 2 + silent; id++) {
+            cluster.leader.raft.silentMillis.put(id, 2001L);
+        }
+        start();
+        // A new leader has heard from nobody yet.
+        assertStaysFor(Duration.ofSeconds(2));
+        if (stays) {
+            assertStaysFor(LONG);
+        } else {
+            assertNull(awaitTransfer(Duration.ofMillis(200)));
+        }
+    }
+
+    @Test
+    void shouldStepDownIfTheOldVotersOfAJointConfigurationAreSilent() {
+        List<Participant> current = cluster.leader.raft.configuration.current();
+        cluster.leader.raft.configuration = new Configuration(current, current.subList(0, 2));
+        cluster.leader.raft.silentMillis.remove(2L);
+        start();
+        assertNull(awaitTransfer(HANDOVER_MAX));
+    }
+}
