@@ -51,7 +51,6 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
 
     private final MemberChanges raft;
     private final PeerCalls calls;
-    private final long silenceMaxMillis;
     private final Clock clock;
 
     /** Each peer's latest report to this leader. */
@@ -76,12 +75,10 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
 
     private record Leader(long id, long sinceNanos) {}
 
-    /** @param silenceMax a follower that is unresponsive for this long counts as not accepting entries */
-    public DiskPressure(long ownId, MemberChanges raft, PeerCalls calls, Duration silenceMax, Clock clock) {
+    public DiskPressure(long ownId, MemberChanges raft, PeerCalls calls, Clock clock) {
         this.ownId = ownId;
         this.raft = raft;
         this.calls = calls;
-        this.silenceMaxMillis = silenceMax.toMillis();
         this.clock = clock;
         this.leader = new Leader(0, clock.nanoTime());
         this.nextReport = leader.sinceNanos();
@@ -211,7 +208,7 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
         if (!needed && now - nextTransfer >= 0) {
             nextTransfer = now + TRANSFER_INTERVAL.toNanos();
             raft.configuration().current().stream()
-                    .filter(p -> p.voter() && p.id() != ownId && hasSpace(p.id()) && isResponsive(p.id()))
+                    .filter(p -> p.voter() && p.id() != ownId && hasSpace(p.id()) && isInSync(p.id()))
                     .max(Comparator.comparingLong(p -> raft.commitOf(p.id())))
                     .ifPresent(this::transferLeadership);
         }
@@ -242,8 +239,7 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
                 .map(Participant::id)
                 .toList();
         long withSpace = voters.stream().filter(this::hasSpace).count();
-        long accepting =
-                voters.stream().filter(v -> !isFull(v) && isResponsive(v)).count();
+        long accepting = voters.stream().filter(v -> !isFull(v) && isInSync(v)).count();
         return 2 * Math.min(withSpace, accepting) > voters.size();
     }
 
@@ -257,7 +253,7 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
         return voter == ownId ? space.level() == Level.FULL : last != null && last.full();
     }
 
-    private boolean isResponsive(long voter) {
-        return voter == ownId || raft.silentMillis(voter) <= silenceMaxMillis;
+    private boolean isInSync(long voter) {
+        return voter == ownId || raft.replication(voter).isInSync();
     }
 }

@@ -37,8 +37,7 @@ record Storage(Snapshotting snapshots, DiskWatch disk, DiskPressure pressure) {
                 core.metrics(),
                 core.failStop(),
                 clock));
-        DiskPressure pressure =
-                new DiskPressure(core.id(), core.raft(), core.calls(), options.electionTimeoutMax(), clock);
+        DiskPressure pressure = new DiskPressure(core.id(), core.raft(), core.calls(), clock);
         DiskWatch disk = resources.push(new DiskWatch(
                 options.disk(),
                 options.dataDir(),

@@ -9,6 +9,7 @@ import io.cairn.consensus.DiskSpace;
 import io.cairn.consensus.DiskSpace.Level;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerService;
+import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.store.model.Configuration;
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.Test;
 /** Peers exchange disk status as they would over the network, on a fake clock. */
 class DiskPressureTest {
     private static final long CLUSTER = 99;
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final SimulatedTime clock = new SimulatedTime();
@@ -44,7 +44,7 @@ class DiskPressureTest {
                     id,
                     () -> CLUSTER,
                     Long::toString);
-            pressure = new DiskPressure(id, raft, calls, SILENCE_MAX, clock);
+            pressure = new DiskPressure(id, raft, calls, clock);
             service = new PeerService(id, () -> CLUSTER);
             service.serve(CallCase.DISK, pressure);
         }
@@ -71,7 +71,7 @@ class DiskPressureTest {
         all.forEach(p -> members.add(new Member(p.id())));
         members.forEach(m -> {
             m.raft.configuration = new Configuration(all, List.of());
-            all.forEach(p -> m.raft.silentMillis.put(p.id(), 0L));
+            all.forEach(p -> m.raft.replication.put(p.id(), ReplicationState.IN_SYNC));
         });
         led(1);
         pass(Duration.ofSeconds(10));
@@ -99,12 +99,23 @@ class DiskPressureTest {
         member(id).level = level;
     }
 
+    /** If the full peer took no entries either, nothing could be committed, not even the deletions that free its disk. */
+    @Test
+    void shouldDependOnAFullPeerWhileAnotherAnswersHeartbeatsButTakesNoEntries() {
+        member(1).raft.silentMillis.put(2L, 0L);
+        member(1).raft.replication.put(2L, ReplicationState.NEEDS_SNAPSHOT);
+        disk(3, Level.FULL);
+        pass(Duration.ofSeconds(2));
+        assertEquals(List.of(3L), rejectingWrites());
+        assertFalse(member(3).pressure.rejectsEntries());
+    }
+
     @Test
     void shouldNeverDependOnALearner() {
         cluster(3, 1);
         disk(4, Level.FULL);
-        member(1).raft.silentMillis.put(2L, SILENCE_MAX.toMillis() + 1);
-        member(1).raft.silentMillis.put(3L, SILENCE_MAX.toMillis() + 1);
+        member(1).raft.replication.put(2L, ReplicationState.UNREACHABLE);
+        member(1).raft.replication.put(3L, ReplicationState.UNREACHABLE);
         pass(Duration.ofSeconds(2));
         assertEquals(List.of(), rejectingWrites());
     }
@@ -116,7 +127,7 @@ class DiskPressureTest {
         for (long peer = 2; peer <= 6; peer++) {
             member(1).raft.commits.put(peer, peer);
         }
-        member(1).raft.silentMillis.put(4L, SILENCE_MAX.toMillis() + 1);
+        member(1).raft.replication.put(4L, ReplicationState.UNREACHABLE);
         pass(Duration.ofSeconds(2));
         disk(1, Level.REFUSING);
         pass(Duration.ofSeconds(1));
@@ -176,14 +187,14 @@ class DiskPressureTest {
         assertTrue(member(1).pressure.isSpared(3));
         assertFalse(member(2).pressure.isSpared(3), "only the leader knows");
 
-        member(1).raft.silentMillis.put(2L, SILENCE_MAX.toMillis() + 1);
+        member(1).raft.replication.put(2L, ReplicationState.UNREACHABLE);
         pass(Duration.ofSeconds(2));
         assertFalse(member(3).pressure.rejectsEntries(), "nothing can be committed without it");
         assertFalse(member(1).pressure.isSpared(3));
         assertFalse(member(1).pressure.rejectsEntries(3));
         assertEquals(List.of(3L), rejectingWrites(), "its remaining space is not for writes that grow the store");
 
-        member(1).raft.silentMillis.put(2L, 0L);
+        member(1).raft.replication.put(2L, ReplicationState.IN_SYNC);
         pass(Duration.ofSeconds(2));
         assertTrue(member(3).pressure.rejectsEntries());
         assertEquals(List.of(), rejectingWrites());
@@ -201,7 +212,7 @@ class DiskPressureTest {
         pass(Duration.ofSeconds(2));
 
         member(1).raft.leads = false;
-        member(1).raft.silentMillis.replaceAll((peer, millis) -> Long.MAX_VALUE);
+        member(1).raft.replication.replaceAll((peer, state) -> ReplicationState.UNKNOWN);
         pass(Duration.ofSeconds(2));
 
         assertEquals(List.of(), rejectingWrites());
