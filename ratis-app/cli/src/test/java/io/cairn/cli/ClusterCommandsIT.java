@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.cairn.api.admin.Follower;
+import io.cairn.api.admin.PeerStatusResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -363,6 +365,15 @@ class ClusterCommandsIT {
                 at(0, "move-leader", "f1").out());
         assertEquals(List.of("n2 f1", "n2 f3", "n2 f1"), cluster.leadersMade());
         assertEquals(128, at(0, "leader", "transfer").exitCode());
+    }
+
+    /** n3 has reported the highest commit index. */
+    @Test
+    void shouldTransferLeadershipAwayToAVoterThatIsInSync() {
+        cluster.describeThird(Follower.State.NO_SPACE, PeerStatusResponse.getDefaultInstance());
+        assertEquals(
+                "Leadership transferred from n2 to n1\n",
+                at(0, "leader", "transfer", "--away=n2").out());
     }
 
     private CommandLineRun at(int peer, String... args) {

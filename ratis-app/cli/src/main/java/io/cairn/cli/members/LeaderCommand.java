@@ -13,9 +13,11 @@ import io.cairn.cli.text.KvJson;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Header;
 import io.cairn.client.admin.Members.MemberProgress;
+import io.cairn.client.admin.PeerStatus.Replication;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -94,14 +96,25 @@ public final class LeaderCommand extends ClientCommand {
             return Peers.memberId(client, away) == leader.id() ? successor(client, leader) : leader.id();
         }
 
-        /** The most up-to-date responsive voter, since it can take over soonest. */
+        /**
+         * The most up-to-date responsive voter, since it can take over soonest. A voter that is not in sync comes last,
+         * because the leader would refuse it.
+         */
         private static long successor(CairnClient client, Peer leader) {
+            Map<Long, Replication> followers =
+                    client.status().peer(leader.endpoint()).followers();
+            Comparator<MemberProgress> bySync =
+                    Comparator.comparing(s -> mayBeInSync(followers.getOrDefault(s.id(), Replication.UNKNOWN)));
             return client.members().replication(leader.endpoint()).members().stream()
                     .filter(s -> s.voter() && s.responsive() && s.id() != leader.id())
-                    .max(Comparator.comparingLong(MemberProgress::commit))
+                    .max(bySync.thenComparingLong(MemberProgress::commit))
                     .map(MemberProgress::id)
                     .orElseThrow(() ->
                             new CliException("no other voter responds, so " + leader.label() + " remains the leader"));
+        }
+
+        private static boolean mayBeInSync(Replication state) {
+            return state == Replication.IN_SYNC || state == Replication.UNKNOWN;
         }
     }
 

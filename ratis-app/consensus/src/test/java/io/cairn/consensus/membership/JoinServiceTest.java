@@ -199,6 +199,15 @@ class JoinServiceTest {
     }
 
     @Test
+    void shouldReplaceALostVoterWhileAnotherLearnerIsStuck() {
+        invite(true);
+        have(N1, N2, N3, LEARNER);
+        raft.replication.put(PLACE, ReplicationState.NEEDS_SNAPSHOT);
+        rejoin("n3", NEW, "h:3");
+        assertConfigured(N1, N2, joiner(true), LEARNER);
+    }
+
+    @Test
     void shouldNotReplaceALearnerThatStillResponds() {
         haveReadReplica();
         raft.silentMillis.put(PLACE, 0L);
