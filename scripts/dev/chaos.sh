@@ -4,6 +4,8 @@
 # sends traffic, injects a fault, heals it, and checks every response. 10 runs by default; with --minutes, as many as
 # fit.
 #   --faults kill-leader,wipe   only these faults; --faults help lists all
+#   --faults lasting            only faults that last, during which a healthy majority must serve; by default, every
+#                               third run has one
 #   --faults disaster           only backups under load, the loss of all peers, and restores
 #   --mutant NAME               run peers with this deliberate bug, under the faults that expose it or under --faults;
 #                               all: each mutant in turn. Exits with 0 if each was caught at least once
@@ -14,7 +16,7 @@
 #   --system etcd               test a three-member etcd from CAIRN_ETCD_BIN instead, to show what the checks detect
 #   --restarts N                instead, N rounds of routine restarts of Cairn and the etcd in CAIRN_ETCD_BIN in turn;
 #                               reports how long clients wait, as in the table in docs/internals/reliability.md
-# CHAOS_BUILD=DIR takes the peers from another built checkout, such as one of an older version.
+# CHAOS_BUILD=DIR takes the peers from another built checkout, such as the one that test/last-release.sh prints.
 # A failed run leaves its data, logs, history and a timeline in data/chaos/, and prints the command to repeat it.
 set -euo pipefail
 # shellcheck source=../lib/common.sh

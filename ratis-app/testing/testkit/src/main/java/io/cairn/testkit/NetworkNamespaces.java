@@ -146,6 +146,15 @@ public final class NetworkNamespaces implements Network {
         filter(to, "ip saddr != " + net + OUTSIDE + " numgen random mod 100 < " + percent + " drop");
     }
 
+    /** Drops the packets above this size between a peer and the others, in both directions. Client traffic is unaffected. */
+    public void dropLargePackets(int number, int bytesMax) {
+        String large = " meta length > " + bytesMax + " drop";
+        filter(number, "ip saddr != " + net + OUTSIDE + large);
+        for (int other = 1; other <= addresses.size(); other++) {
+            filter(other, sentBy(number) + large);
+        }
+    }
+
     private String sentBy(int number) {
         return "ip saddr { " + net + number + ", " + standIn(number) + " }";
     }
@@ -195,8 +204,29 @@ public final class NetworkNamespaces implements Network {
 
     /** Limits a peer's combined bandwidth to other peers and clients. */
     public void slow(int number, int kilobitsPerSecond) {
-        Shell.run("tc -n " + namespace(number) + " qdisc replace dev eth0 root tbf rate " + kilobitsPerSecond
-                + "kbit burst 16kb latency 400ms");
+        Shell.run("tc -n " + namespace(number) + " qdisc replace dev eth0 root " + tokenBucket(kilobitsPerSecond));
+    }
+
+    /** Limits the bandwidth between a peer and the others, in each direction. Client traffic is unaffected. */
+    public void throttlePeerTraffic(int number, int kilobitsPerSecond) {
+        throttle("tc -n " + namespace(number), "eth0", "dst", kilobitsPerSecond);
+        throttle("tc", outside(number), "src", kilobitsPerSecond);
+    }
+
+    /** The class 1:1 only holds the token bucket. Packets of this process bypass it through the direct queue 1:0. */
+    private void throttle(String tc, String device, String clientSide, int kilobitsPerSecond) {
+        String add = " add dev " + device;
+        Shell.run(String.join(
+                " && ",
+                tc + " qdisc" + add + " root handle 1: htb default 1",
+                tc + " class" + add + " parent 1: classid 1:1 htb rate 1gbit quantum 1500",
+                tc + " qdisc" + add + " parent 1:1 " + tokenBucket(kilobitsPerSecond),
+                tc + " filter" + add + " parent 1: protocol ip u32 match ip " + clientSide + " " + net + OUTSIDE
+                        + " flowid 1:0"));
+    }
+
+    private static String tokenBucket(int kilobitsPerSecond) {
+        return "tbf rate " + kilobitsPerSecond + "kbit burst 16kb latency 400ms";
     }
 
     @Override
@@ -206,6 +236,7 @@ public final class NetworkNamespaces implements Network {
                 Shell.tryRun("ip netns exec " + namespace(i) + " nft delete table inet testkit");
             }
             Shell.tryRun("tc -n " + namespace(i) + " qdisc del dev eth0 root");
+            Shell.tryRun("tc qdisc del dev " + outside(i) + " root");
             Shell.run("ip link set " + outside(i) + " up");
         }
     }

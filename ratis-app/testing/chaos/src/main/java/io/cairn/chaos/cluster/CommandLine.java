@@ -1,5 +1,6 @@
 package io.cairn.chaos.cluster;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.cairn.testkit.Shell;
@@ -22,6 +23,14 @@ public final class CommandLine {
         }
     }
 
+    /**
+     * A finding of {@code cairn doctor}.
+     *
+     * @param member empty if it concerns the cluster
+     * @param rule identifies the cause; empty if the finding or the build has no such identifier
+     */
+    public record Diagnosis(String member, String rule, String problem) {}
+
     CommandLine(Path home, List<String> tlsFlags) {
         this.script = home.resolve("scripts/cairn");
         this.tlsFlags = List.copyOf(tlsFlags);
@@ -33,8 +42,7 @@ public final class CommandLine {
      * @param command its words, such as "backup restore"
      */
     public String run(String command, List<?> arguments) {
-        String line = quoted(script) + " " + command + " "
-                + arguments.stream().map(CommandLine::quoted).collect(Collectors.joining(" "));
+        String line = line(command, arguments);
         Shell.Result ended = Shell.tryRun(line);
         if (!ended.succeeded()) {
             throw new Failed(line + " ended with " + ended.exitCode() + ": " + ended.output());
@@ -49,6 +57,33 @@ public final class CommandLine {
         String output = run(command, arguments);
         return JsonParser.parseString(output.substring(output.indexOf('{'), output.lastIndexOf('}') + 1))
                 .getAsJsonObject();
+    }
+
+    /** Runs {@code cairn doctor} against these peers, as the root user. */
+    public List<Diagnosis> doctor(List<PeerUnderTest> peers) {
+        List<String> arguments = new ArrayList<>(tlsFlags);
+        arguments.add("--write-out=json");
+        arguments.add(peers.stream()
+                .map(peer -> peer.address().clientUrl())
+                .collect(Collectors.joining(",", "--endpoints=", "")));
+        // The exit code is 1 both for findings and for errors.
+        String output = Shell.tryRun(line("doctor", arguments)).output();
+        if (!output.startsWith("[")) {
+            return List.of(new Diagnosis("", "", "doctor failed: " + output));
+        }
+        return JsonParser.parseString(output).getAsJsonArray().asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .map(json -> new Diagnosis(text(json, "member"), text(json, "rule"), text(json, "problem")))
+                .toList();
+    }
+
+    private static String text(JsonObject json, String field) {
+        return json.has(field) ? json.get(field).getAsString() : "";
+    }
+
+    private String line(String command, List<?> arguments) {
+        return quoted(script) + " " + command + " "
+                + arguments.stream().map(CommandLine::quoted).collect(Collectors.joining(" "));
     }
 
     private static String quoted(Object word) {

@@ -28,9 +28,14 @@ public final class FailedSync {
         return "strace -f -qq -p " + pid + " -e trace=" + SYNCS + " -e inject=" + SYNCS + ":error=EIO:when=1 " + more;
     }
 
-    /** Whether strace is installed and may attach to a process it did not start. The probe takes two seconds. */
+    /** Whether strace is installed and may attach to a process it did not start. The first call takes two seconds. */
     public static boolean possible() {
-        return Shell.isRoot()
+        return Here.POSSIBLE;
+    }
+
+    /** Probes lazily, on first use. */
+    private static final class Here {
+        private static final boolean POSSIBLE = Shell.isRoot()
                 && Shell.tryRun("sleep 2 & strace -qq -o /dev/null -p $! -e trace=" + SYNCS + " -e inject=" + SYNCS
                                 + ":error=EIO:when=1")
                         .succeeded();

@@ -5,6 +5,7 @@ import io.cairn.chaos.history.HistoryEntry.PeerStarted;
 import io.cairn.testkit.ChildProcess;
 import io.cairn.testkit.LossyDisk;
 import io.cairn.testkit.ServerAddress;
+import io.cairn.testkit.Shell;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -208,6 +210,12 @@ public final class PeerUnderTest implements AutoCloseable {
     /** Sends SIGKILL and waits for the process to exit. Does nothing if it is not running. */
     public void kill() {
         process.kill();
+    }
+
+    /** Sends SIGKILL to all these running peers before it waits for the first to exit. */
+    public static void killAtOnce(List<PeerUnderTest> peers) {
+        Shell.run("kill -KILL" + peers.stream().map(peer -> " " + peer.pid()).collect(Collectors.joining()));
+        peers.forEach(PeerUnderTest::kill);
     }
 
     /** SIGTERM. */

@@ -2,6 +2,7 @@ package io.cairn.chaos.fault;
 
 import io.cairn.chaos.cluster.ClusterUnderTest;
 import io.cairn.testkit.Network;
+import java.time.Duration;
 import java.util.Set;
 
 /** A fault whose random parameters are already chosen; its string form lists them. */
@@ -14,6 +15,7 @@ public sealed interface Fault
                 DropWrite,
                 FileFault,
                 HostileClient,
+                LastingFault,
                 MemberFault,
                 NetworkFault,
                 ProcessFault,
@@ -22,6 +24,9 @@ public sealed interface Fault
                 SyncError {
     /** The cluster size, unless a fault needs more peers. */
     int PEERS = 3;
+
+    /** The peers' default, set explicitly because reproducing a run depends on it. */
+    Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     /** The network capabilities that the fault requires. */
     default Set<Network.Capability> requiredCapabilities() {
@@ -43,6 +48,11 @@ public sealed interface Fault
         return false;
     }
 
+    /** Whether peers must keep several segments of the Raft log. Otherwise they purge it as often as possible. */
+    default boolean needsLongRaftLog() {
+        return false;
+    }
+
     /**
      * Such a fault needs large keys to read, and a healthy cluster: otherwise the quiet client could fail for other
      * reasons.
@@ -53,6 +63,11 @@ public sealed interface Fault
 
     /** Such a fault replaces the cluster. It needs a healthy one to take its backups from. */
     default boolean isDisaster() {
+        return false;
+    }
+
+    /** Such a fault checks progress while it lasts. It takes as long as two others, so it has a run to itself. */
+    default boolean isLasting() {
         return false;
     }
 

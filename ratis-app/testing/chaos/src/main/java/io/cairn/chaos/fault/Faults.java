@@ -1,5 +1,10 @@
 package io.cairn.chaos.fault;
 
+import static io.cairn.chaos.fault.LastingFault.Victim.ALL;
+import static io.cairn.chaos.fault.LastingFault.Victim.FOLLOWER;
+import static io.cairn.chaos.fault.LastingFault.Victim.LEADER;
+import static io.cairn.chaos.fault.LastingFault.Victim.LEARNER;
+
 import io.cairn.chaos.fault.DiskFault.DiskFails;
 import io.cairn.chaos.fault.DiskFault.DiskFull;
 import io.cairn.chaos.fault.DiskFault.DiskStalls;
@@ -8,6 +13,13 @@ import io.cairn.chaos.fault.Fault.Target;
 import io.cairn.chaos.fault.FileFault.BitFlip;
 import io.cairn.chaos.fault.FileFault.LostFile;
 import io.cairn.chaos.fault.FileFault.TornEntry;
+import io.cairn.chaos.fault.Impairment.FullDisk;
+import io.cairn.chaos.fault.Impairment.HungDisk;
+import io.cairn.chaos.fault.Impairment.SlowDisk;
+import io.cairn.chaos.fault.Impairment.SmallFrames;
+import io.cairn.chaos.fault.Impairment.StuckApply;
+import io.cairn.chaos.fault.Impairment.ThinLink;
+import io.cairn.chaos.fault.LastingFault.Victim;
 import io.cairn.chaos.fault.MemberFault.LeaderTransfers;
 import io.cairn.chaos.fault.MemberFault.Learner;
 import io.cairn.chaos.fault.MemberFault.Replace;
@@ -51,6 +63,11 @@ public final class Faults {
     /** The faults that make a peer run old commands again, or get them from a snapshot. */
     private static final List<String> AFTER_CHANGES_OF_CODE =
             List.of("kill-all", "power-loss-all", "wipe", "purge-install");
+
+    private static final List<Victim> ONE_PEER = List.of(LEADER, FOLLOWER, LEARNER);
+
+    /** For an impairment that is most dangerous if it hits every peer. */
+    private static final List<Victim> MOSTLY_ALL = List.of(ALL, ALL, ALL, ALL, LEADER, FOLLOWER, LEARNER);
 
     static {
         KINDS.put("kill-leader", r -> new Kill(Target.LEADER, millis(r, 0, 2_000)));
@@ -109,12 +126,27 @@ public final class Faults {
         KINDS.put("idle-connections", r -> hostile(r, Attack.IDLE_CONNECTIONS));
         KINDS.put("failing-commands", r -> hostile(r, Attack.FAILING_COMMANDS));
         KINDS.put("disaster", Disaster::draw);
+        KINDS.put("lasting-stuck-apply", r -> lasting(r, new StuckApply(), ONE_PEER));
+        KINDS.put("lasting-transfer", r -> lasting(r, new EndlessTransfer(), List.of(FOLLOWER, LEARNER)));
+        KINDS.put("lasting-torn-pages", r -> lasting(r, new TornPages(r.nextInt(3) == 0 ? 512 : 4_096), MOSTLY_ALL));
+        KINDS.put("lasting-hung-disk", r -> lasting(r, new HungDisk(), ONE_PEER));
+        KINDS.put("lasting-thin-link", r -> lasting(r, new ThinLink(128 + 64 * r.nextInt(3)), ONE_PEER));
+        KINDS.put("lasting-slow-disk", r -> lasting(r, new SlowDisk(millis(r, 700, 1_500)), ONE_PEER));
+        KINDS.put("lasting-corrupt-segments", r -> lasting(r, new CorruptSegments(), List.of(LEADER, FOLLOWER)));
+        KINDS.put("lasting-full-disk", r -> lasting(r, new FullDisk(), ONE_PEER));
+        KINDS.put("lasting-small-frames", r -> lasting(r, new SmallFrames(600 + r.nextInt(800)), ONE_PEER));
+        KINDS.put("lasting-slow-disks", r -> lasting(r, new SlowDisk(millis(r, 300, 500)), List.of(ALL)));
     }
 
     private Faults() {}
 
     public static List<String> names() {
         return List.copyOf(KINDS.keySet());
+    }
+
+    /** Whether this kind of fault {@link Fault#isLasting lasts}. */
+    public static boolean isLasting(String name) {
+        return make(name, new Random(0)).isLasting();
     }
 
     /** @throws IllegalArgumentException if the name is unknown */
@@ -125,6 +157,10 @@ public final class Faults {
                     "unknown fault " + name + "; expected one of: " + String.join(", ", names()));
         }
         return kind.apply(random);
+    }
+
+    private static Fault lasting(Random random, Impairment impairment, List<Victim> roles) {
+        return new LastingFault(impairment, roles.get(random.nextInt(roles.size())), MemberChange.draw(random));
     }
 
     private static Fault cut(Random random, Target target, Partition.Shape shape) {

@@ -1,6 +1,7 @@
 package io.cairn.chaos.fault;
 
 import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.chaos.cluster.RaftLogDirectory;
 import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Damage to a peer's files. */
 sealed interface FileFault extends Fault {
@@ -139,7 +139,9 @@ sealed interface FileFault extends Fault {
             PeerUnderTest victim = context.peer(Target.FOLLOWER);
             context.allowExit(victim);
             victim.kill();
-            Path open = open(victim.data());
+            Path open = new RaftLogDirectory(victim)
+                    .openSegment()
+                    .orElseThrow(() -> new IllegalStateException(victim.name() + " has no open log file"));
             byte[] torn = new byte[bytes];
             context.random().nextBytes(torn);
             try (RandomAccessFile file = new RandomAccessFile(open.toFile(), "rw")) {
@@ -152,16 +154,6 @@ sealed interface FileFault extends Fault {
             }
             victim.start();
             DamageRecovery.recover(context, victim);
-        }
-
-        private static Path open(Path data) {
-            try (Stream<Path> all = Files.walk(data)) {
-                return all.filter(file -> file.getFileName().toString().startsWith("log_inprogress_"))
-                        .findFirst()
-                        .orElseThrow(() -> new IllegalStateException("no open log file in " + data));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
         }
 
         /** The file's length in bytes, excluding the preallocated zeros at its end. */

@@ -2,12 +2,15 @@ package io.cairn.chaos.fault;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.etcd.Compare;
+import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.chaos.cluster.PeerUnderTest;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.Future;
 
 /** Grows the log without changing the store, using txns with a large write in the branch that is never taken. */
 final class LogFiller {
@@ -17,11 +20,18 @@ final class LogFiller {
     /** Slightly more than one log segment, so that the previous segment can be purged. */
     private static final int PER_LOG_FILE = 9;
 
-    private static final TxnRequest REQUEST = request();
+    /** Several pages of a disk and several packets, and ten of these a second are more than a thin link carries. */
+    private static final int PAGES_BYTES = 16 << 10;
+
+    private static final TxnRequest REQUEST = request(BYTES_EACH);
+    private static final TxnRequest PAGES = request(PAGES_BYTES);
 
     private LogFiller() {}
 
-    private static TxnRequest request() {
+    private static TxnRequest request(int bytes) {
+        // Zeros would look the same as a page that was never written.
+        byte[] value = new byte[bytes];
+        Arrays.fill(value, (byte) 'x');
         ByteString key = ByteString.copyFromUtf8("never");
         return TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()
@@ -29,10 +39,20 @@ final class LogFiller {
                         .setTarget(Compare.CompareTarget.VERSION)
                         .setVersion(Long.MAX_VALUE))
                 .addSuccess(RequestOp.newBuilder()
-                        .setRequestPut(PutRequest.newBuilder()
-                                .setKey(key)
-                                .setValue(ByteString.copyFrom(new byte[BYTES_EACH]))))
+                        .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFrom(value))))
                 .build();
+    }
+
+    /** Writes a few pages, and waits for the acknowledgment. */
+    static void writePages(PeerUnderTest through, Duration timeout) {
+        through.client().kv(timeout).txn(PAGES);
+    }
+
+    /** Writes a few pages, and ignores the outcome. */
+    static void sendPages(PeerUnderTest through) {
+        Future<?> unused = KVGrpc.newFutureStub(through.client().channel())
+                .withDeadlineAfter(TIMEOUT)
+                .txn(PAGES);
     }
 
     /** Best effort: stops at the first failed request. */

@@ -3,7 +3,6 @@ package io.cairn.chaos.fault;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.ReplaceMemberRequest;
 import io.cairn.api.etcd.MemberAddRequest;
-import io.cairn.api.etcd.MemberPromoteRequest;
 import io.cairn.api.etcd.MemberRemoveRequest;
 import io.cairn.api.etcd.MoveLeaderRequest;
 import io.cairn.chaos.cluster.ClusterUnderTest;
@@ -66,25 +65,9 @@ sealed interface MemberFault extends Fault {
                 joiner.start();
                 ClusterUnderTest.awaitReady(joiner);
             }
-            long id = MemberOperations.id(joiner);
-            MemberOperations.retryUntilDone(
-                    context,
-                    joiner.name() + " becomes a voter",
-                    members -> MemberOperations.isVoter(members, id),
-                    leader -> leader.cluster(MemberOperations.CALL_TIMEOUT)
-                            .memberPromote(
-                                    MemberPromoteRequest.newBuilder().setID(id).build()));
-            context.log(joiner.name() + " is a voter");
+            MemberOperations.promote(context, joiner);
             Await.pause(stays);
-            MemberOperations.retryUntilDone(
-                    context,
-                    joiner.name() + " is removed",
-                    members -> MemberOperations.isGone(members, id),
-                    leader -> leader.cluster(MemberOperations.CALL_TIMEOUT)
-                            .memberRemove(
-                                    MemberRemoveRequest.newBuilder().setID(id).build()));
-            context.log(joiner.name() + " was removed");
-            MemberOperations.awaitExit(context.cluster(), joiner);
+            MemberOperations.remove(context, joiner);
         }
     }
 

@@ -4,6 +4,8 @@ import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.etcd.Member;
 import io.cairn.api.etcd.MemberAddRequest;
 import io.cairn.api.etcd.MemberListRequest;
+import io.cairn.api.etcd.MemberPromoteRequest;
+import io.cairn.api.etcd.MemberRemoveRequest;
 import io.cairn.chaos.cluster.ClusterUnderTest;
 import io.cairn.chaos.cluster.PeerClient;
 import io.cairn.chaos.cluster.PeerUnderTest;
@@ -36,6 +38,37 @@ final class MemberOperations {
                 members -> members.stream().anyMatch(m -> m.getPeerURLsList().contains(joiner.peerUrl())),
                 leader -> leader.cluster(CALL_TIMEOUT).memberAdd(request));
         return joiner;
+    }
+
+    /** Makes a running member a voter, unless it is one. */
+    static void promote(FaultContext context, PeerUnderTest member) {
+        ClusterUnderTest.awaitReady(member);
+        long id = id(member);
+        retryUntilDone(
+                context,
+                member.name() + " becomes a voter",
+                members -> isVoter(members, id),
+                leader -> leader.cluster(CALL_TIMEOUT)
+                        .memberPromote(
+                                MemberPromoteRequest.newBuilder().setID(id).build()));
+        context.log(member.name() + " is a voter");
+    }
+
+    /** Removes a peer if it is a member, whether or not it runs, and waits for it to exit. */
+    static void remove(FaultContext context, PeerUnderTest peer) {
+        Predicate<Member> isPeer = member -> member.getPeerURLsList().contains(peer.peerUrl());
+        retryUntilDone(
+                context,
+                peer.name() + " is removed",
+                members -> members.stream().noneMatch(isPeer),
+                leader -> members(leader).stream()
+                        .filter(isPeer)
+                        .forEach(member -> leader.cluster(CALL_TIMEOUT)
+                                .memberRemove(MemberRemoveRequest.newBuilder()
+                                        .setID(member.getID())
+                                        .build())));
+        context.log(peer.name() + " was removed");
+        awaitExit(context.cluster(), peer);
     }
 
     static boolean isVoter(List<Member> members, long id) {

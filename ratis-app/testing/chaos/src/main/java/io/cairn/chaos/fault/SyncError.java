@@ -2,12 +2,9 @@ package io.cairn.chaos.fault;
 
 import io.cairn.chaos.cluster.FailedSync;
 import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.chaos.cluster.RaftLogDirectory;
 import io.cairn.chaos.fault.Fault.Target;
 import io.cairn.testkit.Await;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,12 +22,7 @@ record SyncError(Target target) implements Fault {
 
     @Override
     public boolean isSupported() {
-        return Here.POSSIBLE;
-    }
-
-    /** Probes lazily, on first use. */
-    private static final class Here {
-        private static final boolean POSSIBLE = FailedSync.possible();
+        return FailedSync.possible();
     }
 
     @Override
@@ -38,7 +30,7 @@ record SyncError(Target target) implements Fault {
         PeerUnderTest victim = context.peer(target);
         context.allowExit(victim);
         Await.until("a sync of the log of " + victim.name() + " fails", SYNCS_TIMEOUT, () -> {
-            Optional<Path> log = openSegment(victim.data().resolve("raft"));
+            Optional<Path> log = new RaftLogDirectory(victim).openSegment();
             return log.isPresent() && FailedSync.once(victim, log.get(), EACH);
         });
         context.log("one sync of the log of " + victim.name() + " failed");
@@ -47,22 +39,5 @@ record SyncError(Target target) implements Fault {
         }
         context.log(victim.name() + " exited; exit codes so far: " + victim.exits());
         victim.start();
-    }
-
-    /** The open log segment; empty during a rollover. Reads only names, because the peer is changing these files. */
-    private static Optional<Path> openSegment(Path groups) {
-        try (DirectoryStream<Path> all = Files.newDirectoryStream(groups)) {
-            for (Path group : all) {
-                try (DirectoryStream<Path> open =
-                        Files.newDirectoryStream(group.resolve("current"), "log_inprogress_*")) {
-                    for (Path file : open) {
-                        return Optional.of(file);
-                    }
-                }
-            }
-            return Optional.empty();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -42,6 +42,9 @@ record Options(
     /** Stands for all mutants. */
     static final String EACH = "all";
 
+    /** Stands for all lasting faults. */
+    private static final String LASTING = "lasting";
+
     private static final int RUNS = 10;
 
     /** Below this rate, a fault affects too few requests for the run to be meaningful. */
@@ -74,7 +77,7 @@ record Options(
                 case "--runs" -> runs = (int) number(flag, value);
                 case "--minutes" -> length = Duration.ofMinutes(number(flag, value));
                 case "--seed" -> seed = number(flag, value);
-                case "--faults" -> faults = List.of(value.split(","));
+                case "--faults" -> faults = faults(value);
                 case "--mutant" -> mutant = value;
                 case "--rate" -> rate = number(flag, value);
                 case "--restarts" -> restarts = (int) number(flag, value);
@@ -98,6 +101,12 @@ record Options(
         }
         return new Options(
                 home, directory, runs, length, seed, faults, rate, peers, secure, keysOnly, system, restarts, mutant);
+    }
+
+    private static List<String> faults(String value) {
+        return value.equals(LASTING)
+                ? Faults.names().stream().filter(Faults::isLasting).toList()
+                : List.of(value.split(","));
     }
 
     private static int peers(String value) {
@@ -124,7 +133,8 @@ record Options(
 
     /** The command that reproduces a run, including the earlier runs on the same cluster. */
     String commandToRepeat(long first, long which) {
-        String chosen = allFaults() ? "" : " --faults " + String.join(",", faults);
+        String chosen =
+                allFaults() ? "" : " --faults " + (faults.equals(faults(LASTING)) ? LASTING : String.join(",", faults));
         String size = peers == 0 ? "" : " --peers " + peers;
         String pace = rate == RATE ? "" : " --rate " + rate;
         String control = system == SystemUnderTest.CAIRN ? "" : " --system etcd";

@@ -45,11 +45,11 @@ record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flag
 
     private static final String SNAPSHOT_RAFT_LOG_BYTES = "1MiB";
 
-    /** The peer's default, set explicitly because reproducing a run depends on it. */
-    private static final String ELECTION_TIMEOUT = "1s";
+    /** One run in this many has a lasting fault, unless all or none of the faults to choose from last. */
+    private static final int LASTING_ONE_IN = 3;
 
     /**
-     * Consecutive seeds cycle through the names. A fault that this machine does not support is replaced by the next
+     * Consecutive seeds cycle through the lasting faults and through the others. A fault that this machine does not support is replaced by the next
      * supported one, so that a seed gives the same plan on all machines that support its faults.
      *
      * @param names the faults to choose from
@@ -61,24 +61,43 @@ record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flag
     static Plan of(long seed, List<String> names, Set<Network.Capability> capabilities, int peers, boolean secure) {
         Random random = new Random(seed);
         List<String> kinds = new ArrayList<>();
-        kinds.add(possible(names, Math.floorMod(seed, names.size()), capabilities));
-        if (random.nextInt(100) < SECOND_FAULT_PERCENT) {
+        kinds.add(first(seed, names, capabilities));
+        if (random.nextInt(100) < SECOND_FAULT_PERCENT && !Faults.isLasting(kinds.get(0))) {
             String second = possible(names, random.nextInt(names.size()), capabilities);
             Fault any = Faults.make(second, new Random(0));
-            if (!any.isHostileClient() && !any.isDisaster() && !(any.isClockJump() && kinds.contains(second))) {
+            if (!any.isHostileClient()
+                    && !any.isDisaster()
+                    && !any.isLasting()
+                    && !(any.isClockJump() && kinds.contains(second))) {
                 kinds.add(second);
             }
         }
         List<Fault> faults =
                 kinds.stream().map(kind -> Faults.make(kind, random)).toList();
         List<String> flags = new ArrayList<>(SMALL_DISK);
-        flags.add("--election-timeout=" + ELECTION_TIMEOUT);
-        flags.add("--snapshot-raft-log-bytes=" + SNAPSHOT_RAFT_LOG_BYTES);
-        flags.add("--snapshot-entries=" + SNAPSHOT_ENTRIES.get(random.nextInt(SNAPSHOT_ENTRIES.size())));
+        flags.add("--election-timeout=" + Fault.ELECTION_TIMEOUT.toMillis() + "ms");
+        if (faults.stream().noneMatch(Fault::needsLongRaftLog)) {
+            flags.add("--snapshot-raft-log-bytes=" + SNAPSHOT_RAFT_LOG_BYTES);
+            flags.add("--snapshot-entries=" + SNAPSHOT_ENTRIES.get(random.nextInt(SNAPSHOT_ENTRIES.size())));
+        }
         int size = peers > 0 ? peers : random.nextInt(100) < LARGE_PERCENT ? PEERS_MAX : Fault.PEERS;
         int needed = faults.stream().mapToInt(Fault::peers).max().orElseThrow();
         boolean tls = random.nextInt(100) < SECURE_PERCENT || faults.stream().anyMatch(Fault::needsTls);
         return new Plan(seed, kinds, faults, flags, Math.max(size, needed), secure || tls);
+    }
+
+    private static String first(long seed, List<String> names, Set<Network.Capability> capabilities) {
+        List<String> lasting = names.stream().filter(Faults::isLasting).toList();
+        List<String> brief =
+                names.stream().filter(name -> !lasting.contains(name)).toList();
+        if (lasting.isEmpty() || brief.isEmpty()) {
+            return possible(names, Math.floorMod(seed, names.size()), capabilities);
+        }
+        long lastingBefore = Math.floorDiv(seed, LASTING_ONE_IN);
+        String name = Math.floorMod(seed + 1, LASTING_ONE_IN) == 0
+                ? lasting.get(Math.floorMod(lastingBefore, lasting.size()))
+                : brief.get(Math.floorMod(seed - lastingBefore, brief.size()));
+        return possible(names, names.indexOf(name), capabilities);
     }
 
     private static String possible(List<String> names, int from, Set<Network.Capability> capabilities) {

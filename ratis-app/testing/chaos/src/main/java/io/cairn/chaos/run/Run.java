@@ -168,8 +168,9 @@ final class Run {
                 cluster.awaitFaultTolerant();
             }
             inject(fault, context);
-            if (fault.isDisaster() && !violations.isEmpty()) {
-                // The final steps would only time out, waiting for revisions that this cluster does not have.
+            if ((fault.isDisaster() || fault.isLasting()) && !violations.isEmpty()) {
+                // The final steps would only time out, waiting for revisions or members that this cluster does not
+                // have.
                 return false;
             }
         }

@@ -1,7 +1,6 @@
 package io.cairn.chaos.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,7 +20,30 @@ class PlanTest {
 
     @Test
     void shouldCheckLeaseExpiryWithEveryFault() {
-        assertNotEquals(0, Faults.names().size() % LeaseExpiryCheck.ONE_RUN_IN);
+        Set<String> kinds = LongStream.range(0, 1_000)
+                .filter(LeaseExpiryCheck::isDue)
+                .mapToObj(PlanTest::firstKind)
+                .collect(Collectors.toSet());
+
+        assertEquals(Set.copyOf(Faults.names()), kinds);
+    }
+
+    @Test
+    void shouldHaveEveryLastingFaultOnceInThirtyRuns() {
+        List<String> lasting =
+                Faults.names().stream().filter(Faults::isLasting).sorted().toList();
+        for (long first = -30; first < 30; first++) {
+            List<String> drawn = LongStream.range(first, first + 30)
+                    .mapToObj(PlanTest::firstKind)
+                    .filter(Faults::isLasting)
+                    .sorted()
+                    .toList();
+            assertEquals(lasting, drawn, "from seed " + first);
+        }
+    }
+
+    private static String firstKind(long seed) {
+        return Plan.of(seed, Faults.names(), ALL, ANY_SIZE, false).kinds().get(0);
     }
 
     @Test

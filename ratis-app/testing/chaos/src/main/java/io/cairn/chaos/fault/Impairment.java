@@ -1,0 +1,174 @@
+package io.cairn.chaos.fault;
+
+import io.cairn.chaos.cluster.DelayedCalls;
+import io.cairn.chaos.cluster.PeerUnderTest;
+import io.cairn.chaos.cluster.RaftLogDirectory;
+import io.cairn.testkit.LossyDisk;
+import io.cairn.testkit.Network;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** What is wrong with the victims of a {@link LastingFault}. It knows neither their role nor what is checked. */
+sealed interface Impairment
+        permits CorruptSegments,
+                EndlessTransfer,
+                Impairment.FullDisk,
+                Impairment.HungDisk,
+                Impairment.SlowDisk,
+                Impairment.SmallFrames,
+                Impairment.StuckApply,
+                Impairment.ThinLink,
+                TornPages {
+    /** What an impairment needs, apart from the network's capabilities. */
+    enum Need {
+        /** A disk of its own for each peer. */
+        DISKS,
+        STRACE,
+        /** A new cluster, whose peers take snapshots as seldom as by default. */
+        LONG_RAFT_LOG
+    }
+
+    default Set<Need> needs() {
+        return Set.of();
+    }
+
+    default Set<Network.Capability> capabilities() {
+        return Set.of();
+    }
+
+    /**
+     * The findings of {@code cairn doctor} that name this impairment; any one of them is enough. Empty if a peer must
+     * overcome it without help, and so counts as healthy.
+     */
+    Set<String> findings();
+
+    /**
+     * Impairs the victims and returns while the impairment lasts.
+     *
+     * @param repairs receives the steps that end it, each as soon as it is needed; they run in reverse order
+     */
+    void begin(FaultContext context, List<PeerUnderTest> victims, Consumer<Runnable> repairs);
+
+    /** Every write and sync blocks. */
+    record HungDisk() implements Impairment {
+        @Override
+        public Set<Need> needs() {
+            return Set.of(Need.DISKS);
+        }
+
+        @Override
+        public Set<String> findings() {
+            return Set.of("disk_stalled");
+        }
+
+        @Override
+        public void begin(FaultContext context, List<PeerUnderTest> victims, Consumer<Runnable> repairs) {
+            for (PeerUnderTest victim : victims) {
+                LossyDisk disk = victim.disk().orElseThrow();
+                repairs.accept(disk::thaw);
+                disk.freeze();
+            }
+        }
+    }
+
+    /** Every sync takes this much longer. */
+    record SlowDisk(Duration delay) implements Impairment {
+        @Override
+        public Set<Need> needs() {
+            return Set.of(Need.STRACE);
+        }
+
+        @Override
+        public Set<String> findings() {
+            return Set.of("disk_slow");
+        }
+
+        @Override
+        public void begin(FaultContext context, List<PeerUnderTest> victims, Consumer<Runnable> repairs) {
+            victims.forEach(victim -> repairs.accept(DelayedCalls.slowSyncs(victim, delay)::close));
+        }
+    }
+
+    /** Another program has used up all free space. */
+    record FullDisk() implements Impairment {
+        @Override
+        public Set<Need> needs() {
+            return Set.of(Need.DISKS);
+        }
+
+        @Override
+        public Set<String> findings() {
+            return Set.of("disk_low");
+        }
+
+        @Override
+        public void begin(FaultContext context, List<PeerUnderTest> victims, Consumer<Runnable> repairs) {
+            for (PeerUnderTest victim : victims) {
+                context.allowExit(victim);
+                LossyDisk disk = victim.disk().orElseThrow();
+                repairs.accept(disk::empty);
+                disk.fill();
+            }
+        }
+    }
+
+    /** The thread that applies entries blocks, while the Raft log is still written and synced. */
+    record StuckApply() implements Impairment {
+        @Override
+        public Set<Need> needs() {
+            return Set.of(Need.STRACE);
+        }
+
+        @Override
+        public Set<String> findings() {
+            return Set.of("apply_stalled");
+        }
+
+        @Override
+        public void begin(FaultContext context, List<PeerUnderTest> victims, Consumer<Runnable> repairs) {
+            for (PeerUnderTest victim : victims) {
+                repairs.accept(DelayedCalls.blockWrites(victim, new RaftLogDirectory(victim).commitIndex())::close);
+            }
+        }
+    }
+
+    /** The link to the other peers carries less than the cluster writes. Clients are not limited. */
+    record ThinLink(int kilobitsPerSecond) implements Impairment {
+        @Override
+        public Set<Network.Capability> capabilities() {
+            return Set.of(Network.Capability.SLOW);
+        }
+
+        @Override
+        public Set<String> findings() {
+            return Set.of("network");
+        }
+
+        @Override
+        public void begin(FaultContext context, List<PeerUnderTest> victims, Consumer<Runnable> repairs) {
+            repairs.accept(context.network()::heal);
+            victims.forEach(victim -> context.network().throttlePeerTraffic(victim.number(), kilobitsPerSecond));
+        }
+    }
+
+    /** The link to the other peers silently drops large packets, as with a wrong MTU. Heartbeats fit; most entries do not. */
+    record SmallFrames(int bytesMax) implements Impairment {
+        @Override
+        public Set<Network.Capability> capabilities() {
+            return Set.of(Network.Capability.FILTER);
+        }
+
+        @Override
+        public Set<String> findings() {
+            return Set.of("network");
+        }
+
+        @Override
+        public void begin(FaultContext context, List<PeerUnderTest> victims, Consumer<Runnable> repairs) {
+            repairs.accept(context.network()::heal);
+            victims.forEach(victim -> context.network().dropLargePackets(victim.number(), bytesMax));
+        }
+    }
+}
