@@ -46,7 +46,10 @@ record MemberProbe(MemberChanges raft, PeerCalls calls) {
     }
 
     private static Optional<String> cause(PeerResponse response) {
-        return response.getTerm().getStopping() ? Optional.of("is shutting down") : Optional.empty();
+        if (response.getTerm().getStopping()) {
+            return Optional.of("is shutting down");
+        }
+        return response.getTerm().getApplyStalled() ? Optional.of("has stopped applying entries") : Optional.empty();
     }
 
     static Optional<String> cause(ReplicationState state) {

@@ -159,7 +159,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
         gate = new VersionGate(this::clusterVersion, reads::linearizable, proposer);
         listeners.add(resources.push(ticker()));
         applier = applier();
-        new ReadIndexService(core.raft(), readIndex, applier::isStopping)
+        stalls = resources.push(new StallWatch(core));
+        new ReadIndexService(core.raft(), readIndex, applier::isStopping, stalls::isApplyStalled)
                 .register(core.network().service());
         resources.push(RatisRegistries.export(core.id(), host.metrics()));
         ratis = resources.push(ratis(host.tls()));
@@ -169,7 +170,6 @@ public final class RaftNode implements Consensus, AutoCloseable {
         members = memberCalls();
         bootstrap = bootstrap();
         memberWatch = resources.push(memberWatch());
-        stalls = resources.push(new StallWatch(core));
         watchdog = resources.push(watchdog(new NodeProgress(core, storage, groupCommit, forwarder)));
         replica = new LocalReplica(
                 core,

@@ -7,11 +7,13 @@ import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.Stalls;
 import io.cairn.consensus.disk.DiskProbe;
 import io.cairn.consensus.ratis.RatisLog;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
 /** Measures this peer's {@link Stalls} for its status. It only reports, and never acts on them. Thread-safe. */
 final class StallWatch implements AutoCloseable {
+    private final Duration applyWaitMax;
     private final DiskProbe disk;
     private final StallTimer raftLog;
     private final StallTimer apply;
@@ -20,6 +22,7 @@ final class StallWatch implements AutoCloseable {
     StallWatch(Core core) {
         Clock clock = core.clock();
         RatisLog raft = core.raft();
+        applyWaitMax = core.options().electionTimeoutMax();
         disk = new DiskProbe(
                 DiskProbe.touching(core.directory().raft(), clock), clock, new ThreadScheduler("disk-probe"));
         raftLog = new StallTimer(raft::flushIndex, raft::lastIndex, clock);
@@ -32,6 +35,11 @@ final class StallWatch implements AutoCloseable {
             raftLog.poll();
             apply.poll();
         });
+    }
+
+    /** Whether applying has stalled for so long that this peer would have to hand over as the leader. Never blocks. */
+    boolean isApplyStalled() {
+        return apply.stalledFor().compareTo(applyWaitMax) >= 0;
     }
 
     /** Never blocks. */

@@ -19,12 +19,17 @@ public final class ReadIndexService {
     private final RaftState raft;
     private final ReadIndex readIndex;
     private final BooleanSupplier stopping;
+    private final BooleanSupplier applyStalled;
 
-    /** @param stopping whether this peer has begun to shut down */
-    public ReadIndexService(RaftState raft, ReadIndex readIndex, BooleanSupplier stopping) {
+    /**
+     * @param stopping whether this peer has begun to shut down
+     * @param applyStalled whether this peer has stopped applying entries
+     */
+    public ReadIndexService(RaftState raft, ReadIndex readIndex, BooleanSupplier stopping, BooleanSupplier applyStalled) {
         this.raft = raft;
         this.readIndex = readIndex;
         this.stopping = stopping;
+        this.applyStalled = applyStalled;
     }
 
     public void register(PeerService service) {
@@ -37,7 +42,7 @@ public final class ReadIndexService {
                 .setTerm(TermResponse.newBuilder()
                         .setRound(request.getTerm().getRound())
                         .setTerm(raft.term())
-                        .setStopping(stopping.getAsBoolean())));
+                        .setStopping(stopping.getAsBoolean()).setApplyStalled(applyStalled.getAsBoolean())));
     }
 
     private CompletableFuture<PeerResponse.Builder> barrier(PeerRequest request) {

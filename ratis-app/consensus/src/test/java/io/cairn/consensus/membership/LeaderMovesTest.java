@@ -10,6 +10,7 @@ import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.PeerResponse;
+import io.cairn.protocol.TermResponse;
 import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
@@ -32,12 +33,13 @@ class LeaderMovesTest {
     private final LeaderMoves moves =
             new LeaderMoves(1, raft, calls, () -> StoreMetadata.EMPTY, time, time.newScheduler(), Runnable::run);
     private boolean stopped;
+    private boolean applyStalled;
 
     private CompletableFuture<byte[]> respond() {
         return stopped
                 ? CompletableFuture.failedFuture(new IOException("connection refused"))
                 : CompletableFuture.completedFuture(
-                        PeerResponse.newBuilder().setResponder(2).build().toByteArray());
+                        PeerResponse.newBuilder().setResponder(2).setTerm(TermResponse.newBuilder().setApplyStalled(applyStalled)).build().toByteArray());
     }
 
     @BeforeEach
@@ -58,6 +60,13 @@ class LeaderMovesTest {
         assertEquals(Result.NOT_LEADER, moves.transfer(2).join());
         assertEquals(Result.NOT_LEADER, moves.transfer(99).join());
         assertEquals(List.of(), raft.transferred);
+    }
+
+    /** It would be elected, serve nobody, and step down again. */
+    @Test
+    void shouldNotTransferToAVoterThatHasStoppedApplyingEntries() {
+        applyStalled = true;
+        assertEquals("2 has stopped applying entries", refusal());
     }
 
     @Test
