@@ -58,11 +58,7 @@ record Core(
         Identity identity = directory.identity();
         RatisLog raft = new RatisLog();
         LongSupplier clusterId = () -> directory.identity().clusterId();
-        PeerCalls calls = new PeerCalls(
-                transport::call,
-                identity.id(),
-                clusterId,
-                id -> raft.configuration().address(id).orElse(null));
+        PeerCalls calls = new PeerCalls(transport::call, identity.id(), clusterId, raft::address);
         ConsensusMetrics metrics = new ConsensusMetrics(host.metrics());
         return new Core(
                 options,

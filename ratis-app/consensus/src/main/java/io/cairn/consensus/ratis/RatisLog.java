@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -73,6 +74,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
     private final HighWaterMark clusterCommit = new HighWaterMark(this::clusterCommitNow);
     private volatile @Nullable Running running;
     private volatile @Nullable Converted converted;
+    private volatile @Nullable Participant announcedLeader;
 
     void open(Running parts) {
         running = parts;
@@ -216,6 +218,22 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
             converted = last;
         }
         return last.to();
+    }
+
+    /**
+     * The host:port of a member, or of the current leader if this peer's configuration is too old to have it; otherwise
+     * null. A peer whose disk is full takes no entries, and must still be able to tell a leader that has joined since.
+     */
+    public @Nullable String address(long member) {
+        return configuration().address(member).orElseGet(() -> {
+            Participant leader = announcedLeader;
+            return leader != null && leader.id() == member && member == leader() ? leader.address() : null;
+        });
+    }
+
+    /** Records the address that a leader sends along to a follower that lags. */
+    void leaderAnnounced(RaftPeerProto leader) {
+        announcedLeader = new Participant(RaftIds.id(RaftPeerId.valueOf(leader.getId())), leader.getAddress(), true);
     }
 
     @Override

@@ -137,6 +137,7 @@ public final class RatisServer implements AutoCloseable {
                         guard,
                         connections.handler(),
                         new DeadLeader(new Followed(), options.electionTimeout()),
+                        raft::leaderAnnounced,
                         traffic),
                 new VoteRequests(raft::division, durability, elections),
                 replicators,

@@ -25,7 +25,8 @@ public final class ReadIndexService {
      * @param stopping whether this peer has begun to shut down
      * @param applyStalled whether this peer has stopped applying entries
      */
-    public ReadIndexService(RaftState raft, ReadIndex readIndex, BooleanSupplier stopping, BooleanSupplier applyStalled) {
+    public ReadIndexService(
+            RaftState raft, ReadIndex readIndex, BooleanSupplier stopping, BooleanSupplier applyStalled) {
         this.raft = raft;
         this.readIndex = readIndex;
         this.stopping = stopping;
@@ -42,7 +43,8 @@ public final class ReadIndexService {
                 .setTerm(TermResponse.newBuilder()
                         .setRound(request.getTerm().getRound())
                         .setTerm(raft.term())
-                        .setStopping(stopping.getAsBoolean()).setApplyStalled(applyStalled.getAsBoolean())));
+                        .setStopping(stopping.getAsBoolean())
+                        .setApplyStalled(applyStalled.getAsBoolean())));
     }
 
     private CompletableFuture<PeerResponse.Builder> barrier(PeerRequest request) {

@@ -38,8 +38,11 @@ class LeaderMovesTest {
     private CompletableFuture<byte[]> respond() {
         return stopped
                 ? CompletableFuture.failedFuture(new IOException("connection refused"))
-                : CompletableFuture.completedFuture(
-                        PeerResponse.newBuilder().setResponder(2).setTerm(TermResponse.newBuilder().setApplyStalled(applyStalled)).build().toByteArray());
+                : CompletableFuture.completedFuture(PeerResponse.newBuilder()
+                        .setResponder(2)
+                        .setTerm(TermResponse.newBuilder().setApplyStalled(applyStalled))
+                        .build()
+                        .toByteArray());
     }
 
     @BeforeEach

@@ -2,6 +2,7 @@ package io.cairn.consensus.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.consensus.Role;
@@ -105,6 +106,22 @@ class MembershipElectionIT {
         start(OWN, 2, 3);
         assertTrue(votes(STRANGER, 2, FIRST));
         assertFalse(new ForgedHeartbeat(CLUSTER, TERM, 2, OWN, 0).heardAt(port));
+    }
+
+    /** A peer with a full disk gets no newer configuration until it has told the leader, which may need it. */
+    @Test
+    void shouldLearnTheAddressOfALeaderThatIsNotInItsConfiguration() throws Exception {
+        start(OWN, 2, 3);
+        AppendEntriesRequestProto.Builder heartbeat =
+                new ForgedHeartbeat(CLUSTER, 2, STRANGER, OWN, 9).request().toBuilder();
+        heartbeat.getCommitInfosBuilder(0).getServerBuilder().setAddress("n7:2380");
+        assertNull(server.raft().address(STRANGER));
+
+        assertTrue(ForgedHeartbeat.isTaken(heartbeat.build(), port));
+
+        assertEquals("n7:2380", server.raft().address(STRANGER));
+        assertTrue(votes(3, 3, FIRST));
+        assertNull(server.raft().address(STRANGER), "it leads no longer");
     }
 
     /** Otherwise a removed member could depose a healthy leader. */

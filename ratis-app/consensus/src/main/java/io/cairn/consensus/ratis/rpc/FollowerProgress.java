@@ -168,7 +168,7 @@ final class FollowerProgress {
                     .setLeaderCommit(Math.min(Math.max(commit, early), previous.getIndex() + entries.size()));
         }
         if (request.getLeaderCommit() < commit) {
-            // Shows the follower how far it lags.
+            // Shows the follower how far it lags, and where the leader is if it has missed that change of members.
             request.addCommitInfos(
                     ProtoUtils.toCommitInfoProto(appender.getServer().getPeer(), commit));
         }

@@ -12,8 +12,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -39,6 +41,7 @@ public final class RaftService {
     private final RaftCallGuard guard;
     private final PeerHandler calls;
     private final DeadLeader deadLeader;
+    private final Consumer<RaftPeerProto> announcedLeader;
     private final PeerTraffic traffic;
     private final ExecutorService workers = new ThreadPoolExecutor(
             0,
@@ -48,10 +51,17 @@ public final class RaftService {
             new SynchronousQueue<>(),
             DaemonThreads.named("peer-worker"));
 
-    public RaftService(RaftCallGuard guard, PeerHandler calls, DeadLeader deadLeader, PeerTraffic traffic) {
+    /** @param announcedLeader is told the id and the address of a leader that says this peer lags */
+    public RaftService(
+            RaftCallGuard guard,
+            PeerHandler calls,
+            DeadLeader deadLeader,
+            Consumer<RaftPeerProto> announcedLeader,
+            PeerTraffic traffic) {
         this.guard = guard;
         this.calls = calls;
         this.deadLeader = deadLeader;
+        this.announcedLeader = announcedLeader;
         this.traffic = traffic;
     }
 
@@ -84,6 +94,9 @@ public final class RaftService {
             AppendEntriesRequestProto request = parse(AppendEntriesRequestProto.parser(), bytes);
             if (leader == null) {
                 leader = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+            }
+            if (request.getCommitInfosCount() > 0) {
+                announcedLeader.accept(request.getCommitInfos(0).getServer());
             }
             return request;
         }
