@@ -160,7 +160,7 @@ public final class Faults {
     }
 
     private static Fault lasting(Random random, Impairment impairment, List<Victim> roles) {
-        return new LastingFault(impairment, roles.get(random.nextInt(roles.size())), MemberChange.draw(random));
+        return new LastingFault(impairment, roles.get(random.nextInt(roles.size())), OperatorStep.draw(random));
     }
 
     private static Fault cut(Random random, Target target, Partition.Shape shape) {

@@ -15,7 +15,7 @@ import java.util.Set;
  * A fault that lasts until the cluster has shown that it serves in spite of it. It combines three independent choices:
  * what is wrong, with whom, and what an operator does meanwhile. {@link Availability} says what must hold.
  */
-record LastingFault(Impairment impairment, Victim role, List<MemberChange> changes) implements Fault {
+record LastingFault(Impairment impairment, Victim role, List<OperatorStep> changes) implements Fault {
     /** Who is impaired. */
     enum Victim {
         LEADER,
@@ -105,7 +105,7 @@ record LastingFault(Impairment impairment, Victim role, List<MemberChange> chang
                 availability.expectOtherLeader(victim);
                 availability.expectDiagnosis(victim, impairment.findings());
             }
-            for (MemberChange change : changes) {
+            for (OperatorStep change : changes) {
                 if (!availability.awaitProgress()) {
                     break;
                 }

@@ -73,7 +73,7 @@ final class Operator {
     }
 
     /** Requests a change, and logs the answer. Returns false if the victim may no longer be a member. */
-    boolean request(MemberChange change, PeerUnderTest victim, PeerUnderTest healthy) {
+    boolean request(OperatorStep change, PeerUnderTest victim, PeerUnderTest healthy) {
         switch (change) {
             case REMOVE_VICTIM -> remove(victim);
             case REMOVE_HEALTHY -> remove(healthy);

@@ -11,7 +11,7 @@ import java.util.Random;
  * What an {@link Operator} asks for during a {@link LastingFault}. "Healthy" is one voter other than the victim, the
  * same for all changes of a fault.
  */
-enum MemberChange {
+enum OperatorStep {
     REMOVE_VICTIM,
     REMOVE_HEALTHY,
     /** By a new learner. */
@@ -29,8 +29,8 @@ enum MemberChange {
     private static final int PER_FAULT = 4;
 
     /** Some different changes, in random order. */
-    static List<MemberChange> draw(Random random) {
-        List<MemberChange> all = new ArrayList<>(List.of(values()));
+    static List<OperatorStep> draw(Random random) {
+        List<OperatorStep> all = new ArrayList<>(List.of(values()));
         Collections.shuffle(all, random);
         return List.copyOf(all.subList(0, PER_FAULT));
     }
