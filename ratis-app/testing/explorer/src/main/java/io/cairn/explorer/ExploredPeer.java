@@ -82,11 +82,11 @@ final class ExploredPeer {
         return injected;
     }
 
-    Optional<LastingFault> fault() {
+    Optional<GrayFailure> fault() {
         return injected.fault();
     }
 
-    void impair(LastingFault fault) throws IOException {
+    void impair(GrayFailure fault) throws IOException {
         injected.begin(fault, Objects.requireNonNull(peer, name + " is down").faults());
     }
 

@@ -14,9 +14,9 @@ record FaultSteps(ExploredCluster cluster, PeerMonitor monitor, ClientRequests c
     /** How long the power stays on for a peer that the write does not reach. */
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(3);
 
-    void begin(LastingFault fault, ExploredPeer peer) throws IOException {
+    void begin(GrayFailure fault, ExploredPeer peer) throws IOException {
         Refused.unless(peer.serves() && peer.harm() == Harm.NONE && peer.fault().isEmpty(), "it has not recovered");
-        Refused.unless(fault != LastingFault.ENDLESS_TRANSFER || needsSnapshot(peer), "it needs no snapshot");
+        Refused.unless(fault != GrayFailure.ENDLESS_TRANSFER || needsSnapshot(peer), "it needs no snapshot");
         peer.impair(fault);
     }
 

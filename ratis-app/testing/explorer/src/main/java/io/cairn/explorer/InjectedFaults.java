@@ -21,7 +21,7 @@ final class InjectedFaults {
         private static final long serialVersionUID = 1L;
     }
 
-    private record Active(LastingFault fault, Runnable end) {}
+    private record Active(GrayFailure fault, Runnable end) {}
 
     private final String peer;
     private final PeerDisk disk;
@@ -71,11 +71,11 @@ final class InjectedFaults {
         return lostPower;
     }
 
-    Optional<LastingFault> fault() {
+    Optional<GrayFailure> fault() {
         return Optional.ofNullable(active).map(Active::fault);
     }
 
-    void begin(LastingFault fault, PeerFaults running) throws IOException {
+    void begin(GrayFailure fault, PeerFaults running) throws IOException {
         Runnable end = switch (fault) {
             case HUNG_DISK -> close(sync, apply);
             case STUCK_APPLY -> close(apply);

@@ -32,7 +32,7 @@ final class Interpreter {
     private final PeerMonitor monitor;
     private final MemberSteps members;
     private final FaultSteps faults;
-    private final ProgressCheck progress;
+    private final AvailabilityCheck progress;
     private int steps;
 
     Interpreter(ExploredCluster cluster, Observations observations) {
@@ -42,7 +42,7 @@ final class Interpreter {
         monitor = new PeerMonitor(cluster, clients, observations);
         members = new MemberSteps(cluster, monitor, observations);
         faults = new FaultSteps(cluster, monitor, clients, observations);
-        progress = new ProgressCheck(cluster, monitor, clients, observations);
+        progress = new AvailabilityCheck(cluster, monitor, clients, observations);
     }
 
     void begin(int voters) throws IOException {
@@ -57,7 +57,7 @@ final class Interpreter {
 
     /**
      * Runs a step concurrently with a write, which goes to a different peer each time. After the step, a live majority
-     * must commit. During a lasting fault, the {@link ProgressCheck} also follows a step that was refused, since a change
+     * must commit. During a lasting fault, the {@link AvailabilityCheck} also follows a step that was refused, since a change
      * that was never answered may still have begun.
      */
     void run(Step step) throws IOException {
@@ -107,8 +107,7 @@ final class Interpreter {
                     CORRUPT_SEGMENTS,
                     THIN_LINK,
                     SMALL_FRAMES,
-                    ENDLESS_TRANSFER ->
-                faults.begin(LastingFault.of(step.verb()).orElseThrow(), up(step));
+                    ENDLESS_TRANSFER -> faults.begin(GrayFailure.of(step.verb()).orElseThrow(), up(step));
             case RECOVER -> peer(step, 0).injected().end();
             case TEAR -> faults.tear(cluster.leader().orElse(up(step)), List.of(up(step)));
             case TEAR_ALL ->

@@ -13,16 +13,16 @@ final class NarrowLinks {
     /** More than a heartbeat or a vote takes. */
     static final int SMALL_FRAME_BYTES = 1 << 10;
 
-    /** The bandwidth of a thin link in each direction, which is a fraction of what {@link ProgressCheck} writes. */
+    /** The bandwidth of a thin link in each direction, which is a fraction of what {@link AvailabilityCheck} writes. */
     private static final long THIN_BYTES_PER_SECOND = 8 << 10;
 
     /** @param busyUntilNanos when each direction of a thin link will have carried the frames so far, by sender and receiver */
     private record Narrowed(
-            LastingFault fault, List<CompletableFuture<Void>> frames, Map<List<String>, Long> busyUntilNanos) {}
+            GrayFailure fault, List<CompletableFuture<Void>> frames, Map<List<String>, Long> busyUntilNanos) {}
 
     private final Map<String, Narrowed> peers = new HashMap<>();
 
-    synchronized void narrow(String peer, LastingFault fault) {
+    synchronized void narrow(String peer, GrayFailure fault) {
         peers.put(peer, new Narrowed(fault, new ArrayList<>(), new HashMap<>()));
     }
 
@@ -48,7 +48,7 @@ final class NarrowLinks {
                 CompletableFuture<Void> frame = new CompletableFuture<>();
                 narrowed.frames().add(frame);
                 passed.add(frame);
-                if (narrowed.fault() == LastingFault.THIN_LINK) {
+                if (narrowed.fault() == GrayFailure.THIN_LINK) {
                     long delay = enqueue(narrowed, List.of(from, to), bytes);
                     timer.schedule(() -> frame.complete(null), delay, TimeUnit.NANOSECONDS);
                 }
@@ -57,8 +57,8 @@ final class NarrowLinks {
         return CompletableFuture.allOf(passed.toArray(CompletableFuture[]::new));
     }
 
-    private static boolean holds(LastingFault fault, int bytes, boolean incomingChunk) {
-        return fault == LastingFault.ENDLESS_TRANSFER ? incomingChunk : bytes > SMALL_FRAME_BYTES;
+    private static boolean holds(GrayFailure fault, int bytes, boolean incomingChunk) {
+        return fault == GrayFailure.ENDLESS_TRANSFER ? incomingChunk : bytes > SMALL_FRAME_BYTES;
     }
 
     /** Returns the nanoseconds until the link has carried the frame. */

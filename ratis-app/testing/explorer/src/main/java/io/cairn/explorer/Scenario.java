@@ -45,7 +45,7 @@ record Scenario(String name, int voters, List<Step> steps) {
 
     /** Progress during a lasting fault is measured in election timeouts, so such a scenario needs a realistic one. */
     Duration electionTimeout() {
-        return steps.stream().anyMatch(step -> LastingFault.of(step.verb()).isPresent())
+        return steps.stream().anyMatch(step -> GrayFailure.of(step.verb()).isPresent())
                 ? DEFAULT_ELECTION_TIMEOUT
                 : SHORT_ELECTION_TIMEOUT;
     }

@@ -31,7 +31,7 @@ final class Scenarios {
     private static final List<Part> RETURN = List.of(new Part("return", Draft::bringBack));
 
     private static final List<Part> FAULTS =
-            Stream.of(LastingFault.values()).flatMap(Scenarios::inEachRole).toList();
+            Stream.of(GrayFailure.values()).flatMap(Scenarios::inEachRole).toList();
 
     /** What an operator may do while a peer is unhealthy. */
     private static final List<Part> OPERATIONS = Stream.concat(
@@ -51,7 +51,7 @@ final class Scenarios {
     private Scenarios() {}
 
     /** Enumerated scenarios pick the last voter, which follows unless it is made to lead. */
-    private static Stream<Part> inEachRole(LastingFault fault) {
+    private static Stream<Part> inEachRole(GrayFailure fault) {
         String name = Step.word(fault) + "-on-";
         return Stream.of(
                 new Part(name + "leader", draft -> fault.begin(draft, draft.presentVoter(), true)),

@@ -27,7 +27,7 @@ class ScenariosTest {
     @Test
     void shouldCrossEveryLastingFaultWithTheRemovalOfAHealthyVoter() {
         List<String> names = Scenarios.enumerated().stream().map(Scenario::name).toList();
-        for (LastingFault fault : LastingFault.values()) {
+        for (GrayFailure fault : GrayFailure.values()) {
             assertTrue(names.contains("3." + Step.word(fault) + "-on-follower.remove"), fault::toString);
             assertTrue(names.contains("3." + Step.word(fault) + "-on-learner.remove"), fault::toString);
         }

@@ -10,10 +10,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Checks what a cluster promises while some of its peers have a {@link LastingFault}: every healthy member serves writes and
+ * Checks what a cluster promises while some of its peers have a {@link GrayFailure}: every healthy member serves writes and
  * linearizable reads, and a healthy leader reports each unhealthy member. Use only on the scenario's thread.
  */
-record ProgressCheck(ExploredCluster cluster, PeerMonitor monitor, ClientRequests clients, Observations observations) {
+record AvailabilityCheck(
+        ExploredCluster cluster, PeerMonitor monitor, ClientRequests clients, Observations observations) {
     /** The time within which every request must succeed, if necessary after retries. */
     private static final int PROGRESS_ELECTION_TIMEOUTS = 10;
 
@@ -98,12 +99,12 @@ record ProgressCheck(ExploredCluster cluster, PeerMonitor monitor, ClientRequest
                 .findFirst();
     }
 
-    private Optional<String> missingDiagnosis(ExploredPeer leader, ExploredPeer peer, LastingFault fault) {
+    private Optional<String> missingDiagnosis(ExploredPeer leader, ExploredPeer peer, GrayFailure fault) {
         String subject = peer.name() + " with " + Step.word(fault);
         if (peer == leader) {
             return fault.impairsLeader() ? Optional.of(subject + " still leads") : Optional.empty();
         }
-        if (fault == LastingFault.STUCK_APPLY && !reportsStalledApply(peer)) {
+        if (fault == GrayFailure.STUCK_APPLY && !reportsStalledApply(peer)) {
             return Optional.of(subject + " does not report it");
         }
         ReplicationState state = leader.consensus().replica().status().followers().stream()

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The ways in which a peer can be unhealthy although it runs and answers heartbeats. Each lasts until the peer recovers. */
-enum LastingFault {
+enum GrayFailure {
     /** No fsync of the Raft log returns, and no further entry is applied. */
     HUNG_DISK(Verb.HUNG_DISK, STALLED, UNREACHABLE),
     /** Each fsync of the Raft log takes most of an election timeout. */
@@ -34,12 +34,12 @@ enum LastingFault {
     @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable.
     private final Set<ReplicationState> symptoms;
 
-    LastingFault(Verb verb, ReplicationState... symptoms) {
+    GrayFailure(Verb verb, ReplicationState... symptoms) {
         this.verb = verb;
         this.symptoms = Set.of(symptoms);
     }
 
-    static Optional<LastingFault> of(Verb verb) {
+    static Optional<GrayFailure> of(Verb verb) {
         return Stream.of(values()).filter(fault -> fault.verb == verb).findFirst();
     }
 
