@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Rolls a cluster from this build to one of the next cluster version, back, and forwards again, while a client writes; then
-# finalizes. The next build is a copy of this one with upgrade/ClusterVersion.java. Follows docs/guides/upgrade.md.
-# Needs the ports 2379 to 2381 on loopback addresses, and a built checkout.
+# Rolls a cluster from the last release to this build, with each of them leading the other. Then rolls it to a build of the
+# next cluster version, back, and forwards again, and finalizes. A client writes all the time. The next build is a copy of
+# this one with upgrade/ClusterVersion.java. Follows docs/guides/upgrade.md.
+# Needs the ports 2379 to 2381 on loopback addresses, a built checkout, and what last-release.sh needs.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
@@ -19,9 +20,12 @@ require_build
 find_java javac
 readonly JAVA=("$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 "-Dlogback.configurationFile=$CAIRN_HOME/conf/logback.xml")
 
+RELEASE=$("$CAIRN_HOME/scripts/dev/test/last-release.sh")
+readonly RELEASE
+
 work=$(realpath "$(mktemp -d)")
 cd "$work"
-declare -A pid home=([old]=$CAIRN_DIST [new]=$work/next)
+declare -A pid home=([release]=$RELEASE [current]=$CAIRN_DIST [next]=$work/next)
 
 clean_up() {
   local code=$?
@@ -32,7 +36,7 @@ clean_up() {
 }
 trap clean_up EXIT
 
-cairn() { "${home[${build:-new}]}/scripts/cairn" --command-timeout=30s --dial-timeout=30s "$@"; }
+cairn() { "${home[${build:-next}]}/scripts/cairn" --command-timeout=30s --dial-timeout=30s "$@"; }
 
 build_next() {
   mkdir next
@@ -89,6 +93,17 @@ restart() {
   done
 }
 
+# leads NAME: makes it the leader, and writes and reads through every peer.
+leads() {
+  local host
+  eventually quietly cairn leader transfer "$1"
+  for host in ${CAIRN_ENDPOINTS//,/ }; do
+    cairn --endpoints="$host" put leader "$1 for $host" >/dev/null
+    expect "a read while $1 leads" "^$1 for $host$" cairn --endpoints="$host" get leader
+  done
+  expect "the leader" "^$1 .* leader " cairn status
+}
+
 # True once no log begins with the first entry.
 are_purged() {
   cairn snapshot create >/dev/null
@@ -107,7 +122,7 @@ replace() {
 
 # refused NAME PATTERN: the previous build does not run on that data directory, and says why.
 refused() {
-  start old "$1"
+  start current "$1"
   eventually has_ended "$1"
   ! wait "${pid[$1]}" || die "the previous build ended without an error"
   unset "pid[$1]"
@@ -118,34 +133,52 @@ has_ended() { ! kill -0 "${pid[$1]}" 2>/dev/null; }
 
 is_healthy() { cairn doctor 2>&1 | grep '^no problems found' >/dev/null; }
 
-step "the previous build founds a cluster, and its client begins to write"
+step "the last release founds a cluster, and its client begins to write"
 build_next
 root=$work/peers
-found old
-"${JAVA[@]}" -cp "$CAIRN_DIST/lib/*" "$PROGRAMS/Load.java" "$CAIRN_ENDPOINTS" stop-load >load.log 2>&1 &
+found release
+"${JAVA[@]}" -cp "$RELEASE/ratis-app/target/cairn/lib/*" "$PROGRAMS/Load.java" "$CAIRN_ENDPOINTS" stop-load >load.log 2>&1 &
 pid[load]=$!
 sign='filled the log' serving load
 
-step "forwards; the first peer gets a snapshot of the previous build"
-replace new
+step "one peer of this build, which gets a snapshot of the release; each build leads"
+build=current replace current
+build=current leads n1
+build=release leads n2
+
+step "the release's leader crashes and is upgraded; each build leads"
+signal=KILL restart current n2
+build=current leads n3
+build=release leads n2
+
+step "the release joins a leader of this build, and runs on a data directory of this build"
+build=current replace release
+restart current n1 n3
+restart release n2
+build=release expect "the release's comparison" . cairn hash
+restart current n2
+build=current eventually is_healthy
+
+step "forwards to the next build; the first peer gets a snapshot of this one"
+replace next
 cairn leader transfer n1 >/dev/null
 expect_failure "a plan" "n3 runs a build of cluster version $FROM" cairn --endpoints=127.0.1.1:2379 upgrade finalize --plan
 expect_failure "an early finalize" "nothing was finalized: n2 runs a build" cairn --endpoints=127.0.1.1:2379 upgrade finalize
 expect_failure "a finalize at the previous build" "nothing was finalized: n2 runs a build" cairn --endpoints=127.0.1.2:2379 upgrade finalize
-restart new n2 n3
+restart next n2 n3
 expect_failure "doctor" 'the upgrade is not finalized' cairn doctor
 expect "a plan" "^All members are ready" cairn upgrade finalize --plan
 expect_failure "a newer command" 'cairn upgrade finalize' cairn log append orders early
 cairn backup save backups >/dev/null
 
-step "back; the first peer gets a snapshot of this build, and the second crashes"
-replace old
-signal=KILL restart old n2
-restart old n3
-build=old expect "the previous build's comparison" . cairn hash
+step "back; the first peer gets a snapshot of the next build, and the second crashes"
+replace current
+signal=KILL restart current n2
+restart current n3
+build=current expect "the previous build's comparison" . cairn hash
 
 step "forwards again, and finalize"
-restart new n1 n2 n3
+restart next n1 n2 n3
 expect "finalize" "^Finalized the upgrade from cluster version $FROM to cluster version $TO" cairn upgrade finalize
 expect "a second finalize" '^Nothing to finalize' cairn upgrade finalize
 cairn log append orders first >/dev/null
@@ -154,13 +187,13 @@ expect "the log" 'first' cairn log read orders
 step "the previous build is refused: after a crash, on its own data, and as a new member"
 signal=KILL stop n1
 refused n1 "this build knows (up to )?$FROM"
-start new n1
+start next n1
 serving n1
 stop n1
 refused n1 "has format $TO, this build knows up to $FROM"
 rm -r "$root/n1"
 refused n1 "cannot join: the cluster is at version $TO"
-start new n1
+start next n1
 serving n1
 
 touch stop-load
@@ -174,11 +207,11 @@ step "a backup from before the finalize stays at version $FROM, so the previous 
 root=$work/restored
 members=${MEMBERS%%,*}
 cairn backup restore backups --name=n1 --data-dir="$root/n1" --initial-cluster="$members" >/dev/null
-start new n1
+start next n1
 serving n1
 expect "status" " $FROM -> $TO " cairn status --wide
-restart old n1
+restart current n1
 stop n1
 unset members
 
-say "passed: a rolling upgrade from cluster version $FROM to $TO"
+say "passed: rolling upgrades from the last release, and from cluster version $FROM to $TO"
