@@ -10,8 +10,8 @@ import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.ApplySignal;
 import io.cairn.consensus.ratis.repair.CacheEviction;
 import io.cairn.consensus.ratis.repair.DeadLeader;
+import io.cairn.consensus.ratis.repair.ElectionState;
 import io.cairn.consensus.ratis.repair.ElectionTimer;
-import io.cairn.consensus.ratis.repair.Elections;
 import io.cairn.consensus.ratis.repair.EntryPause;
 import io.cairn.consensus.ratis.repair.FailedApplyThread;
 import io.cairn.consensus.ratis.repair.InstallRequests;
@@ -121,7 +121,7 @@ public final class RatisServer implements AutoCloseable {
         this.pause = new EntryPause(connections.paused());
         this.consumer = connections.consumer();
         InstallRequests install = new InstallRequests(consumer, this::install);
-        Elections elections = new Elections(options.electionTimeout(), raft::term, Clock.SYSTEM);
+        ElectionState elections = new ElectionState(options.electionTimeout(), raft::term, Clock.SYSTEM);
         timer = elections.timer();
         traffic = new PeerTraffic(options.id());
         guard = new RaftCallGuard(

@@ -40,7 +40,7 @@ public final class RaftCallGuard {
 
     private final RatisFollower follower;
     private final TermDurability durability;
-    private final Elections elections;
+    private final ElectionState elections;
     private final BooleanSupplier paused;
     private final RaftCallQueue queue;
     private final LeaderRequests leader;
@@ -51,7 +51,7 @@ public final class RaftCallGuard {
      * @param paused whether this peer has no disk space for entries
      * @param executor runs the queued calls, which may block
      */
-    public RaftCallGuard(RatisFollower follower, Elections elections, BooleanSupplier paused, Executor executor) {
+    public RaftCallGuard(RatisFollower follower, ElectionState elections, BooleanSupplier paused, Executor executor) {
         this.follower = follower;
         this.durability = follower.durability();
         this.elections = elections;

@@ -41,9 +41,9 @@ public final class VoteRequests {
 
     private final Supplier<@Nullable Division> division;
     private final TermDurability durability;
-    private final Elections elections;
+    private final ElectionState elections;
 
-    public VoteRequests(Supplier<@Nullable Division> division, TermDurability durability, Elections elections) {
+    public VoteRequests(Supplier<@Nullable Division> division, TermDurability durability, ElectionState elections) {
         this.division = division;
         this.durability = durability;
         this.elections = elections;
