@@ -37,7 +37,7 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
             cutTornTail(directory, files, damage, covered);
         }
         if (files.exists()) {
-            files.sync(end);
+            files.sync(end, contents.last().term());
         }
         return new CheckedRaftLog(contents, end);
     }

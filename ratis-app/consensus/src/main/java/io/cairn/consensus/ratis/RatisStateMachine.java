@@ -171,7 +171,7 @@ final class RatisStateMachine extends BaseStateMachine {
                 Objects.requireNonNull(preallocation).extendOpenSegment();
                 SegmentChannel.install(division().getRaftLog());
             }
-            return raftLogFiles().flush(index + 1);
+            return raftLogFiles().flush(index + 1, raft.term());
         } catch (IOException failure) {
             return CompletableFuture.failedFuture(failure);
         }

@@ -495,8 +495,18 @@ class OpenedStateTest {
     void shouldRejectALogThatEndsBeforeItsSyncedIndex() throws Exception {
         storeAt(9, 5);
         log(1, 12, 1);
-        new WrittenRaftLog(directory.raft(), CLUSTER).synced(13);
+        new WrittenRaftLog(directory.raft(), CLUSTER).synced(13, 1);
         refuses("entry 13 was stored here");
+    }
+
+    /** Version 1.0.0 has replaced the uncommitted entries of term 0 with fewer ones, and left the file alone. */
+    @Test
+    void shouldIgnoreASyncedIndexFromBeforeARollback() throws Exception {
+        storeAt(9, 5);
+        log(1, 12, 1);
+        new WrittenRaftLog(directory.raft(), CLUSTER).synced(20, 0);
+        opensAt(9, 5);
+        assertEquals(12, RatisLog.files(directory.raft(), CLUSTER).syncedIndex());
     }
 
     /** Ratis acknowledges whatever it finds. */

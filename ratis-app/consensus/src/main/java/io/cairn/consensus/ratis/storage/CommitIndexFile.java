@@ -21,12 +21,12 @@ public final class CommitIndexFile implements AutoCloseable {
 
     /** @param directory Ratis' "current" directory of the group, where the file is created if it is missing */
     public static CommitIndexFile open(Path directory) throws IOException {
-        return new CommitIndexFile(new IndexFile(directory.resolve(NAME)));
+        return new CommitIndexFile(new IndexFile(directory.resolve(NAME), 0));
     }
 
     /** 0 if the file is missing or damaged. */
     static long read(Path directory) throws IOException {
-        return IndexFile.read(directory.resolve(NAME));
+        return IndexFile.read(directory.resolve(NAME), 0);
     }
 
     public long index() {

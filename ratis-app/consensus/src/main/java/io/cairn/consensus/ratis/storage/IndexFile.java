@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A file that holds one number and its complement, each in eight big-endian bytes. It is overwritten in place, which is
+ * A slot in a file that holds one number and its complement, each in eight big-endian bytes. It is overwritten in place, which is
  * atomic because it fits into one sector.
  *
  * <p>A write survives the death of the process at once, and a power loss after the next {@link #sync}. One thread at a
@@ -18,6 +18,7 @@ final class IndexFile implements AutoCloseable {
     private static final int BYTES = 2 * Long.BYTES;
 
     private final Path path;
+    private final int offset;
 
     /** Not a channel, which an interrupt would close. */
     private final RandomAccessFile file;
@@ -27,17 +28,21 @@ final class IndexFile implements AutoCloseable {
     private volatile long writes;
     private long syncedWrites;
 
-    /** Creates the file if it is missing. */
-    IndexFile(Path path) throws IOException {
+    /** Creates the file if it is missing. Slots count from 0. */
+    IndexFile(Path path, int slot) throws IOException {
+        this.offset = slot * BYTES;
         this.path = path;
-        this.value = read(path);
+        this.value = read(path, slot);
         this.file = new RandomAccessFile(path.toFile(), "rw");
     }
 
     /** Returns 0 if the file is missing or damaged. */
-    static long read(Path path) throws IOException {
+    static long read(Path path, int slot) throws IOException {
+        int at = slot * BYTES;
         ByteBuffer bytes = ByteBuffer.wrap(Files.exists(path) ? Files.readAllBytes(path) : new byte[0]);
-        return bytes.limit() >= BYTES && bytes.getLong(0) == ~bytes.getLong(Long.BYTES) ? bytes.getLong(0) : 0;
+        return bytes.limit() >= at + BYTES && bytes.getLong(at) == ~bytes.getLong(at + Long.BYTES)
+                ? bytes.getLong(at)
+                : 0;
     }
 
     long value() {
@@ -46,7 +51,7 @@ final class IndexFile implements AutoCloseable {
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // There is only one writer at a time.
     void write(long next) throws IOException {
-        file.seek(0);
+        file.seek(offset);
         file.write(buffer.putLong(0, next).putLong(Long.BYTES, ~next).array());
         value = next;
         writes++;

@@ -63,8 +63,8 @@ public final class RaftLogDurability implements AutoCloseable {
     }
 
     /** A future that Ratis awaits on its log thread after it has synced the entries up to the index. */
-    public CompletableFuture<Void> flush(long index) {
-        return whenAwaited(() -> synced.record(index));
+    public CompletableFuture<Void> flush(long index, long term) {
+        return whenAwaited(() -> synced.record(index, term));
     }
 
     /**

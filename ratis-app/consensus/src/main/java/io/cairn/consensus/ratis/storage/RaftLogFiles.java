@@ -186,7 +186,7 @@ public record RaftLogFiles(Path directory) {
             return;
         }
         LOG.info("deleting the log in {}: it does not lead to the snapshot at index {}", directory, lastIncluded);
-        recordSynced(0);
+        recordSynced(0, 0);
         // Newest first, so that a crash leaves no log that begins after the snapshot.
         for (Segment segment : segments) {
             Files.delete(file(segment));
@@ -264,18 +264,20 @@ public record RaftLogFiles(Path directory) {
      * process has left in the page cache. Ratis must not be running.
      *
      * @param lastIndex the index of the last entry
+     * @param lastTerm its term; 0 if the Raft log is empty
      */
-    public void sync(long lastIndex) throws IOException {
+    public void sync(long lastIndex, long lastTerm) throws IOException {
         Synced synced = SyncedIndexFile.read(directory);
+        long syncedIndex = synced.indexUnlessAfter(lastTerm);
         for (Segment segment : segments(0)) {
-            if (segment.open() && lastIndex > synced.index()) {
+            if (segment.open() && lastIndex > syncedIndex) {
                 rewrite(file(segment));
             }
             DurableFiles.sync(file(segment));
         }
         DurableFiles.sync(directory);
-        if (lastIndex > synced.index() || synced.truncating()) {
-            recordSynced(Math.max(lastIndex, synced.index()));
+        if (lastIndex > syncedIndex || synced.truncating()) {
+            recordSynced(Math.max(lastIndex, syncedIndex), lastTerm);
         }
     }
 
@@ -290,9 +292,9 @@ public record RaftLogFiles(Path directory) {
         }
     }
 
-    private void recordSynced(long index) throws IOException {
+    private void recordSynced(long index, long term) throws IOException {
         try (SyncedIndexFile synced = SyncedIndexFile.open(directory)) {
-            synced.record(index);
+            synced.record(index, term);
             synced.sync();
         }
     }

@@ -74,7 +74,9 @@ final class RaftLogReader {
             String defect = defect(frame, file, next);
             if (frame == null || defect != null) {
                 boolean torn = segment.open()
-                        ? newest && next > synced.index() && new TornTail(file, last.term(), next).at(at)
+                        ? newest
+                                && next > synced.indexUnlessAfter(last.term())
+                                && new TornTail(file, last.term(), next).at(at)
                         : at == file.length && next > extent.firstIndex() && wasBeingTruncated(next);
                 return new RaftLogDamage(path, at, next, defect == null ? "there is no entry" : defect, torn);
             }

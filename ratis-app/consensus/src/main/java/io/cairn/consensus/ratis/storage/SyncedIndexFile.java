@@ -14,46 +14,62 @@ import java.nio.file.Path;
 public final class SyncedIndexFile implements AutoCloseable {
     static final String NAME = "synced-index";
 
+    private static final int INDEX_SLOT = 0;
+    private static final int TERM_SLOT = 1;
+
     /**
      * The contents of the file, which stores the complement of the index during a truncation.
      *
      * @param index 0 if the file is missing or damaged
      * @param truncating whether entries after the index were being deleted
+     * @param term no synced entry has a later term
      */
-    record Synced(long index, boolean truncating) {
-        private static Synced decode(long stored) {
-            return new Synced(stored < 0 ? ~stored : stored, stored < 0);
+    record Synced(long index, boolean truncating, long term) {
+        private static Synced decode(long stored, long term) {
+            return new Synced(stored < 0 ? ~stored : stored, stored < 0, term);
         }
 
-        private long encode() {
-            return truncating ? ~index : index;
+        /**
+         * The index, or 0 if the Raft log has an entry of a later term. Version 1.0.0 does not update this file, and
+         * after a rollback it may have replaced uncommitted entries with fewer ones of a later leader.
+         */
+        long indexUnlessAfter(long lastTerm) {
+            return lastTerm > term ? 0 : index;
         }
     }
 
     private final IndexFile file;
+    private final IndexFile termFile;
     private int pendingTruncations;
     private boolean closed;
 
-    private SyncedIndexFile(IndexFile file) {
-        this.file = file;
+    private SyncedIndexFile(Path path) throws IOException {
+        this.file = new IndexFile(path, INDEX_SLOT);
+        this.termFile = new IndexFile(path, TERM_SLOT);
     }
 
     /** @param directory Ratis' "current" directory of the group, where the file is created if it is missing */
     public static SyncedIndexFile open(Path directory) throws IOException {
-        return new SyncedIndexFile(new IndexFile(directory.resolve(NAME)));
+        return new SyncedIndexFile(directory.resolve(NAME));
     }
 
     static Synced read(Path directory) throws IOException {
-        return Synced.decode(IndexFile.read(directory.resolve(NAME)));
+        Path path = directory.resolve(NAME);
+        return Synced.decode(IndexFile.read(path, INDEX_SLOT), IndexFile.read(path, TERM_SLOT));
     }
 
     /**
      * Records that all entries up to the index are durable. Does nothing if they are about to be truncated, or after
      * {@link #close}, which Ratis calls before its log thread has ended.
+     *
+     * @param term the term of the entry at the index, or a later one
      */
-    public synchronized void record(long index) throws IOException {
+    public synchronized void record(long index, long term) throws IOException {
         if (pendingTruncations == 0 && !closed) {
-            file.write(new Synced(index, false).encode());
+            if (term > termFile.value()) {
+                termFile.write(term);
+            }
+            file.write(index);
         }
     }
 
@@ -63,7 +79,8 @@ public final class SyncedIndexFile implements AutoCloseable {
      */
     public synchronized void beginTruncation(long lastKept) throws IOException {
         pendingTruncations++;
-        file.write(new Synced(Math.min(lastKept, Synced.decode(file.value()).index()), true).encode());
+        file.write(~Math.min(
+                lastKept, Synced.decode(file.value(), termFile.value()).index()));
         file.sync();
     }
 
@@ -80,6 +97,8 @@ public final class SyncedIndexFile implements AutoCloseable {
     @Override
     public synchronized void close() throws IOException {
         closed = true;
-        file.close();
+        try (termFile) {
+            file.close();
+        }
     }
 }

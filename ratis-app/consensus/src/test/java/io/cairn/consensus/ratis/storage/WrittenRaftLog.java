@@ -54,8 +54,12 @@ public final class WrittenRaftLog {
     }
 
     public WrittenRaftLog synced(long index) throws IOException {
+        return synced(index, Long.MAX_VALUE);
+    }
+
+    public WrittenRaftLog synced(long index, long term) throws IOException {
         try (SyncedIndexFile file = SyncedIndexFile.open(current)) {
-            file.record(index);
+            file.record(index, term);
         }
         return this;
     }
@@ -63,7 +67,7 @@ public final class WrittenRaftLog {
     /** As if a truncation of the entries after this one had begun. */
     public WrittenRaftLog truncating(long lastKept) throws IOException {
         try (SyncedIndexFile file = SyncedIndexFile.open(current)) {
-            file.record(lastKept);
+            file.record(lastKept, Long.MAX_VALUE);
             file.beginTruncation(lastKept);
         }
         return this;
