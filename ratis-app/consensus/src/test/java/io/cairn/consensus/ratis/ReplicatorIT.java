@@ -373,6 +373,10 @@ class ReplicatorIT {
 
         reply = honest ->
                 honest.setResult(AppendResult.INCONSISTENCY).setMatchIndex(-1).setFollowerCommit(-1);
+        Await.holds(
+                "the error may pass",
+                Duration.ofMillis(700),
+                () -> server.raft().unreadableIndex() == 0);
         Await.until("it cannot read the first entry", () -> server.raft().unreadableIndex() == 1);
 
         delivered.purgeable = true;

@@ -29,6 +29,9 @@ final class FollowerProgress {
     /** Target size of a request: two seconds on a 16 Mbit/s link. A larger entry is sent alone. */
     static final long REQUEST_BYTES_GOAL = 4L << 20;
 
+    /** A second of retries. Ratis reports a lack of file descriptors or a passing I/O error like a corrupt segment. */
+    private static final int FAILED_READS_MAX = 10;
+
     /** Lets followers recognize a delayed request. Shared, because Ratis may replace an appender within a term. */
     private static final AtomicLong CALL_IDS = new AtomicLong();
 
@@ -44,6 +47,11 @@ final class FollowerProgress {
     /** A follower that has begun to fetch a snapshot installs it only when it is asked again. */
     private volatile @Nullable InstallSnapshotRequestProto unfinishedInstall;
 
+    /** The last entry that could not be read, and how many times in a row. */
+    private long failedIndex;
+
+    private int failedReads;
+
     /** The highest index from {@link EarlyCommit}. */
     private volatile long offered = RaftLog.INVALID_LOG_INDEX;
 
@@ -51,7 +59,7 @@ final class FollowerProgress {
      * Ratis creates appenders under the server's monitor, so the current term is the leader's.
      *
      * @param commitLimit the highest commit index to tell the follower for now; thread-safe
-     * @param unreadable is told the index of each entry that cannot be read, for example because its segment is corrupt
+     * @param unreadable is told the index of each entry that stays unreadable, for example because its segment is corrupt
      */
     FollowerProgress(LogAppender appender, LongSupplier commitLimit, LongConsumer unreadable) {
         this.unreadable = unreadable;
@@ -148,8 +156,15 @@ final class FollowerProgress {
         try {
             entry = raftLog.get(index);
         } catch (RaftLogIOException e) {
-            unreadable.accept(index);
+            failedReads = index == failedIndex ? failedReads + 1 : 1;
+            failedIndex = index;
+            if (failedReads >= FAILED_READS_MAX) {
+                unreadable.accept(index);
+            }
             throw e;
+        }
+        if (index == failedIndex) {
+            failedReads = 0;
         }
         if (entry == null) {
             throw new IOException("the entries that it needs were purged");
