@@ -59,6 +59,7 @@ final class MachineRecovery {
             MachineState state = view.machineState();
             long applied = view.lastEntry().index();
             MachineReport.Builder report = MachineReport.newBuilder()
+                    .setAwaitsVoters(true)
                     .setApplied(applied)
                     .setPassed(Math.max(passed, applied))
                     .addAllSkipped(state.skipped())
@@ -95,9 +96,13 @@ final class MachineRecovery {
         }
     }
 
-    /** Whether this peer votes in the newest configuration that it has. */
+    /**
+     * Whether this peer was a voter before the entry that it applies, and still is. The entries before its promotion may
+     * have been skipped without it.
+     */
     boolean isVoter() {
-        return network.configuration().get().hasVoter(network.ownId());
+        return store.cluster().configuration().hasVoter(network.ownId())
+                && network.configuration().get().hasVoter(network.ownId());
     }
 
     MachineHealth health(View view, long nowMillis) {

@@ -49,10 +49,18 @@ final class VoterProgress {
                     reports.apply(report -> report.getPassed() >= index).join();
             remember(now);
             if (index > passed) {
-                return now.any(report -> report.getStalled() == index) ? State.STALLED : State.PENDING;
+                return withoutResult(index, now);
             }
         }
         return skipped.contains(index) ? State.STALLED : State.RUNNABLE;
+    }
+
+    /** A learner that has been promoted since may be the only member left to run the entry. The others now wait for it. */
+    private static State withoutResult(long index, MachineReports now) {
+        if (now.any(report -> report.getStalled() == index)) {
+            return State.STALLED;
+        }
+        return now.voters().contains(now.ownId()) && now.majority(report -> true) ? State.RUNNABLE : State.PENDING;
     }
 
     private void remember(MachineReports now) {

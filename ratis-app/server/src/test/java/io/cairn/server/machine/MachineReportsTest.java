@@ -18,6 +18,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** This peer is voter 1. Voter 2 responds at once, and member 3 does not. */
 class MachineReportsTest {
@@ -61,6 +63,20 @@ class MachineReportsTest {
         assertEquals(
                 StallVerdict.WAIT,
                 StallVerdict.of(INDEX, query(members(true), report -> false).join()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, SKIP", "false, WAIT"})
+    void shouldWaitForALearnerThatRunsEntriesWithoutWaitingForTheVoters(boolean awaitsVoters, StallVerdict verdict) {
+        third.complete(PeerResponse.newBuilder()
+                .setResponder(3)
+                .setMachineReport(MachineReport.newBuilder().setAwaitsVoters(awaitsVoters))
+                .build()
+                .toByteArray());
+
+        assertEquals(
+                verdict,
+                StallVerdict.of(INDEX, query(members(false), report -> false).join()));
     }
 
     @Test

@@ -68,6 +68,7 @@ class SupervisorTest {
     private final CloseStack resources = new CloseStack();
     private volatile Consumer<Transaction> code = transaction -> {};
     private volatile Set<Long> voters = Set.of(1L, 2L, 3L);
+    private volatile boolean promotedLater;
     private OneMember member;
     private MachineJournal journal;
     private Supervisor supervisor;
@@ -90,7 +91,7 @@ class SupervisorTest {
                 journal,
                 new ResultHashes(),
                 this::reports,
-                new VoterProgress(() -> voters.contains(1L), suffices -> reports()),
+                new VoterProgress(() -> voters.contains(1L) && !promotedLater, suffices -> reports()),
                 (what, cause) -> stopped.complete(cause));
         supervisor = resources.push(new Supervisor(
                 context, new MachineWorker.Limits(Duration.ofSeconds(2), MachineThread.STACK_BYTES), Clock.SYSTEM));
@@ -108,6 +109,7 @@ class SupervisorTest {
         all.put(
                 1L,
                 MachineReport.newBuilder()
+                        .setAwaitsVoters(true)
                         .setStalled(journal.stall().index())
                         .setPassed(journal.passed())
                         .addAllSkipped(journal.skipped())
@@ -222,6 +224,31 @@ class SupervisorTest {
         start();
 
         assertInstanceOf(Outcome.MachineResult.class, Await.result(submitInBackground()));
+    }
+
+    @Test
+    void shouldSkipWhatTheVotersHaveSkippedBeforeItsPromotion() {
+        promotedLater = true;
+        others.put(
+                2L,
+                MachineReport.newBuilder()
+                        .setPassed(INDEX + 9)
+                        .addSkipped(INDEX)
+                        .build());
+
+        assertSkipped(submit(), "stalled on the voters");
+        assertEquals(0, calls.get());
+    }
+
+    @Test
+    void shouldRunAnEntryFromBeforeItsPromotionIfAMajorityHasNoResult() throws Exception {
+        promotedLater = true;
+        CompletableFuture<Outcome> outcome = submitInBackground();
+        Await.until("it waits for a majority", supervisor::awaitsOperator);
+
+        others.put(2L, MachineReport.getDefaultInstance());
+
+        assertInstanceOf(Outcome.MachineResult.class, Await.result(outcome));
     }
 
     @Test
