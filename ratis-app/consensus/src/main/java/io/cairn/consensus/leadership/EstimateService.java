@@ -72,7 +72,8 @@ final class EstimateService implements PeerService.Call {
         int sampleBytes = (int) Math.min(SAMPLE_BYTES_MAX, Math.max(entryBytes, proposalBytes));
         EstimateResponse.Builder response = EstimateResponse.newBuilder().setProposalBytes(local.proposalBytes());
         if (missing > MISSING_ENTRIES_MAX || local.isCutOff()) {
-            return CompletableFuture.completedFuture(PeerResponse.newBuilder().setEstimate(response));
+            return CompletableFuture.completedFuture(
+                    PeerResponse.newBuilder().setEstimate(response.setCatchingUp(true)));
         }
         long leader = call.getSender();
         long start = clock.nanoTime();

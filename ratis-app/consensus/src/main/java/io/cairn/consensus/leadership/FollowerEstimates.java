@@ -92,6 +92,14 @@ final class FollowerEstimates {
         estimates.put(follower, estimate);
     }
 
+    /** The followers that respond, but need a leader that works before they can help to commit. */
+    synchronized List<Long> catchingUp() {
+        return estimates.entrySet().stream()
+                .filter(estimate -> estimate.getValue().response().getCatchingUp())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     /**
      * The followers that the leader is clearly behind, each with how long work has waited for the leader, in nanoseconds.
      *

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -153,11 +154,27 @@ public final class LeaderWatchdog implements AutoCloseable {
             estimates.refresh(followers, pending >= limits.delayMin().toNanos());
         }
         Map<Long, Long> faster = estimates.faster(pending);
-        boolean behind = members.isMajority(faster.keySet());
+        boolean behind = members.isMajority(faster.keySet()) || isKeepingFromMajority(members, faster, pending);
         account(behind, completed);
         if (behind && behindNanos >= patienceNanos(Collections.min(faster.values()))) {
             handOver(faster);
         }
+    }
+
+    /**
+     * Whether the others would be a majority if this leader brought those that lag up to date. That counts only if the
+     * leader does not itself wait for them, since a successor would have to wait as well, and only after a longer time,
+     * since a new leader interrupts their snapshot transfers.
+     */
+    private boolean isKeepingFromMajority(Configuration members, Map<Long, Long> faster, long pendingNanos) {
+        return !faster.isEmpty()
+                && pendingNanos >= limits.silenceMax().toNanos()
+                && members.isMajority(union(faster.keySet(), List.of(ownId)))
+                && members.isMajority(union(faster.keySet(), estimates.catchingUp()));
+    }
+
+    private static Set<Long> union(Set<Long> some, List<Long> others) {
+        return Stream.concat(some.stream(), others.stream()).collect(Collectors.toSet());
     }
 
     /** Counts polls instead of time, so that a pause of this process counts only once. */

@@ -178,21 +178,33 @@ class LeaderWatchdogTest {
     }
 
     @Test
-    void shouldNotCountOnAFollowerThatTakesNoEntries() {
+    void shouldNotInterruptASnapshotTransferBecauseItIsSlow() {
         startWriting();
         cluster.peer(2).cutOff = true;
-        cluster.leader.apply = FOREVER;
+        Fault.SLOW_DISK.inject.accept(cluster.leader);
         assertStaysFor(LONG);
-        cluster.peer(2).cutOff = false;
-        assertHandsOver();
+    }
+
+    /** The follower that lags can never catch up from this leader. */
+    @ParameterizedTest
+    @EnumSource(names = {"HUNG_DISK", "STUCK_APPLY", "SMALL_FRAMES"})
+    void shouldHandOverToTheFollowerThatIsUpToDateIfItIsStuckWhileTheOtherLags(Fault fault) {
+        startWriting();
+        cluster.leader.raft.commits.put(2L, 5L);
+        fault.inject.accept(cluster.leader);
+        cluster.time.advance(Duration.ofMillis(100));
+        cluster.peer(2).last -= EstimateService.MISSING_ENTRIES_MAX + 1;
+        assertEquals(3, awaitTransfer(HANDOVER_MAX));
     }
 
     @Test
-    void shouldNotCountOnAFollowerThatIsCatchingUp() {
+    void shouldStayWhileItWaitsForFollowersThatAreCatchingUp() {
+        cluster = new ModelCluster(5);
         startWriting();
-        cluster.leader.apply = FOREVER;
-        cluster.time.advance(Duration.ofMillis(100));
-        cluster.peer(2).last -= EstimateService.MISSING_ENTRIES_MAX + 1;
+        for (long id = 3; id <= 5; id++) {
+            cluster.peer(id).cutOff = true;
+            cluster.peer(id).sync = FOREVER;
+        }
         assertStaysFor(LONG);
     }
 
