@@ -80,14 +80,14 @@ final class EstimateService implements PeerService.Call {
         LeaderPings pings = leaderPings();
         pings.send(() -> ping(leader, sampleBytes, limits.stall()));
         return pingMajorityWithout(leader, sampleBytes).thenApply(reached -> {
+            long sampleNanos = clock.nanoTime() - start;
             if (reached) {
-                long sampleNanos = clock.nanoTime() - start;
                 response.setCanLead(true)
                         .setEntryNanos(localNanos() + extrapolate(sampleNanos, entryBytes))
                         .setProposalNanos(extrapolate(sampleNanos, proposalBytes))
                         .setLeaderNanos(pings.waitedNanos());
             }
-            return PeerResponse.newBuilder().setEstimate(response);
+            return PeerResponse.newBuilder().setEstimate(response.setSampleNanos(sampleBytes == 0 ? 0 : sampleNanos));
         });
     }
 

@@ -16,14 +16,24 @@ import java.util.Set;
  * in an election timeout, and sooner when an entry is overdue. Thread-safe; never blocks.
  */
 final class FollowerEstimates {
-    /** A follower rests this many times as long as its answer took, so that samples leave a thin link mostly free. */
+    /** A follower rests this many times as long as its samples took, so that they leave a thin link mostly free. */
     private static final int REST_FACTOR = 3;
 
     /** A follower of version 1.0.0 gives no estimate. It is taken to be fast, or no leader would ever hand over to it. */
     private static final EstimateResponse ASSUMED =
             EstimateResponse.newBuilder().setCanLead(true).build();
 
-    private record Estimate(long askedNanos, long answeredNanos, EstimateResponse response) {}
+    /** @param overdue whether an entry was overdue when the request was sent */
+    private record Estimate(EstimateRequest request, boolean overdue, EstimateResponse response, long answeredNanos) {
+        /** An estimate for an idle leader or for much smaller entries says nothing about the entries in flight. */
+        boolean covers(long entryBytes) {
+            return overdue && 2 * request.getEntryBytes() >= entryBytes;
+        }
+
+        boolean isDue(long nowNanos, long intervalNanos) {
+            return nowNanos - answeredNanos >= Math.max(intervalNanos, REST_FACTOR * response.getSampleNanos());
+        }
+    }
 
     private final LocalProgress local;
     private final PeerCalls calls;
@@ -52,31 +62,27 @@ final class FollowerEstimates {
         long interval = (overdue ? limits.delayMin() : limits.electionTimeout()).toNanos();
         for (long follower : followers) {
             Estimate last = estimates.get(follower);
-            if ((last == null || now - last.answeredNanos() >= rest(last, interval)) && asked.add(follower)) {
-                ask(follower, overdue, now);
+            if ((last == null || last.isDue(now, interval)) && asked.add(follower)) {
+                ask(follower, overdue);
             }
         }
     }
 
-    /** A failed call sent no samples, however long it took. */
-    private static long rest(Estimate last, long interval) {
-        long took = last.response().getCanLead() ? last.answeredNanos() - last.askedNanos() : 0;
-        return Math.max(interval, REST_FACTOR * took);
-    }
-
-    private void ask(long follower, boolean overdue, long now) {
-        EstimateRequest.Builder request = EstimateRequest.newBuilder()
+    /** The call avoids the quick connection, which the reads of a leader with a thin link keep clogged. */
+    private void ask(long follower, boolean overdue) {
+        EstimateRequest request = EstimateRequest.newBuilder()
                 .setLastIndex(local.lastIndex())
                 .setEntryBytes(overdue ? local.entryBytes() : 0)
-                .setProposalBytes(proposalBytes());
-        calls.quickCall(follower, PeerRequest.newBuilder().setEstimate(request), limits.stall())
+                .setProposalBytes(proposalBytes())
+                .build();
+        calls.call(follower, PeerRequest.newBuilder().setEstimate(request), limits.stall())
                 .handle((response, failure) -> {
                     if (failure == null) {
                         return response.getEstimate();
                     }
                     return EstimateService.isUnknownCall(failure) ? ASSUMED : EstimateResponse.getDefaultInstance();
                 })
-                .thenAccept(response -> answered(follower, new Estimate(now, clock.nanoTime(), response)));
+                .thenAccept(response -> answered(follower, new Estimate(request, overdue, response, clock.nanoTime())));
     }
 
     /** The commands of one follower's clients stand for all: the others then test their links with as many bytes. */
@@ -107,17 +113,15 @@ final class FollowerEstimates {
      */
     synchronized Map<Long, Long> faster(long pendingNanos) {
         long now = clock.nanoTime();
+        long entryBytes = local.entryBytes();
         Map<Long, Long> faster = new HashMap<>();
         estimates.forEach((follower, estimate) -> {
             EstimateResponse response = estimate.response();
             if (!response.getCanLead()
-                    || now - estimate.answeredNanos() > limits.silenceMax().toNanos()) {
+                    || now - estimate.answeredNanos() > limits.stall().toNanos()) {
                 return;
             }
-            // An estimate from before the entry was overdue knows neither its size nor what has happened since.
-            boolean coversEntry = now - estimate.askedNanos()
-                    <= pendingNanos - limits.delayMin().toNanos();
-            if (coversEntry && limits.isClearlyBehind(pendingNanos, response.getEntryNanos())) {
+            if (estimate.covers(entryBytes) && limits.isClearlyBehind(pendingNanos, response.getEntryNanos())) {
                 faster.put(follower, pendingNanos);
             } else if (limits.isClearlyBehind(response.getLeaderNanos(), response.getProposalNanos())) {
                 faster.put(follower, response.getLeaderNanos());

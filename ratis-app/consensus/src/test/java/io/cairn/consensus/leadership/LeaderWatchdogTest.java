@@ -148,6 +148,17 @@ class LeaderWatchdogTest {
         assertTrue(awaitTransfer(Duration.ofSeconds(30)) > 1);
     }
 
+    /** The leader's own questions then take as long as an entry does. */
+    @Test
+    void shouldHandOverIfItsLinkIsThinAndHasALongQueue() {
+        start();
+        cluster.write(16_000, Duration.ZERO);
+        assertStaysFor(Duration.ofMillis(3210));
+        cluster.leader.bytesPerSecond = 24_000;
+        cluster.leader.delay = Duration.ofSeconds(1);
+        assertTrue(awaitTransfer(HANDOVER_MAX.plusSeconds(1)) > 1);
+    }
+
     /** The followers have the entries, so their size must not make the estimates slow. */
     @Test
     void shouldHandOverAHungDiskBetweenDistantPeersWithLargeEntries() {

@@ -84,7 +84,7 @@ final class ModelCluster {
                         request.length,
                         () -> callee.service
                                 .handle(request)
-                                .thenAccept(bytes -> events.schedule(delay, () -> response.complete(bytes))));
+                                .thenAccept(bytes -> events.schedule(callee.delay, () -> response.complete(bytes))));
             }
             return response;
         }
