@@ -73,6 +73,26 @@ class DoctorCommandIT {
     }
 
     @Test
+    void shouldAskAgainForAMemberListThatItMissed() {
+        cluster.missOneMemberList();
+
+        assertThat(rules(Follower.State.NO_SPACE, stalls(0, 1, 0))).containsExactly("disk_low");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, f2", "1, f3"})
+    void shouldReportAMemberThatItCouldNotCheck(int endpoint, String unchecked) {
+        cluster.forgetMembers();
+
+        assertThat(CommandLineRun.of("--endpoints=" + cluster.endpoints().get(endpoint), "doctor")
+                        .out())
+                .contains("these members were not checked: " + unchecked);
+        assertThat(CommandLineRun.of("--endpoints=" + String.join(",", cluster.endpoints()), "doctor")
+                        .out())
+                .doesNotContain("not checked");
+    }
+
+    @Test
     void shouldAdviseMoreVotersOnlyIfAllMembersAreInSync() {
         cluster.describeThird(Follower.State.IN_SYNC, stalls(0, 1, 0).build());
         cluster.tolerateNoFailure();

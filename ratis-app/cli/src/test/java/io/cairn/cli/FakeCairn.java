@@ -67,6 +67,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Real gRPC servers on loopback that answer as the peers n1, n2, … of a cluster whose leader is n2. */
 final class FakeCairn implements AutoCloseable {
@@ -80,6 +81,7 @@ final class FakeCairn implements AutoCloseable {
     private final List<String> leadersMade = Collections.synchronizedList(new ArrayList<>());
     private final long[] revisions;
     private final int[] hashes;
+    private final AtomicInteger emptyMemberLists = new AtomicInteger();
 
     /** What the peers describe, in turn; the last one stays. */
     final Queue<DescribeCheckResponse> check = new ConcurrentLinkedQueue<>();
@@ -96,7 +98,6 @@ final class FakeCairn implements AutoCloseable {
     private volatile boolean led = true;
     private volatile boolean stalled;
     private volatile boolean moved;
-    private volatile boolean listsMembers = true;
     private volatile long clusterId;
     private volatile int upgraded;
     private volatile int toleratedFailures = 1;
@@ -195,7 +196,16 @@ final class FakeCairn implements AutoCloseable {
 
     /** As a peer that was killed before its first snapshot, and has no leader to replay its log. */
     void forgetMembers() {
-        listsMembers = false;
+        emptyMemberLists.set(Integer.MAX_VALUE);
+    }
+
+    /** The next request for the member list yields no members, as one that times out does. */
+    void missOneMemberList() {
+        emptyMemberLists.set(1);
+    }
+
+    private boolean listsMembers() {
+        return emptyMemberLists.getAndDecrement() <= 0;
     }
 
     void clusterId(long id) {
@@ -436,7 +446,7 @@ final class FakeCairn implements AutoCloseable {
             if (!withUnstarted) {
                 list.removeMembers(endpoints.size());
             }
-            response(reply, (listsMembers ? list : list.clearMembers()).build());
+            response(reply, (listsMembers() ? list : list.clearMembers()).build());
         }
 
         @Override

@@ -43,6 +43,12 @@ record ClusterDiagnosis(
         Connectivity connectivity) {
     /** @throws CliException if a reachable member rejects the request: it is not Cairn, or requires a login */
     static ClusterDiagnosis of(CairnClient client) {
+        ClusterDiagnosis first = collect(client);
+        // The request for the member list also opens the connections, so it is the one most likely to time out.
+        return first.uncheckedMembers().isEmpty() ? first : collect(client);
+    }
+
+    private static ClusterDiagnosis collect(CairnClient client) {
         List<Peer> listed = Peers.all(client);
         List<String> endpoints = Stream.concat(listed.stream().map(Peer::endpoint), client.endpoints().stream())
                 .toList();
@@ -148,6 +154,7 @@ record ClusterDiagnosis(
         }
         List<Finding> findings = new ArrayList<>();
         leader(findings);
+        unchecked().ifPresent(findings::add);
         for (int i = 0; i < peers.size(); i++) {
             member(peers.get(i), statuses.get(i), findings);
         }
@@ -156,6 +163,29 @@ record ClusterDiagnosis(
         findings.addAll(overdue());
         versions(findings);
         return findings;
+    }
+
+    /** The IDs of members that the statuses mention, but that were not queried because the member list lacks them. */
+    private List<Long> uncheckedMembers() {
+        Stream<Long> mentioned = leading()
+                .map(leader -> leader.followers().keySet().stream())
+                .orElseGet(() -> reportedStatuses().stream().map(PeerStatus::leaderId));
+        return mentioned
+                .filter(id -> id != 0 && peers.stream().noneMatch(peer -> peer.id() == id))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private Optional<Finding> unchecked() {
+        String ids = uncheckedMembers().stream().map(Long::toHexString).collect(Collectors.joining(", "));
+        if (ids.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Finding(
+                "",
+                "the member list is unavailable or out of date, so these members were not checked: " + ids,
+                "add their client URLs to --endpoints"));
     }
 
     private Finding severalClusters() {
