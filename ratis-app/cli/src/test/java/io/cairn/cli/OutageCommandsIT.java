@@ -12,6 +12,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the commands say about a cluster in trouble. scripts/dev/test/outage.sh follows their advice with real peers. */
 class OutageCommandsIT {
@@ -87,6 +89,29 @@ class OutageCommandsIT {
         assertPrints("1 of 3 members respond", doctor);
         assertPrints("unreachable from n1 at n3:2380 (Connection refused)", doctor);
         assertPrints("\nn1 ", run(living, "status").out());
+    }
+
+    /** The one endpoint responds to everything else, so the command would succeed if it took that peer for the cluster. */
+    @ParameterizedTest
+    @ValueSource(strings = {"hash", "snapshot list --cluster", "status"})
+    void shouldNotReportSuccessForTheClusterWithoutItsMemberList(String command) throws IOException {
+        FakeCairn cluster = withHashes(7, 8, 9);
+        cluster.forgetMembers();
+
+        CommandLineRun run = run(cluster.endpoints().subList(0, 1), command);
+
+        assertEquals(1, run.exitCode(), run.out());
+        assertPrints("cannot get the member list", run.err());
+    }
+
+    @Test
+    void shouldNotTakeAnEmptyMemberListForAClusterWithoutEndpoints() throws IOException {
+        FakeCairn cluster = withHashes(7, 7, 7);
+        cluster.missOneMemberList();
+
+        CommandLineRun run = run(cluster.endpoints().subList(0, 1), "endpoint status --cluster");
+
+        assertPrints(", f3, ", run.out());
     }
 
     @Test

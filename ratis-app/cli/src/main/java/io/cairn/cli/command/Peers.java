@@ -33,12 +33,35 @@ public final class Peers {
 
     private Peers() {}
 
-    /** Returns all members, ordered by name. If no responding peer knows any members, returns just the endpoints. */
+    /**
+     * Returns all members, ordered by name.
+     *
+     * @throws CliException if no endpoint provides the member list
+     */
     public static List<Peer> all(CairnClient client) {
-        Map<String, MemberList> lists = lists(client);
-        if (members(lists).isEmpty()) {
-            return client.endpoints().stream().map(e -> new Peer("", 0, e)).toList();
+        List<Response<MemberList>> responses =
+                query(client.endpoints(), client.members().async()::listAt);
+        List<Peer> members = located(client, successes(client.endpoints(), responses));
+        if (members.isEmpty()) {
+            throw new CliException("cannot get the member list: " + whyNoMembers(responses));
         }
+        return members;
+    }
+
+    /**
+     * Like {@link #all}, for commands that must work during an outage: without a member list it returns the endpoints, as peers that are not
+     * {@linkplain Peer#isListed listed}. They may be only a part of the cluster.
+     */
+    public static List<Peer> allOrEndpoints(CairnClient client) {
+        List<Peer> members = located(client, lists(client));
+        return members.isEmpty()
+                ? client.endpoints().stream()
+                        .map(endpoint -> new Peer("", 0, endpoint))
+                        .toList()
+                : members;
+    }
+
+    private static List<Peer> located(CairnClient client, Map<String, MemberList> lists) {
         List<CompletableFuture<Peer>> located =
                 members(lists).stream().map(peer -> locate(client, peer, lists)).toList();
         return located.stream().map(CompletableFuture::join).toList();
@@ -68,7 +91,7 @@ public final class Peers {
         }
     }
 
-    /** The newest member list that an endpoint has, which may be out of date; empty if none responds. */
+    /** The newest member list that an endpoint has, which may be out of date; empty if none provides one. */
     public static Optional<MemberList> lastKnownMembers(CairnClient client) {
         return newest(lists(client));
     }
@@ -104,7 +127,7 @@ public final class Peers {
 
     /** The leader. Fails if none is known or it has no endpoint. */
     public static Peer leading(CairnClient client) {
-        List<Peer> peers = all(client);
+        List<Peer> peers = allOrEndpoints(client);
         long id = leader(client, client.endpoints());
         Peer leader = peers.stream()
                 .filter(peer -> id != 0 && peer.id() == id && peer.started())
@@ -177,6 +200,7 @@ public final class Peers {
 
     private static Optional<MemberList> newest(Map<String, MemberList> lists) {
         return lists.values().stream()
+                .filter(list -> !list.members().isEmpty())
                 .max(Comparator.comparingLong(list -> list.header().term()));
     }
 
@@ -261,6 +285,11 @@ public final class Peers {
         /** For a member that is not taken from a member list. */
         public Peer(String name, long id, String endpoint) {
             this(name, id, endpoint, !endpoint.isEmpty());
+        }
+
+        /** Whether it is known to be a member, and not merely an endpoint that the user gave. */
+        public boolean isListed() {
+            return id != 0;
         }
 
         /** True of an embedded peer without a client port, and of a restored peer until its first start. */

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 public final class LeaderCommand extends ClientCommand {
     @Override
     protected int run(CairnClient client) {
-        List<Peer> peers = Peers.all(client);
+        List<Peer> peers = Peers.allOrEndpoints(client);
         long id = Peers.leader(client, client.endpoints());
         if (id == 0) {
             throw new CliException("no leader known at " + String.join(", ", client.endpoints()));
@@ -70,7 +70,7 @@ public final class LeaderCommand extends ClientCommand {
             if (target != leader.id()) {
                 client.members().moveLeader(leader.endpoint(), target);
             }
-            List<Peer> peers = Peers.all(client);
+            List<Peer> peers = Peers.allOrEndpoints(client);
             Peer now = peers.stream()
                     .filter(peer -> peer.id() == target)
                     .findFirst()

@@ -49,7 +49,7 @@ record ClusterDiagnosis(
     }
 
     private static ClusterDiagnosis collect(CairnClient client) {
-        List<Peer> listed = Peers.all(client);
+        List<Peer> listed = Peers.allOrEndpoints(client);
         List<String> endpoints = Stream.concat(listed.stream().map(Peer::endpoint), client.endpoints().stream())
                 .toList();
         List<Response<PeerStatus>> responses =

@@ -41,7 +41,7 @@ public final class StatusCommand extends ClientCommand {
 
     @Override
     protected int run(CairnClient client) {
-        List<Peer> peers = Peers.all(client);
+        List<Peer> peers = Peers.allOrEndpoints(client);
         List<Response<PeerStatus>> responses =
                 Peers.query(Peers.endpoints(peers), client.status().async()::peer);
         Table table = new Table(HEADINGS);
@@ -67,6 +67,10 @@ public final class StatusCommand extends ClientCommand {
                 && responses.stream()
                         .noneMatch(response -> response.either(status -> status.leaderId() != 0, error -> false))) {
             console().error("there is no leader; run cairn doctor");
+        }
+        if (responses.stream().anyMatch(Response::isSuccess) && !peers.stream().allMatch(Peer::isListed)) {
+            console().error("cannot get the member list, so only the given endpoints are shown");
+            healthy = false;
         }
         output(list, wide ? table : table.only(NARROW));
         if (!wide && !wantsJson()) {
