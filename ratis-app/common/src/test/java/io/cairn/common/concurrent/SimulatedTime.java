@@ -40,11 +40,16 @@ public final class SimulatedTime implements Clock {
         long end = elapsedNanos + time.toNanos();
         while (!tasks.isEmpty() && tasks.peek().atNanos() <= end) {
             Task next = tasks.remove();
-            elapsedNanos = next.atNanos();
+            elapsedNanos = Math.max(elapsedNanos, next.atNanos());
             next.action().run();
         }
         // A task that slept may have moved the time past the end.
         elapsedNanos = Math.max(elapsedNanos, end);
+    }
+
+    /** Lets time pass as in a process that is suspended: the tasks that become due run late, at the next advance. */
+    public void pause(Duration time) {
+        elapsedNanos += time.toNanos();
     }
 
     /** Advances the time instead of blocking. */

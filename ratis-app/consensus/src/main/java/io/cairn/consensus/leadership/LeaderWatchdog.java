@@ -63,7 +63,8 @@ public final class LeaderWatchdog implements AutoCloseable {
     /** The term that this peer leads, or 0. Confined to the scheduler, like the following fields. */
     private long term;
 
-    private long leadsSinceNanos;
+    /** How long each voter has not responded while this peer was running as the leader. */
+    private Map<Long, Long> silentNanos = Map.of();
 
     /** Rises while the leader is behind, and falls with the work that it completes in time. */
     private long behindNanos;
@@ -115,6 +116,7 @@ public final class LeaderWatchdog implements AutoCloseable {
             return;
         }
         Configuration members = raft.configuration();
+        silentNanos = members.voterIds().stream().collect(Collectors.toMap(voter -> voter, this::silenceOf));
         if (hasLostQuorum(members)) {
             stepDown();
             startOver(term);
@@ -128,20 +130,24 @@ public final class LeaderWatchdog implements AutoCloseable {
 
     private void startOver(long leading) {
         term = leading;
-        leadsSinceNanos = clock.nanoTime();
+        silentNanos = Map.of();
         behindNanos = 0;
         wasBehind = false;
         entries.reset();
         estimates.clear();
     }
 
+    /** Grows by one interval with each poll, so that a pause of this process does not count as the voter's silence. */
+    private long silenceOf(long voter) {
+        long polled =
+                silentNanos.getOrDefault(voter, 0L) + limits.pollInterval().toNanos();
+        return voter == ownId ? 0 : Math.min(polled, TimeUnit.MILLISECONDS.toNanos(raft.silentMillis(voter)));
+    }
+
     private boolean hasLostQuorum(Configuration members) {
-        Duration silenceMax = limits.silenceMax();
-        if (clock.nanoTime() - leadsSinceNanos < silenceMax.toNanos()) {
-            return false;
-        }
-        return !members.isMajority(members.voterIds().stream()
-                .filter(voter -> voter == ownId || raft.silentMillis(voter) <= silenceMax.toMillis())
+        return !members.isMajority(silentNanos.entrySet().stream()
+                .filter(voter -> voter.getValue() <= limits.silenceMax().toNanos())
+                .map(Map.Entry::getKey)
                 .collect(Collectors.toSet()));
     }
 

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -273,6 +274,27 @@ class LeaderWatchdogTest {
         } else {
             assertNull(awaitTransfer(Duration.ofMillis(200)));
         }
+    }
+
+    /** For example, the host of all peers was suspended. The followers were sent nothing that they could respond to. */
+    @Test
+    void shouldNotTakeAPauseOfItsOwnProcessForTheSilenceOfItsFollowers() {
+        startWriting();
+        cluster.time.pause(Duration.ofSeconds(3));
+        cluster.leader.raft.silentMillis.putAll(Map.of(2L, 3000L, 3L, 3000L));
+        assertStaysFor(Duration.ofMillis(1900));
+        assertNull(awaitTransfer(Duration.ofMillis(300)), "they are still silent");
+    }
+
+    @Test
+    void shouldStepDownWithoutAMajorityEvenIfItsProcessKeepsPausing() {
+        startWriting();
+        cluster.leader.raft.silentMillis.putAll(Map.of(2L, 3000L, 3L, 3000L));
+        for (int pauses = 0; pauses < 10 && transfers().isEmpty(); pauses++) {
+            cluster.time.pause(Duration.ofSeconds(1));
+            cluster.time.advance(Duration.ofMillis(300));
+        }
+        assertEquals(Arrays.asList((Long) null), transfers());
     }
 
     @Test

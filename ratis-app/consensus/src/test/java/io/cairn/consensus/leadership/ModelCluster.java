@@ -26,6 +26,10 @@ final class ModelCluster {
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
     static final Duration FOREVER = Duration.ofDays(1);
 
+    /** Shared, because filling in a stack trace for each call would take most of a test's time. */
+    @SuppressWarnings("StaticAssignmentOfThrowable")
+    private static final IOException TIMED_OUT = new IOException("timed out");
+
     final SimulatedTime time = new SimulatedTime();
     final Peer leader;
 
@@ -77,7 +81,7 @@ final class ModelCluster {
         private CompletableFuture<byte[]> call(String address, byte[] request, Duration timeout, boolean quick) {
             Peer callee = peer(Long.parseLong(address));
             CompletableFuture<byte[]> response = new CompletableFuture<>();
-            events.schedule(timeout, () -> response.completeExceptionally(new IOException("timed out")));
+            events.schedule(timeout, () -> response.completeExceptionally(TIMED_OUT));
             if (callee.acceptsCalls) {
                 send(
                         callee,
