@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs scenarios of faults and membership changes on real peers in one JVM: explore.sh [OPTION...] [FILE...]
-# Without arguments, 20 scenarios: enumerated ones in random order, and as every fifth a longer one drawn from the seed.
+# Without arguments, 20 scenarios. Of every five, four are enumerated ones in random order, two of them with a lasting fault,
+# and one is a longer one drawn from the seed.
 #   --scenarios N   this many; files and matches are repeated to reach it
 #   --minutes M     as many as fit
 #   --all           each enumerated scenario once

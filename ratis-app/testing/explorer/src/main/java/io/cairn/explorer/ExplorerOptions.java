@@ -11,8 +11,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** The command line, which scripts/dev/explore.sh describes. */
 final class ExplorerOptions {
@@ -21,9 +24,6 @@ final class ExplorerOptions {
 
     /** Each running scenario takes ports, a few hundred threads and, at times, 200 MB. */
     private static final int PARALLEL_MAX = 12;
-
-    /** One in this many scenarios is generated at random instead of enumerated. */
-    private static final int DRAWN_EVERY = 5;
 
     private static final int SCENARIOS_DEFAULT = 20;
 
@@ -77,23 +77,48 @@ final class ExplorerOptions {
     }
 
     Iterator<Scenario> scenarios() {
-        List<Scenario> given = new ArrayList<>(files);
-        if (files.isEmpty()) {
-            Scenarios.enumerated().stream()
-                    .filter(one -> match.map(names -> names.matcher(one.name()).matches())
-                            .orElse(true))
-                    .forEach(given::add);
-            Collections.shuffle(given, new Random(seed));
-        }
+        return files.isEmpty() && match.isEmpty() ? mixed() : selected();
+    }
+
+    /** The kinds take turns, because there are far fewer scenarios with a lasting fault than without one. */
+    private Iterator<Scenario> mixed() {
+        Supplier<Scenario> absence = inTurn(shuffled(Scenarios.withAbsences()));
+        Supplier<Scenario> lasting = inTurn(shuffled(Scenarios.withLastingFaults()));
+        AtomicLong seeds = new AtomicLong(seed);
+        Supplier<Scenario> drawn = () -> Scenarios.drawn(seeds.getAndIncrement());
+        Supplier<Supplier<Scenario>> kinds = inTurn(List.of(absence, lasting, absence, lasting, drawn));
+        return limited(() -> kinds.get().get(), SCENARIOS_DEFAULT);
+    }
+
+    private Iterator<Scenario> selected() {
+        List<Scenario> given = files.isEmpty() ? shuffled(matching(match.orElseThrow())) : files;
         if (given.isEmpty()) {
             throw new IllegalArgumentException("no scenario matches; see --all --list");
         }
-        boolean draws = files.isEmpty() && match.isEmpty();
-        long unlessCounted = time.isPresent() ? Integer.MAX_VALUE : draws ? SCENARIOS_DEFAULT : given.size();
-        return LongStream.range(0, count.orElse(unlessCounted))
-                .mapToObj(i -> draws && i % DRAWN_EVERY == DRAWN_EVERY - 1
-                        ? Scenarios.drawn(seed + i)
-                        : given.get((int) ((draws ? i - i / DRAWN_EVERY : i) % given.size())))
+        return limited(inTurn(given), given.size());
+    }
+
+    private static List<Scenario> matching(Pattern names) {
+        return Scenarios.enumerated().stream()
+                .filter(scenario -> names.matcher(scenario.name()).matches())
+                .toList();
+    }
+
+    private List<Scenario> shuffled(List<Scenario> scenarios) {
+        List<Scenario> shuffled = new ArrayList<>(scenarios);
+        Collections.shuffle(shuffled, new Random(seed));
+        return shuffled;
+    }
+
+    /** Supplies the items in order, and then starts over. */
+    private static <T> Supplier<T> inTurn(List<T> items) {
+        AtomicInteger next = new AtomicInteger();
+        return () -> items.get(next.getAndIncrement() % items.size());
+    }
+
+    private Iterator<Scenario> limited(Supplier<Scenario> scenarios, long defaultCount) {
+        return Stream.generate(scenarios)
+                .limit(count.orElse(time.isPresent() ? Long.MAX_VALUE : defaultCount))
                 .iterator();
     }
 }

@@ -79,13 +79,17 @@ final class Scenarios {
         return draft.step(Verb.WRITE).learner();
     }
 
+    static List<Scenario> enumerated() {
+        return Stream.concat(withAbsences().stream(), withLastingFaults().stream())
+                .toList();
+    }
+
     /**
      * Returns the scenarios for all pairs of parts, and for the triples that begin with an absence, provided that the
      * cluster keeps the majority that they need. Triples with incidents also come with a purge at the end, so that the
-     * absent peer catches up from a snapshot instead of the Raft log. Each lasting fault comes alone and with each
-     * operation, on three voters, and on five beside a voter that is cut off.
+     * absent peer catches up from a snapshot instead of the Raft log.
      */
-    static List<Scenario> enumerated() {
+    static List<Scenario> withAbsences() {
         return Stream.of(
                         product(3, List.of(EITHER, EITHER)),
                         product(5, List.of(EITHER, EITHER)),
@@ -94,7 +98,14 @@ final class Scenarios {
                         product(3, List.of(ABSENCES, RETURN, ABSENCES)),
                         product(3, List.of(ABSENCES, INCIDENTS, INCIDENTS)),
                         product(5, List.of(LAGGARD, ABSENCES, INCIDENTS)),
-                        product(5, List.of(LAGGARD, ABSENCES, INCIDENTS, PURGE)),
+                        product(5, List.of(LAGGARD, ABSENCES, INCIDENTS, PURGE)))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Returns each lasting fault alone and with each operation, on three voters, and on five of which one is cut off. */
+    static List<Scenario> withLastingFaults() {
+        return Stream.of(
                         product(3, List.of(FAULTS)),
                         product(3, List.of(FAULTS, OPERATIONS)),
                         product(5, List.of(LAGGARD, FAULTS, OPERATIONS)))
@@ -119,10 +130,11 @@ final class Scenarios {
         return Stream.concat(begun.stream(), Stream.of(next)).toList();
     }
 
-    /** Generates a longer, random scenario, in which any peer may be affected. */
+    /** Generates a longer, random scenario, in which any peer may be absent or have a lasting fault. */
     static Scenario drawn(long seed) {
         Random random = new Random(new SplittableRandom(seed).nextLong());
-        List<List<Part>> kinds = List.of(absences("", Draft::presentMember), INCIDENTS, INCIDENTS, PURGE, RETURN);
+        List<List<Part>> kinds =
+                List.of(absences("", Draft::presentMember), FAULTS, INCIDENTS, INCIDENTS, PURGE, RETURN);
         int voters = random.nextInt(3, 6);
         int length = random.nextInt(DRAWN_PARTS_MIN, DRAWN_PARTS_MAX + 1);
         while (true) {

@@ -25,6 +25,17 @@ class ScenariosTest {
     }
 
     @Test
+    void shouldDrawEveryLastingFault() {
+        List<String> names = LongStream.range(0, 300)
+                .mapToObj(Scenarios::drawn)
+                .map(Scenario::name)
+                .toList();
+        for (GrayFailure fault : GrayFailure.values()) {
+            assertTrue(names.stream().anyMatch(name -> name.contains(Step.word(fault) + "-on-")), fault::toString);
+        }
+    }
+
+    @Test
     void shouldCrossEveryLastingFaultWithTheRemovalOfAHealthyVoter() {
         List<String> names = Scenarios.enumerated().stream().map(Scenario::name).toList();
         for (GrayFailure fault : GrayFailure.values()) {
