@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class GuardRemovalTest {
     private static final int SEEDS_MAX = 1000;
     private static final String MAIN_GUARDS =
-            "SKIP_REPEATED_BATCHES|BATCH_WAITS_FOR_PREDECESSOR|READ_CHECKS_TERMS|MATCH_IGNORES_.*|HOLD_LOG_DURING_TRANSFER";
+            "SKIP_REPEATED_BATCHES|BATCH_WAITS_FOR_PREDECESSOR|READ_WAITS_FOR_APPLY|MATCH_IGNORES_NEXT_INDEX|HOLD_LOG_DURING_TRANSFER";
 
     /** A piece of production code, what replaces it, and the invariant that must then break. */
     enum Guard {
@@ -123,7 +123,7 @@ class GuardRemovalTest {
         }
     }
 
-    /** Each mutant is compiled and loaded, which takes about a second, so a push checks only the main ones. */
+    /** Some mutants are caught only after hundreds of seeds, so a push checks the main ones that are caught early. */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = MAIN_GUARDS)
     void shouldFindAViolationWithoutAMainGuard(Guard guard, @TempDir Path scratch) throws Exception {

@@ -17,6 +17,9 @@ import org.apache.ratis.util.function.CheckedSupplier;
  * that overlaps an append therefore decides by a log that is about to change, or by entries that are not on disk. The
  * price of this queue is that a vote waits for a sync that is in progress.
  *
+ * <p>A call has no deadline here, because the next one must not begin while it can still change the log. While the disk
+ * hangs, the callers on the other peers time out, and the queue's bound rejects further calls.
+ *
  * <p>Thread-safe.
  */
 public final class RaftCallQueue {
