@@ -1,7 +1,9 @@
 package io.cairn.explorer;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Checks that reads and writes are linearizable. Each write puts a new key, and each read returns all keys with their
@@ -13,6 +15,7 @@ final class ClientHistory {
 
     private final Observations observations;
     private final Map<Long, String> keys = new HashMap<>();
+    private final Set<String> rejected = new HashSet<>();
     private long latest = FIRST_REVISION;
 
     ClientHistory(Observations observations) {
@@ -34,6 +37,13 @@ final class ClientHistory {
         latest = Math.max(latest, revision);
     }
 
+    /** Records a write that the store has rejected, so that no client may ever see its key. */
+    synchronized void rejected(String key) {
+        observations.count("writes rejected for lack of space");
+        rejected.add(key);
+        keys.values().forEach(this::requireNotRejected);
+    }
+
     /**
      * @param before {@link #latest} when the read began
      * @param found the keys by the revision that wrote them
@@ -52,10 +62,18 @@ final class ClientHistory {
     }
 
     private void saw(String peer, String key, long revision) {
+        requireNotRejected(key);
         String other = keys.putIfAbsent(revision, key);
         if (other != null && !other.equals(key)) {
             observations.violation(
                     "two histories: revision " + revision + " wrote " + other + ", but " + key + " on " + peer);
+        }
+    }
+
+    private void requireNotRejected(String keyAndValue) {
+        String key = keyAndValue.split("=", 2)[0];
+        if (rejected.contains(key)) {
+            observations.violation("rejected write: " + key + " was rejected, but exists");
         }
     }
 }

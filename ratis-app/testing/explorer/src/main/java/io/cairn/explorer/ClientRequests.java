@@ -1,8 +1,10 @@
 package io.cairn.explorer;
 
 import io.cairn.common.Bytes;
+import io.cairn.consensus.UnavailableException;
 import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.statemachine.KeyRange;
+import io.cairn.store.command.Command;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Outcome;
 import java.util.HashMap;
@@ -28,8 +30,7 @@ final class ClientRequests {
         }
         String key = "k" + ++writes;
         long before = history.latest();
-        return replicated
-                .propose(new Operation.Submit(Bytes.utf8(key)))
+        return propose(replicated, new Operation.Submit(Bytes.utf8(key)), key)
                 .thenAccept(outcome -> history.written(
                         peer,
                         before,
@@ -40,9 +41,19 @@ final class ClientRequests {
     CompletableFuture<?> put(String peer, ReplicatedStore replicated, String value) {
         String key = "k" + ++writes;
         long before = history.latest();
-        return replicated
-                .propose(Operation.Put.of(Bytes.utf8(key), Bytes.utf8(value)))
+        return propose(replicated, Operation.Put.of(Bytes.utf8(key), Bytes.utf8(value)), key)
                 .thenAccept(outcome -> history.written(peer, before, key + "=" + value, outcome.revision()));
+    }
+
+    /** Fails if the store rejects the write, as it does while a peer with a full disk has raised the NOSPACE alarm. */
+    private CompletableFuture<Outcome> propose(ReplicatedStore replicated, Command write, String key) {
+        return replicated.propose(write).thenApply(outcome -> {
+            if (outcome instanceof Outcome.Rejected rejected && rejected.reason() == Outcome.Reason.NO_SPACE) {
+                history.rejected(key);
+                throw new UnavailableException(UnavailableException.Reason.NO_SPACE);
+            }
+            return outcome;
+        });
     }
 
     CompletableFuture<?> read(String peer, ReplicatedStore replicated) {

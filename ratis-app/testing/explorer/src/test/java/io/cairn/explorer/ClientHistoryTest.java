@@ -41,6 +41,20 @@ class ClientHistoryTest {
         expectViolation("lost or repeated write");
     }
 
+    @Test
+    void shouldReportARejectedWriteThatIsReadLater() {
+        history.rejected("a");
+        history.read("n2", history.latest(), 2, Map.of(2L, "a=1"));
+        expectViolation("rejected write");
+    }
+
+    @Test
+    void shouldReportARejectedWriteThatWasReadBefore() {
+        history.read("n2", history.latest(), 2, Map.of(2L, "a=1"));
+        history.rejected("a");
+        expectViolation("rejected write");
+    }
+
     private void expectViolation(String words) {
         assertEquals(1, observations.violations().size());
         assertTrue(observations.violations().get(0).startsWith(words), observations.violations()::toString);
