@@ -160,7 +160,7 @@ public final class LeaderWatchdog implements AutoCloseable {
             estimates.refresh(followers, pending >= limits.delayMin().toNanos());
         }
         Map<Long, Long> faster = estimates.faster(pending);
-        boolean behind = members.isMajority(faster.keySet()) || isKeepingFromMajority(members, faster, pending);
+        boolean behind = members.isMajority(faster.keySet()) || isKeepingFromMajority(members, faster);
         account(behind, completed);
         if (behind && behindNanos >= patienceNanos(Collections.min(faster.values()))) {
             handOver(faster);
@@ -172,9 +172,9 @@ public final class LeaderWatchdog implements AutoCloseable {
      * leader does not itself wait for them, since a successor would have to wait as well, and only after a longer time,
      * since a new leader interrupts their snapshot transfers.
      */
-    private boolean isKeepingFromMajority(Configuration members, Map<Long, Long> faster, long pendingNanos) {
+    private boolean isKeepingFromMajority(Configuration members, Map<Long, Long> faster) {
         return !faster.isEmpty()
-                && pendingNanos >= limits.silenceMax().toNanos()
+                && Collections.min(faster.values()) >= limits.silenceMax().toNanos()
                 && members.isMajority(union(faster.keySet(), List.of(ownId)))
                 && members.isMajority(union(faster.keySet(), estimates.catchingUp()));
     }

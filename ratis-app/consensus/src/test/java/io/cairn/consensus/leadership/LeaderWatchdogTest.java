@@ -183,6 +183,16 @@ class LeaderWatchdogTest {
     }
 
     @Test
+    void shouldHandOverIfTheCommandsOfOneFollowerCannotReachItWhileTheOtherLags() {
+        start();
+        cluster.leader.frameBytesMax = 1000;
+        cluster.peer(2).cutOff = true;
+        assertStaysFor(Duration.ofSeconds(10));
+        cluster.peer(3).proposalBytes = 20_000;
+        assertEquals(3, awaitTransfer(HANDOVER_MAX.plusSeconds(1)));
+    }
+
+    @Test
     void shouldSendNoSamplesWhileNothingIsPending() {
         start();
         assertStaysFor(Duration.ofSeconds(100));
