@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * Checks what a cluster promises while some of its peers have a {@link GrayFailure}: every healthy member serves writes and
@@ -39,10 +40,10 @@ record AvailabilityCheck(
      * @param promised whether requests must succeed even if no healthy majority is left, because Cairn has accepted the
      *     change that removed it
      */
-    void run(boolean promised) {
+    void run(BooleanSupplier promised) {
         Duration limit = cluster.electionTimeout().multipliedBy(DIAGNOSIS_ELECTION_TIMEOUTS);
         long deadline = System.nanoTime() + limit.toNanos();
-        while (promised || cluster.hasLiveMajority()) {
+        while (promised.getAsBoolean() || cluster.hasLiveMajority()) {
             serveRound(promised);
             Optional<String> missing = cluster.hasLiveMajority() ? missingDiagnosis() : Optional.empty();
             if (missing.isEmpty()) {
@@ -55,12 +56,12 @@ record AvailabilityCheck(
         }
     }
 
-    private void serveRound(boolean promised) {
+    private void serveRound(BooleanSupplier promised) {
         Map<Request, CompletableFuture<?>> requests = new HashMap<>();
         monitor.await(
                 "every healthy member serves a write and a read during the fault",
                 cluster.electionTimeout().multipliedBy(PROGRESS_ELECTION_TIMEOUTS),
-                () -> !(promised || cluster.hasLiveMajority()) || haveSucceeded(requests));
+                () -> !(promised.getAsBoolean() || cluster.hasLiveMajority()) || haveSucceeded(requests));
         observations.count("rounds of requests during a lasting fault");
     }
 

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -65,7 +66,7 @@ final class Interpreter {
         if (!running.isEmpty()) {
             write(running.get(steps++ % running.size()));
         }
-        boolean promised = step.verb().changesVoters() && cluster.hasLiveMajority();
+        BooleanSupplier promised = promise(step);
         try {
             perform(step);
         } catch (Refused refused) {
@@ -76,7 +77,17 @@ final class Interpreter {
         commit();
     }
 
-    private void checkProgress(boolean promised) throws IOException {
+    /**
+     * A change of voters that begins with a healthy majority must leave one. That no longer holds once a planned interruption or
+     * split has cut off another peer, which Cairn could not foresee.
+     */
+    private BooleanSupplier promise(Step step) {
+        boolean made = step.verb().changesVoters() && cluster.hasLiveMajority();
+        Set<String> cutBefore = cluster.links().cutPeers();
+        return () -> made && cutBefore.containsAll(cluster.links().cutPeers());
+    }
+
+    private void checkProgress(BooleanSupplier promised) throws IOException {
         monitor.inspect();
         if (cluster.hasLastingFault()) {
             progress.run(promised);
@@ -216,7 +227,10 @@ final class Interpreter {
 
     private void serve(ExploredPeer peer) {
         Refused.unless(peer.harm() == Harm.NONE, "it has to catch up first");
-        monitor.await(peer.name() + " serves", () -> !peer.isUp() || peer.serves());
+        // A peer that reaches a majority waits to catch up, which it may never do if that majority includes an
+        // unhealthy peer.
+        BooleanSupplier mustServe = () -> peer.isUp() && (cluster.hasLiveMajority() || !cluster.hasLastingFault());
+        monitor.await(peer.name() + " serves", () -> peer.serves() || !mustServe.getAsBoolean());
         monitor.checkState(peer);
     }
 

@@ -47,6 +47,10 @@ final class Links {
         return cut.contains(peer);
     }
 
+    synchronized Set<String> cutPeers() {
+        return Set.copyOf(cut);
+    }
+
     synchronized boolean separates(String from, String to) {
         return (isCut(from) || isCut(to)) && !(split.contains(from) && split.contains(to));
     }
