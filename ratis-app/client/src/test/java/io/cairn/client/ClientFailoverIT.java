@@ -11,6 +11,9 @@ import io.cairn.client.Kv.PutResult;
 import io.cairn.testkit.Await;
 import io.grpc.Status;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +61,29 @@ class ClientFailoverIT {
                 FakeServer good = FakeServer.responding();
                 CairnClient client = client(IN_VAIN, silent.endpoint(), good.endpoint())) {
             assertEquals(7, count(client));
+        }
+    }
+
+    /** The kernel accepts connections for a process that is frozen, and then nothing responds. The CLI writes without sessions. */
+    @Test
+    void shouldWriteThroughAnotherEndpointWhenOneIsFrozen() throws IOException {
+        try (ServerSocketChannel frozen = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
+                FakeServer peer = FakeServer.responding()) {
+            frozen.configureBlocking(false);
+            String endpoint = "127.0.0.1:" + frozen.socket().getLocalPort();
+            int writes = 0;
+            for (boolean tried = false; !tried; writes++) {
+                try (CairnClient client = CairnClient.builder(List.of(endpoint, peer.endpoint()))
+                        .requestTimeout(IN_VAIN)
+                        .exactlyOnce(false)
+                        .build()) {
+                    assertEquals(2, client.kv().put("a", "1").header().revision());
+                }
+                try (SocketChannel connection = frozen.accept()) {
+                    tried = connection != null;
+                }
+            }
+            assertEquals(writes, peer.calls());
         }
     }
 

@@ -9,6 +9,7 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> {
     private final BiConsumer<Attempt<Q, A>, Status> whenDone;
     private volatile @Nullable ClientCall<Q, A> running;
     private volatile boolean sent;
+    private volatile boolean abandoned;
     private @Nullable A response;
 
     /**
@@ -62,6 +64,20 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> {
         }
     }
 
+    /** Ends this attempt as timed out if its request is still waiting for a connection after this long. */
+    void abandonUnlessSentWithin(long nanos) {
+        if (sent) {
+            return;
+        }
+        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run)
+                .execute(() -> {
+                    if (!sent) {
+                        abandoned = true;
+                        cancel();
+                    }
+                });
+    }
+
     /** Whether the request may have reached a server. */
     boolean sent() {
         return sent;
@@ -79,7 +95,8 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        whenDone.accept(this, Errors.refined(status, trailers));
+        boolean timedOut = abandoned && status.getCode() == Status.Code.CANCELLED;
+        whenDone.accept(this, timedOut ? Status.DEADLINE_EXCEEDED : Errors.refined(status, trailers));
     }
 
     private final class SendTracer extends ClientStreamTracer.Factory {

@@ -100,10 +100,16 @@ public final class Failover<Q, A> {
         int position = connections.current();
         Endpoint endpoint = connections.endpoints().get(position);
         try {
+            int untried = untriedEndpoints();
+            long timeoutNanos = attemptNanos(untried);
             Attempt<Q, A> attempt = new Attempt<>(
-                    connections.to(endpoint), method, attemptNanos(), (done, status) -> done(done, status, position));
+                    connections.to(endpoint), method, timeoutNanos, (done, status) -> done(done, status, position));
             running = attempt;
             attempt.send(request, headers.get());
+            if (effect == Effect.EACH_TIME && untried > 1) {
+                // Once sent, such a write has all the time. Until then, a frozen peer gets only its share.
+                attempt.abandonUnlessSentWithin(timeoutNanos / untried);
+            }
             if (result.isCancelled()) {
                 // The cancellation may have come before there was an attempt to cancel.
                 attempt.cancel();
@@ -113,11 +119,15 @@ public final class Failover<Q, A> {
         }
     }
 
-    /** Timeout for this attempt. Retryable calls split the remaining time among this round's untried endpoints. */
-    private long attemptNanos() {
-        long left = Math.max(1, deadlineNanos - System.nanoTime());
+    /** The endpoints that this round has yet to try, including the current one. */
+    private int untriedEndpoints() {
         int endpoints = connections.endpoints().size();
-        int untried = endpoints - attempts.get() % endpoints;
+        return endpoints - attempts.get() % endpoints;
+    }
+
+    /** Timeout for this attempt. Retryable calls split the remaining time among this round's untried endpoints. */
+    private long attemptNanos(int untried) {
+        long left = Math.max(1, deadlineNanos - System.nanoTime());
         long most = untried == 1 ? left : left / 3 * 2;
         return switch (effect) {
             // A query that never ends must time out at its peer, or it would occupy a thread on every peer.
