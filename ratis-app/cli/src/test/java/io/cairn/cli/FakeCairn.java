@@ -96,6 +96,7 @@ final class FakeCairn implements AutoCloseable {
     private volatile boolean thirdClientPortClosed;
     private volatile boolean withUnstarted;
     private volatile boolean led = true;
+    private volatile int learner = -1;
     private volatile boolean stalled;
     private volatile boolean moved;
     private volatile long clusterId;
@@ -206,6 +207,10 @@ final class FakeCairn implements AutoCloseable {
 
     private boolean listsMembers() {
         return emptyMemberLists.getAndDecrement() <= 0;
+    }
+
+    void makeLearner(int peer) {
+        learner = peer;
     }
 
     void clusterId(long id) {
@@ -476,6 +481,7 @@ final class FakeCairn implements AutoCloseable {
                             .setHeader(header)
                             .setLeader(LEADER)
                             .setRaftTerm(3)
+                            .setIsLearner(peer == learner)
                             .build());
         }
 
@@ -488,6 +494,12 @@ final class FakeCairn implements AutoCloseable {
         /** Accepts only the expected revision: the lowest among the peers. */
         @Override
         public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> reply) {
+            if (peer == learner) {
+                reply.onError(Status.FAILED_PRECONDITION
+                        .withDescription("etcdserver: rpc not supported for learner")
+                        .asRuntimeException());
+                return;
+            }
             boolean lowest = Arrays.stream(revisions).min().orElseThrow() == request.getRevision();
             response(
                     reply,

@@ -11,25 +11,26 @@ import io.cairn.cli.text.Table;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Status.EtcdStatus;
 import io.cairn.client.admin.Status.KvHash;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 
 @Command(
         name = "hash",
         description = {
-            "Compares the keys of all members by etcd's HashKV, at one revision",
+            "Compares the keys of all voters by etcd's HashKV, at one revision",
             "Works without a majority and with etcd, and changes nothing; `cairn check` covers all data.",
-            "Exits with 0 only if every member responds and all hashes are equal."
+            "Exits with 0 only if every voter responds and all hashes are equal."
         })
 public final class HashCommand extends ClientCommand {
     @Override
     protected int run(CairnClient client) {
-        List<Peer> peers = Peers.all(client);
+        Map<Peer, Response<EtcdStatus>> statuses = voterStatuses(client);
+        List<Peer> peers = List.copyOf(statuses.keySet());
         List<String> endpoints = Peers.endpoints(peers);
-        List<Response<EtcdStatus>> statuses =
-                Peers.query(endpoints, client.status().async()::etcd);
-        long revision = lowestRevision(statuses);
+        long revision = lowestRevision(List.copyOf(statuses.values()));
         List<Response<KvHash>> keys =
                 Peers.query(endpoints, endpoint -> client.status().async().hashKv(endpoint, revision));
         List<MemberHash> members = IntStream.range(0, peers.size())
@@ -46,6 +47,22 @@ public final class HashCommand extends ClientCommand {
             throw new CliException(complete ? "the hashes differ" : "not every member returned a hash");
         }
         return ExitCode.OK;
+    }
+
+    /** Leaves out the members that say that they are learners, since those refuse HashKV, as etcd's do. */
+    private Map<Peer, Response<EtcdStatus>> voterStatuses(CairnClient client) {
+        List<Peer> peers = Peers.all(client);
+        List<Response<EtcdStatus>> statuses =
+                Peers.query(Peers.endpoints(peers), client.status().async()::etcd);
+        Map<Peer, Response<EtcdStatus>> voters = new LinkedHashMap<>();
+        for (int i = 0; i < peers.size(); i++) {
+            if (statuses.get(i).either(EtcdStatus::learner, error -> false)) {
+                console().error(peers.get(i).label() + " is a learner, and is not compared");
+            } else {
+                voters.put(peers.get(i), statuses.get(i));
+            }
+        }
+        return voters;
     }
 
     private static long lowestRevision(List<Response<EtcdStatus>> responses) {
