@@ -74,6 +74,7 @@ class OutageCommandsIT {
         assertEquals(0, reset.exitCode(), reset.err());
         assertFalse(reset.out().contains("--initial-cluster-token="), reset.out());
         assertPrints("if the cluster was created with --initial-cluster-token, pass the same value", reset.out());
+        assertPrints("if the peer was removed from the cluster, first run `cairn member add", reset.out());
     }
 
     @Test

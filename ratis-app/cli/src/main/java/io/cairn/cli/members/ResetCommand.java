@@ -38,6 +38,9 @@ final class ResetCommand extends ClientCommand {
             console()
                     .line("it needs its name and URLs, and the settings of a first start: "
                             + joinFlags(members, reset));
+            console()
+                    .line("if the peer was removed from the cluster, first run `cairn member add NAME"
+                            + " --peer-urls=URL`, and use the initial cluster that it prints");
             if (reset.token().isEmpty()) {
                 console()
                         .line("its files no longer record the cluster token: if the cluster was created with"
