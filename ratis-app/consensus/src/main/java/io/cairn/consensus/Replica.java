@@ -1,6 +1,6 @@
 package io.cairn.consensus;
 
-import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.directory.Provenance;
 import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.consensus.raft.AppliedIndex;
 import io.cairn.consensus.raft.RaftState;

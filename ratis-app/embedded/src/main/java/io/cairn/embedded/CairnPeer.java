@@ -7,7 +7,7 @@ import io.cairn.common.HostPort;
 import io.cairn.consensus.MemoryPlan;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.consensus.bootstrap.DataDirectory;
+import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.server.Peer;
 import io.cairn.server.PeerFaults;
 import io.cairn.server.config.ConfigException;

@@ -5,7 +5,7 @@ import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.FailStop.RemovedException;
 import io.cairn.consensus.StartRefusedException;
-import io.cairn.consensus.bootstrap.DataDirectory;
+import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.disk.StartSpace;
 import io.cairn.server.config.ConfigException;
 import io.cairn.server.config.PeerConfig;
@@ -79,7 +79,8 @@ public final class PeerMain {
     private static void run(PeerConfig config) throws StartRefusedException, InterruptedException {
         for (HostPort endpoint : config.exposedWithoutTls()) {
             LOG.warn(
-                    "!!! {} can be reached from other machines and there is no TLS: anyone who can connect can read and change all data !!!",
+                    "!!! {} can be reached from other machines and there is no TLS: anyone who can connect can read"
+                            + " and change all data !!!",
                     endpoint.hostPort());
         }
         Runtime.getRuntime().addShutdownHook(new Thread(PeerMain::stop, "stop"));

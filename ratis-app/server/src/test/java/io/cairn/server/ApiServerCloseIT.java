@@ -8,7 +8,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cairn.common.CloseStack;
 import io.cairn.common.HostPort;
 import io.cairn.consensus.FailStop;
-import io.cairn.consensus.bootstrap.DataDirectory;
+import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.node.RaftNode;
 import io.cairn.consensus.transport.EventLoops;
 import io.cairn.server.config.PeerConfig;

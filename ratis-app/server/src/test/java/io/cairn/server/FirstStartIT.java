@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.consensus.StartRefusedException;
-import io.cairn.consensus.bootstrap.DataDirectory;
-import io.cairn.consensus.bootstrap.DirectoryReset;
-import io.cairn.consensus.bootstrap.FirstStart;
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.directory.DirectoryReset;
+import io.cairn.consensus.directory.FirstStart;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
 import io.cairn.testkit.ServerAddress;

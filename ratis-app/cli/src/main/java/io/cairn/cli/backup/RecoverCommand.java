@@ -99,9 +99,9 @@ public final class RecoverCommand extends CommandGroup {
                             + report.settledIndex() + " are known to be committed.");
             if (report.majority()) {
                 console()
-                        .line(
-                                "these are a majority of the " + report.voters()
-                                        + " voters: start their peers at their former addresses, and nothing needs to be recovered");
+                        .line("these are a majority of the " + report.voters()
+                                + " voters: start their peers at their former addresses, and nothing needs to"
+                                + " be recovered");
             } else {
                 console().line("next: cairn recover commit DIR... --all DATA-ROOT --initial-cluster n1=URL,...");
             }
@@ -220,8 +220,9 @@ public final class RecoverCommand extends CommandGroup {
             console().line((plan ? "would be lost: " : "lost: ") + result.plan().lost());
             if (result.plan().majority()) {
                 console()
-                        .line(
-                                "these directories are a majority of the old voters: starting their peers at their former addresses would be enough, and must not be done while the new cluster runs");
+                        .line("these directories are a majority of the old voters: starting their peers at their"
+                                + " former addresses would be enough, and must not be done while the new cluster"
+                                + " runs");
             }
             if (plan) {
                 console().line("dry run: nothing was created");

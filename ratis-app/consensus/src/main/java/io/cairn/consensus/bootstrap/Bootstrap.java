@@ -5,6 +5,8 @@ import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.bootstrap.MemberDiscovery.Round;
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.peer.HelloClient;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerService;
@@ -36,7 +38,7 @@ public final class Bootstrap {
     private final RatisServer server;
     private final MemberDiscovery discovery;
     private final Joiner joiner;
-    private final RestoredFounding restored;
+    private final BackupBootstrap restored;
     private final InitialMember self;
     private final Callers callers;
     private final Clock clock;
@@ -50,7 +52,7 @@ public final class Bootstrap {
             PeerCalls calls,
             ReplicatedState store,
             JoinProgress catchUp,
-            RestoredFounding restored,
+            BackupBootstrap restored,
             FailStop failStop,
             Clock clock) {
         this.clock = clock;

@@ -2,6 +2,9 @@ package io.cairn.consensus.bootstrap;
 
 import io.cairn.common.HostPort;
 import io.cairn.consensus.FailStop;
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.directory.Identity;
+import io.cairn.consensus.directory.RecoveryAdvice;
 import io.cairn.consensus.raft.RaftState;
 import io.cairn.protocol.HelloRequest;
 import io.cairn.protocol.InitialMember;

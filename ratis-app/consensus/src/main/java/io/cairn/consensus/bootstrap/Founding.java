@@ -7,13 +7,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 
 /** The founder list and the cluster id derived from it. */
-final class Founding {
+public final class Founding {
     private Founding() {}
 
     /**
@@ -25,7 +24,7 @@ final class Founding {
     }
 
     /** Derives the id of a restored cluster, which also depends on the data that the cluster began with. */
-    static long clusterId(RestoredCluster cluster, String token) {
+    public static long clusterId(RestoredCluster cluster, String token) {
         return clusterId(
                 cluster.getFoundersList(),
                 token,
@@ -53,18 +52,13 @@ final class Founding {
         }
     }
 
-    /** Returns a random member id; never 0. */
-    static long randomId() {
-        return new SecureRandom().longs().filter(id -> id != 0).findFirst().orElseThrow();
-    }
-
-    static List<Participant> participants(List<InitialMember> founders) {
+    public static List<Participant> participants(List<InitialMember> founders) {
         return founders.stream()
                 .map(f -> new Participant(f.getId(), f.getPeerUrl(), true))
                 .toList();
     }
 
-    static boolean includes(List<InitialMember> founders, InitialMember founder) {
+    public static boolean includes(List<InitialMember> founders, InitialMember founder) {
         return founders.stream().anyMatch(f -> f.getName().equals(founder.getName()) && f.getId() == founder.getId());
     }
 }

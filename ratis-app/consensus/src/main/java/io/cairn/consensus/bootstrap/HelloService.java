@@ -1,5 +1,7 @@
 package io.cairn.consensus.bootstrap;
 
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.peer.PeerService;
 import io.cairn.consensus.raft.RaftState;
@@ -30,7 +32,7 @@ record HelloService(
         DataDirectory directory,
         InitialMember self,
         Supplier<List<InitialMember>> founders,
-        RestoredFounding restored,
+        BackupBootstrap restored,
         Callers callers,
         RaftState raft,
         ReplicatedState store)

@@ -4,6 +4,8 @@ import io.cairn.common.HostPort;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.peer.HelloClient;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.protocol.HelloResponse;
@@ -83,7 +85,8 @@ public final class InvitationLookup {
             if (now - start > REQUEST_TIMEOUT.toNanos() && firstResponse == 0) {
                 throw new StartRefusedException(
                         "no peer of the existing cluster responded within " + REQUEST_TIMEOUT.toSeconds()
-                                + " s; start one, or correct --initial-cluster, --initial-cluster-token or the peer's TLS settings. Tried: "
+                                + " s; start one, or correct --initial-cluster, --initial-cluster-token or the peer's"
+                                + " TLS settings. Tried: "
                                 + options.cluster().members().values().stream()
                                         .map(HostPort::url)
                                         .toList());

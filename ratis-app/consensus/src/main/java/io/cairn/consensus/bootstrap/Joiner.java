@@ -2,6 +2,8 @@ package io.cairn.consensus.bootstrap;
 
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.ratis.RatisServer;

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The rounds in which a directory without a cluster queries the identities of the other initial members. Blocks. */
-final class MemberDiscovery {
+public final class MemberDiscovery {
     private static final Logger LOG = LoggerFactory.getLogger(MemberDiscovery.class);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
@@ -31,25 +31,25 @@ final class MemberDiscovery {
      * @param responses the responses by member name, in the order queried
      * @param silent the names of the members that did not respond
      */
-    record Round(Map<String, HelloResponse> responses, List<String> silent) {
+    public record Round(Map<String, HelloResponse> responses, List<String> silent) {
         /** The response of a member that is not among the silent ones. */
-        HelloResponse from(String name) {
+        public HelloResponse from(String name) {
             return Objects.requireNonNull(responses.get(name), name);
         }
 
-        String waitingForSilent() {
+        public String waitingForSilent() {
             return String.join(", ", silent) + " to respond: the first start needs all initial members";
         }
     }
 
-    MemberDiscovery(HelloClient hello, Clock clock) {
+    public MemberDiscovery(HelloClient hello, Clock clock) {
         this.hello = hello;
         this.clock = clock;
         this.nextLog = clock.nanoTime() + LOG_FIRST_AFTER.toNanos();
     }
 
     /** @param members the host:port of each peer port, by name; this peer is skipped */
-    Round query(Map<String, String> members) throws StartRefusedException, InterruptedException {
+    public Round query(Map<String, String> members) throws StartRefusedException, InterruptedException {
         Map<String, HelloResponse> responses = new LinkedHashMap<>();
         List<String> silent = new ArrayList<>();
         for (Map.Entry<String, String> member : members.entrySet()) {
@@ -76,7 +76,7 @@ final class MemberDiscovery {
     }
 
     /** Waits for the next round, and logs the reason periodically. */
-    void pause(String waitingFor) throws InterruptedException {
+    public void pause(String waitingFor) throws InterruptedException {
         if (clock.nanoTime() - nextLog > 0) {
             LOG.info("waiting for {}", waitingFor);
             nextLog = clock.nanoTime() + LOG_INTERVAL.toNanos();

@@ -1,6 +1,7 @@
 package io.cairn.consensus.bootstrap;
 
 import io.cairn.common.concurrent.Scheduler;
+import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.peer.HelloClient;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.protocol.HelloResponse;

@@ -1,5 +1,6 @@
 package io.cairn.consensus.bootstrap;
 
+import io.cairn.consensus.directory.Identity;
 import io.cairn.protocol.HelloResponse;
 import io.cairn.store.model.Configuration;
 

@@ -10,7 +10,7 @@ import io.cairn.consensus.Role;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.Stalls;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.directory.Provenance;
 import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.consensus.propose.ProposalLimits;
 import io.cairn.consensus.raft.AppliedIndex;

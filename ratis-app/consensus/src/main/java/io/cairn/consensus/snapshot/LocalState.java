@@ -1,7 +1,7 @@
 package io.cairn.consensus.snapshot;
 
 import io.cairn.consensus.apply.ApplyProgress;
-import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.directory.Provenance;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.snapshot.SnapshotStore;

@@ -1,7 +1,7 @@
 package io.cairn.consensus.snapshot;
 
 import io.cairn.common.concurrent.Clock;
-import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.directory.Provenance;
 import io.cairn.consensus.peer.HelloClient;
 import io.cairn.consensus.snapshot.SpaceCheck.NoSpaceException;
 import io.cairn.protocol.HelloResponse;

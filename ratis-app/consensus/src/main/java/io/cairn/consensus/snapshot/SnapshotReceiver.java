@@ -3,7 +3,7 @@ package io.cairn.consensus.snapshot;
 import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.TransferStatus;
-import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.directory.Provenance;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.protocol.ChunkRequest;
 import io.cairn.protocol.ChunkResponse;
@@ -191,7 +191,8 @@ final class SnapshotReceiver {
         long reused = Math.max(0, incoming.bytesReceived() - before);
         reusedBytes.addAndGet(reused);
         LOG.info(
-                "fetching the snapshot {} from {}: {} of {} bytes; {} reused from local snapshots, {} from an earlier transfer",
+                "fetching the snapshot {} from {}: {} of {} bytes; {} reused from local snapshots, {} from an earlier"
+                        + " transfer",
                 lastIncluded,
                 peerName,
                 incoming.bytesTotal() - incoming.bytesReceived(),

@@ -64,7 +64,7 @@ final class SnapshotService implements AutoCloseable {
      * @param term the peer's Raft term
      * @param bytesPerSecond rate limit across all receivers; 0 for unlimited
      * @param sources this peer and the members whose faults it may share; see
-     *     {@link io.cairn.consensus.disk.Provenance#sources}
+     *     {@link io.cairn.consensus.directory.Provenance#sources}
      * @param withheld whether the peer's data must not be copied at present
      */
     record Source(

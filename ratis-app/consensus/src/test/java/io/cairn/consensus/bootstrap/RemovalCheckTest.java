@@ -3,6 +3,7 @@ package io.cairn.consensus.bootstrap;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.consensus.directory.Identity;
 import io.cairn.protocol.HelloResponse;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;

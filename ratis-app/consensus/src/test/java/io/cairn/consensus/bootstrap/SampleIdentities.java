@@ -1,5 +1,7 @@
 package io.cairn.consensus.bootstrap;
 
+import io.cairn.consensus.directory.Identity;
+import io.cairn.consensus.directory.IdentityFile;
 import io.cairn.protocol.InitialMember;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,7 +21,7 @@ public final class SampleIdentities {
                 name,
                 InitialMember.newBuilder()
                         .setName(name)
-                        .setId(Founding.randomId())
+                        .setId(Identity.randomId())
                         .setPeerUrl(address)
                         .build()));
     }

@@ -131,8 +131,8 @@ class ProposerTest {
 
         assertTrue(outcome.isDone());
         assertEquals(
-                List.of(
-                        "slow: 1 write took up to 3 ms: 0 ms until sent, then 3 ms to commit and apply; copies sent: 1"),
+                List.of("slow: 1 write took up to 3 ms: 0 ms until sent, then 3 ms to commit and apply; copies sent:"
+                        + " 1"),
                 peer.slowLines);
     }
 

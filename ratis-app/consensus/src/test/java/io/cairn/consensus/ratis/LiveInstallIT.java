@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.consensus.bootstrap.DataDirectory;
-import io.cairn.consensus.bootstrap.SnapshotInstall;
-import io.cairn.consensus.bootstrap.StartedDirectory;
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.directory.StartedDirectory;
 import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.consensus.recovery.SnapshotInstall;
 import io.cairn.store.Store;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;

@@ -5,7 +5,7 @@ import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.apply.AppliedEntries;
-import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.directory.Provenance;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.store.snapshot.Snapshot;

@@ -6,7 +6,7 @@ import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.Replica;
 import io.cairn.consensus.ReplicaStatus;
 import io.cairn.consensus.SnapshotControl.SnapshotMetadata;
-import io.cairn.consensus.bootstrap.RepairEvidence;
+import io.cairn.consensus.directory.RepairEvidence;
 import io.cairn.server.rpc.PeerInfo;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

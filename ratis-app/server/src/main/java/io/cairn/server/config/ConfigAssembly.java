@@ -118,8 +118,8 @@ final class ConfigAssembly {
         List<HostPort> urls = Addresses.several(given(Setting.LISTEN_METRICS_URLS));
         if (urls.stream().anyMatch(HostPort::secure)) {
             throw given(Setting.LISTEN_METRICS_URLS)
-                    .invalid(
-                            "this port has no TLS; write http://, or use the client port, which serves the same endpoints");
+                    .invalid("this port has no TLS; write http://, or use the client port, which serves the same"
+                            + " endpoints");
         }
         return urls;
     }

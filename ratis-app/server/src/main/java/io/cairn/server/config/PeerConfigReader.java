@@ -1,7 +1,7 @@
 package io.cairn.server.config;
 
 import io.cairn.common.Version;
-import io.cairn.consensus.bootstrap.PersistedSettings;
+import io.cairn.consensus.directory.PersistedSettings;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
@@ -134,8 +134,8 @@ public final class PeerConfigReader {
 
     static String help() {
         StringBuilder text = new StringBuilder("Usage: start-peer.sh [--flag=value | --flag value]...\n")
-                .append(
-                        "Runs one peer in the foreground. Flags override CAIRN_ variables (--data-dir is CAIRN_DATA_DIR),\n")
+                .append("Runs one peer in the foreground. Flags override CAIRN_ variables (--data-dir is"
+                        + " CAIRN_DATA_DIR),\n")
                 .append("which override the file of --config-file, which overrides defaults.\n\n");
         for (Setting setting : Setting.values()) {
             text.append("  ").append(setting.flag()).append(' ').append(setting.placeholder());

@@ -8,7 +8,7 @@ import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.Replica;
 import io.cairn.consensus.Requester;
-import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.directory.Provenance;
 import io.cairn.consensus.raft.AppliedIndex;
 import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.store.Store;

@@ -1,6 +1,6 @@
 package io.cairn.server.integrity;
 
-import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.directory.Provenance;
 import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerRequest.CallCase;

@@ -120,7 +120,8 @@ final class Deployment {
         if (own.isEmbedded()
                 || (store.versions().machine() != null && store.machine().source() == MachineState.Source.PEERS)) {
             throw new MachineStateException(
-                    "the state machine is embedded, so its code changes with the program; see `cairn upgrade finalize`");
+                    "the state machine is embedded, so its code changes with the program; see `cairn upgrade"
+                            + " finalize`");
         }
     }
 

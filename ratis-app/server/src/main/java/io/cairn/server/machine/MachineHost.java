@@ -219,7 +219,8 @@ public final class MachineHost implements AutoCloseable {
         try {
             if (active != null && path != null && !MachineFile.checksum(path).equals(active.checksum())) {
                 LOG.warn(
-                        "{} is not the code that the cluster runs, {}; to switch to the file, run `cairn machine reload`",
+                        "{} is not the code that the cluster runs, {}; to switch to the file, run `cairn machine"
+                                + " reload`",
                         path,
                         active);
             }

@@ -2,7 +2,7 @@ package io.cairn.server.machine;
 
 import io.cairn.common.CloseStack;
 import io.cairn.common.DurableFiles;
-import io.cairn.consensus.bootstrap.DataDirectory;
+import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.store.machine.EntryAttempt;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.snapshot.CheckedText;

@@ -141,7 +141,8 @@ final class MachineRecovery {
                             }
                             if (verdict == StallVerdict.WAIT && !hasStalledEverywhere(index, reports)) {
                                 throw new MachineStateException(
-                                        "a majority, and every voter that responds, must have stalled in Raft log entry "
+                                        "a majority, and every voter that responds, must have stalled in Raft log"
+                                                + " entry "
                                                 + index + "; start more members, or wait for them");
                             }
                             return skip(index);
@@ -197,9 +198,9 @@ final class MachineRecovery {
                             && (member.name().equals(from)
                                     || Long.toHexString(member.id()).equals(from)))
                     .findFirst()
-                    .orElseThrow(
-                            () -> new MachineStateException(
-                                    "the members' data differs; name the member whose copy counts with --from. `cairn machine status` lists them"))
+                    .orElseThrow(() -> new MachineStateException(
+                            "the members' data differs; name the member whose copy counts with --from. `cairn"
+                                    + " machine status` lists them"))
                     .id();
         }
     }

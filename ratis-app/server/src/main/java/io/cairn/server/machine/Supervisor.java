@@ -159,7 +159,8 @@ final class Supervisor implements MachineDriver, AutoCloseable {
             if (journal.contradicts(index, effects)) {
                 throw refuse("the state machine has changed the past: replayed, Raft log entry " + index
                         + ", which begins with " + effects.first()
-                        + ", has another effect than it had before. Start this peer with the code that it ran last. If the code is the same, it is not deterministic: delete "
+                        + ", has another effect than it had before. Start this peer with the code that it ran last. If"
+                        + " the code is the same, it is not deterministic: delete "
                         + journal.effectsFile() + " to accept the new effect");
             }
             journal.record(index, effects);

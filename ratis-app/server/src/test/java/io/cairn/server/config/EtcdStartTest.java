@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.HostPort;
-import io.cairn.consensus.bootstrap.PersistedSettings;
+import io.cairn.consensus.directory.PersistedSettings;
 import io.cairn.server.integrity.CorruptionChecks;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -188,22 +188,22 @@ final class EtcdStartTest {
     @Test
     void shouldReadEtcdsConfigurationFile() throws Exception {
         Path file = Files.writeString(folder.resolve("etcd.conf.yml"), """
-                # This is the configuration file for the etcd server.
-                name: 'pg1'
-                data-dir: /var/lib/etcd
-                wal-dir:
-                snapshot-count: 10000
-                election-timeout: 2000
-                quota-backend-bytes: 0
-                listen-client-urls: http://localhost:2379,http://10.0.0.1:2379
-                advertise-client-urls: http://10.0.0.1:2379
-                watch-progress-notify-interval: 5000000000
-                discovery-srv:
-                force-new-cluster: false
-                client-transport-security:
-                peer-transport-security: {}
-                log-outputs: [stderr]
-                """);
+            # This is the configuration file for the etcd server.
+            name: 'pg1'
+            data-dir: /var/lib/etcd
+            wal-dir:
+            snapshot-count: 10000
+            election-timeout: 2000
+            quota-backend-bytes: 0
+            listen-client-urls: http://localhost:2379,http://10.0.0.1:2379
+            advertise-client-urls: http://10.0.0.1:2379
+            watch-progress-notify-interval: 5000000000
+            discovery-srv:
+            force-new-cluster: false
+            client-transport-security:
+            peer-transport-security: {}
+            log-outputs: [stderr]
+            """);
 
         PeerConfig config = read(Map.of("ETCD_CONFIG_FILE", file.toString()));
 
@@ -217,9 +217,9 @@ final class EtcdStartTest {
     @Test
     void shouldFindTheFlagsOfTlsInTheirSections() throws Exception {
         Path file = Files.writeString(folder.resolve("etcd.yaml"), """
-                client-transport-security: {cert-file: c.pem, client-cert-auth: true, allowed-hostname: h}
-                peer-transport-security: {key-file: p.key, allowed-cn: n, client-cert-auth: true}
-                """);
+            client-transport-security: {cert-file: c.pem, client-cert-auth: true, allowed-hostname: h}
+            peer-transport-security: {key-file: p.key, allowed-cn: n, client-cert-auth: true}
+            """);
 
         assertEquals(
                 Map.of(
@@ -257,13 +257,14 @@ final class EtcdStartTest {
     void shouldObeyEverySpellingOfTheCorruptionChecks() throws Exception {
         CorruptionChecks all = new CorruptionChecks(true, Duration.ofHours(1), Duration.ofMinutes(1));
         Path file = Files.writeString(folder.resolve("etcd.yml"), """
-                feature-gates: AllAlpha=true
-                corrupt-check-time: 3600000000000
-                compact-hash-check-time: 0
-                """);
+            feature-gates: AllAlpha=true
+            corrupt-check-time: 3600000000000
+            compact-hash-check-time: 0
+            """);
         for (String flags : List.of(
                 "--feature-gates=InitialCorruptCheck=true,CompactHashCheck=true --corrupt-check-time=1h",
-                "--experimental-initial-corrupt-check --experimental-compact-hash-check-enabled=1 --experimental-corrupt-check-time 60m",
+                "--experimental-initial-corrupt-check --experimental-compact-hash-check-enabled=1"
+                        + " --experimental-corrupt-check-time 60m",
                 "--config-file=" + file)) {
             assertEquals(all, read(Map.of(), flags.split(" ")).api().corruptionChecks(), flags);
         }
@@ -285,8 +286,10 @@ final class EtcdStartTest {
         read(Map.of(), "--client-cert-auth", "--peer-trusted-ca-file=ca.pem");
         assertEquals(
                 List.of(
-                        "--client-cert-auth=true (from the command line): has no effect: --listen-client-urls has no https:// URL",
-                        "--peer-trusted-ca-file=ca.pem (from the command line): has no effect: --listen-peer-urls has no https:// URL"),
+                        "--client-cert-auth=true (from the command line): has no effect: --listen-client-urls has no"
+                                + " https:// URL",
+                        "--peer-trusted-ca-file=ca.pem (from the command line): has no effect: --listen-peer-urls has"
+                                + " no https:// URL"),
                 warnings);
     }
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.HostPort;
-import io.cairn.consensus.bootstrap.PersistedSettings;
+import io.cairn.consensus.directory.PersistedSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,52 +31,52 @@ final class InstallersTest {
     private static final String ADVERTISED = "initial-advertise-peer-urls=https://10.0.0.1:2380";
 
     private static final String K3S_FILE = """
-            advertise-client-urls: https://10.0.0.1:2379
-            client-transport-security:
-              cert-file: server-client.crt
-              client-cert-auth: true
-              key-file: server-client.key
-              trusted-ca-file: server-ca.crt
-            data-dir: /var/lib/rancher/k3s/server/db/etcd
-            election-timeout: 5000
-            experimental-initial-corrupt-check: true
-            experimental-watch-progress-notify-interval: 5000000000
-            heartbeat-interval: 500
-            listen-client-http-urls: https://127.0.0.1:2382
-            listen-client-urls: https://127.0.0.1:2379,https://10.0.0.1:2379
-            listen-metrics-urls: http://127.0.0.1:2381
-            listen-peer-urls: https://127.0.0.1:2380,https://10.0.0.1:2380
-            log-outputs:
-            - stderr
-            logger: zap
-            name: a
-            peer-transport-security:
-              cert-file: peer-server-client.crt
-              client-cert-auth: true
-              key-file: peer-server-client.key
-              trusted-ca-file: peer-ca.crt
-            snapshot-count: 10000
-            socket-options:
-              reuse-address: true
-              reuse-port: true
-            """;
+        advertise-client-urls: https://10.0.0.1:2379
+        client-transport-security:
+          cert-file: server-client.crt
+          client-cert-auth: true
+          key-file: server-client.key
+          trusted-ca-file: server-ca.crt
+        data-dir: /var/lib/rancher/k3s/server/db/etcd
+        election-timeout: 5000
+        experimental-initial-corrupt-check: true
+        experimental-watch-progress-notify-interval: 5000000000
+        heartbeat-interval: 500
+        listen-client-http-urls: https://127.0.0.1:2382
+        listen-client-urls: https://127.0.0.1:2379,https://10.0.0.1:2379
+        listen-metrics-urls: http://127.0.0.1:2381
+        listen-peer-urls: https://127.0.0.1:2380,https://10.0.0.1:2380
+        log-outputs:
+        - stderr
+        logger: zap
+        name: a
+        peer-transport-security:
+          cert-file: peer-server-client.crt
+          client-cert-auth: true
+          key-file: peer-server-client.key
+          trusted-ca-file: peer-ca.crt
+        snapshot-count: 10000
+        socket-options:
+          reuse-address: true
+          reuse-port: true
+        """;
 
     /** What all that follow have in common. */
     private static final String MEMBER = ADVERTISED + """
-             name=a advertise-client-urls=https://10.0.0.1:2379
-            client-cert-auth=true cert-file=server.crt key-file=server.key trusted-ca-file=ca.crt
-            peer-client-cert-auth=true peer-cert-file=peer.crt peer-key-file=peer.key peer-trusted-ca-file=ca.crt
-            """;
+         name=a advertise-client-urls=https://10.0.0.1:2379
+        client-cert-auth=true cert-file=server.crt key-file=server.key trusted-ca-file=ca.crt
+        peer-client-cert-auth=true peer-cert-file=peer.crt peer-key-file=peer.key peer-trusted-ca-file=ca.crt
+        """;
 
     private static final String KUBEADM_FLAGS = MEMBER + """
-            data-dir=/var/lib/etcd listen-client-urls=https://127.0.0.1:2379,https://10.0.0.1:2379 snapshot-count=10000
-            listen-metrics-urls=http://127.0.0.1:2381 listen-peer-urls=https://10.0.0.1:2380
-            """;
+        data-dir=/var/lib/etcd listen-client-urls=https://127.0.0.1:2379,https://10.0.0.1:2379 snapshot-count=10000
+        listen-metrics-urls=http://127.0.0.1:2381 listen-peer-urls=https://10.0.0.1:2380
+        """;
 
     private static final String TALOS_FLAGS = MEMBER + """
-            data-dir=/var/lib/etcd auto-tls=false peer-auto-tls=false
-            listen-client-urls=https://[::]:2379 listen-peer-urls=https://[::]:2380
-            """;
+        data-dir=/var/lib/etcd auto-tls=false peer-auto-tls=false
+        listen-client-urls=https://[::]:2379 listen-peer-urls=https://[::]:2380
+        """;
 
     private static final String FOR_3_5 =
             "experimental-initial-corrupt-check=true experimental-watch-progress-notify-interval=5s ";
@@ -106,9 +106,9 @@ final class InstallersTest {
         TALOS(
                 Form.FLAGS,
                 TALOS_FLAGS + """
-                        listen-client-http-urls=https://[::]:2383 watch-progress-notify-interval=5s tls-min-version=TLS1.3
-                        feature-gates=InitialCorruptCheck=true,CompactHashCheck=true
-                        """,
+                    listen-client-http-urls=https://[::]:2383 watch-progress-notify-interval=5s tls-min-version=TLS1.3
+                    feature-gates=InitialCorruptCheck=true,CompactHashCheck=true
+                    """,
                 "initial-cluster-state=new initial-cluster=" + A,
                 // With another member that was added and has not started.
                 "initial-cluster-state=existing initial-cluster==https://10.0.0.3:2380," + B + "," + A,
@@ -122,22 +122,22 @@ final class InstallersTest {
         KUBESPRAY(
                 Form.VARIABLES,
                 MEMBER + FOR_3_5 + """
-                        data-dir=/var/lib/etcd listen-client-urls=https://10.0.0.1:2379,https://127.0.0.1:2379
-                        listen-peer-urls=https://10.0.0.1:2380 metrics=basic election-timeout=5000 heartbeat-interval=250
-                        initial-cluster-token=k8s_etcd proxy=off auto-compaction-retention=8 snapshot-count=10000
-                        """,
+                    data-dir=/var/lib/etcd listen-client-urls=https://10.0.0.1:2379,https://127.0.0.1:2379
+                    listen-peer-urls=https://10.0.0.1:2380 metrics=basic election-timeout=5000 heartbeat-interval=250
+                    initial-cluster-token=k8s_etcd proxy=off auto-compaction-retention=8 snapshot-count=10000
+                    """,
                 "initial-cluster-state=new initial-cluster=" + A + "," + B,
                 KUBEADM.joining,
                 "initial-cluster-state=existing initial-cluster=" + A),
         BITNAMI(
                 Form.VARIABLES,
                 MEMBER + """
-                        data-dir=/bitnami/etcd/data on-k8s=yes start-from-snapshot=no disaster-recovery=no log-level=info
-                        root-password=unused cluster-domain=etcd-headless.default.svc.cluster.local auto-tls=false
-                        auth-token=jwt,priv-key=jwt-token.pem,sign-method=RS256,ttl=10m
-                        listen-client-urls=https://0.0.0.0:2379 listen-peer-urls=https://0.0.0.0:2380
-                        listen-metrics-urls=http://0.0.0.0:9090 initial-cluster-token=etcd-cluster-k8s
-                        """,
+                    data-dir=/bitnami/etcd/data on-k8s=yes start-from-snapshot=no disaster-recovery=no log-level=info
+                    root-password=unused cluster-domain=etcd-headless.default.svc.cluster.local auto-tls=false
+                    auth-token=jwt,priv-key=jwt-token.pem,sign-method=RS256,ttl=10m
+                    listen-client-urls=https://0.0.0.0:2379 listen-peer-urls=https://0.0.0.0:2380
+                    listen-metrics-urls=http://0.0.0.0:9090 initial-cluster-token=etcd-cluster-k8s
+                    """,
                 // Older charts leave this comma.
                 "initial-cluster-state=new initial-cluster=" + A + "," + B + ",",
                 KUBEADM.joining,
@@ -228,17 +228,17 @@ final class InstallersTest {
     /** docs/reference/etcd-differences.md lists these. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            k3s --cluster-reset | K3S | force-new-cluster=true | 'cairn recover inspect DATA-DIR'
-            several advertised subnets | TALOS | initial-advertise-peer-urls=https://10.0.0.1:2380,https://10.1.0.1:2380 | keep the one
-            another member with several | TALOS | initial-cluster=a=https://10.0.0.1:2380,b=https://h:1,b=https://i:1 | one peer URL
-            auth.peer.useAutoTLS | BITNAMI | peer-auto-tls=true | make certificates with 'cairn cert'
-            metrics over TLS | KUBEADM | listen-metrics-urls=https://10.0.0.1:2381 | write http://
-            requests above 10 MiB | KUBESPRAY | max-request-bytes=33554432 | must be 1024 to 10485760
-            discovery by DNS | KUBEADM | discovery-srv=example.com | list the initial members in --initial-cluster
-            HTTP without the TLS of gRPC | KUBEADM | listen-client-http-urls=http://10.0.0.1:2382 | would serve gRPC too
-            HTTP where gRPC is not | KUBEADM | listen-client-http-urls=https://0.0.0.0:2382 | would serve gRPC too
-            a later start on a lost disk | TALOS | initial-cluster-state=existing | /var/lib/etcd holds no member
-            """)
+        k3s --cluster-reset | K3S | force-new-cluster=true | 'cairn recover inspect DATA-DIR'
+        several advertised subnets | TALOS | initial-advertise-peer-urls=https://10.0.0.1:2380,https://10.1.0.1:2380 | keep the one
+        another member with several | TALOS | initial-cluster=a=https://10.0.0.1:2380,b=https://h:1,b=https://i:1 | one peer URL
+        auth.peer.useAutoTLS | BITNAMI | peer-auto-tls=true | make certificates with 'cairn cert'
+        metrics over TLS | KUBEADM | listen-metrics-urls=https://10.0.0.1:2381 | write http://
+        requests above 10 MiB | KUBESPRAY | max-request-bytes=33554432 | must be 1024 to 10485760
+        discovery by DNS | KUBEADM | discovery-srv=example.com | list the initial members in --initial-cluster
+        HTTP without the TLS of gRPC | KUBEADM | listen-client-http-urls=http://10.0.0.1:2382 | would serve gRPC too
+        HTTP where gRPC is not | KUBEADM | listen-client-http-urls=https://0.0.0.0:2382 | would serve gRPC too
+        a later start on a lost disk | TALOS | initial-cluster-state=existing | /var/lib/etcd holds no member
+        """)
     void shouldRejectWhatItCannotHonor(String what, Installer installer, String setting, String advice) {
         String message = assertThrows(
                         ConfigException.class,

@@ -10,7 +10,7 @@ import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.FailStop;
-import io.cairn.consensus.disk.Provenance;
+import io.cairn.consensus.directory.Provenance;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.consensus.peer.PeerService;

@@ -1,6 +1,6 @@
 package io.cairn.explorer;
 
-import io.cairn.consensus.bootstrap.RepairEvidence;
+import io.cairn.consensus.directory.RepairEvidence;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.consensus.ratis.storage.RaftLogContents;
 import io.cairn.testkit.Directories;

@@ -5,7 +5,7 @@ import io.cairn.api.admin.CommittedEntry;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.consensus.StartRefusedException;
-import io.cairn.consensus.bootstrap.SurvivingDirectory;
+import io.cairn.consensus.directory.SurvivingDirectory;
 import io.cairn.consensus.raft.EntryConsumer;
 import io.cairn.consensus.ratis.storage.RaftLogContents;
 import io.cairn.store.command.Batch;

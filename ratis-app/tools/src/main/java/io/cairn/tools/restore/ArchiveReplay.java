@@ -178,9 +178,11 @@ record ArchiveReplay(Source source, long files, Milestone last, long lastMillis,
                     && view.timeMillis() == file.getTimeMs()
                     && view.checksum() == file.getChecksum();
             if (!same && view.lastEntry().index() <= file.getStateIndex()) {
-                throw new ToolException(
-                        "after entry " + file.getStateIndex()
-                                + ", the replay differs from what the peer had. Its state machine may be nondeterministic or not the one given, or a peer was set back to an older copy of its disk; begin with another backup. To accept the difference, restore with --skip-hash-check");
+                throw new ToolException("after entry " + file.getStateIndex()
+                        + ", the replay differs from what the peer had. Its state machine may be"
+                        + " nondeterministic or not the one given, or a peer was set back to an older copy of"
+                        + " its disk; begin with another backup. To accept the difference, restore with"
+                        + " --skip-hash-check");
             }
         }
     }

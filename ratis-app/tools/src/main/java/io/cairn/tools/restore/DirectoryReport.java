@@ -1,6 +1,6 @@
 package io.cairn.tools.restore;
 
-import io.cairn.consensus.bootstrap.Identity;
+import io.cairn.consensus.directory.Identity;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;

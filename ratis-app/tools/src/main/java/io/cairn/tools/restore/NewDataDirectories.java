@@ -3,9 +3,9 @@ package io.cairn.tools.restore;
 import io.cairn.client.admin.Backups;
 import io.cairn.common.DurableFiles;
 import io.cairn.consensus.StartRefusedException;
-import io.cairn.consensus.bootstrap.RestoreTarget;
-import io.cairn.consensus.bootstrap.RestoredData;
-import io.cairn.consensus.bootstrap.RestoredData.Contents;
+import io.cairn.consensus.restore.RestoreTarget;
+import io.cairn.consensus.restore.RestoredData;
+import io.cairn.consensus.restore.RestoredData.Contents;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.logs.Overdue;
@@ -117,7 +117,8 @@ final class NewDataDirectories implements AutoCloseable {
     private void warnOfUserData(View view) {
         if (view.usage().logs() > 0) {
             listener.warn(
-                    "logs go on from the restored state: later positions are given out again, but no sequence number is. Followers fail, and consumers must acquire their cursors again");
+                    "logs go on from the restored state: later positions are given out again, but no sequence number"
+                            + " is. Followers fail, and consumers must acquire their cursors again");
         }
         if (view.usage().timers() > 0) {
             listener.warn("timers go on from the restored state: timers that fired later fire again");
@@ -143,12 +144,14 @@ final class NewDataDirectories implements AutoCloseable {
         if (state.source() == MachineState.Source.RESTORED) {
             MachineCode code = state.kept().get(0).code();
             listener.warn("the backup has the state machine " + code
-                    + ", which runs once all peers are started with that file as --state-machine, or after `cairn machine activate "
+                    + ", which runs once all peers are started with that file as --state-machine, or after `cairn"
+                    + " machine activate "
                     + MachineCode.abbreviate(code.checksum()) + "`");
         }
         if (state.suspension() != null) {
             listener.warn(
-                    "the state machine is suspended in the restored state; see `cairn machine status` once the peers run");
+                    "the state machine is suspended in the restored state; see `cairn machine status` once the peers"
+                            + " run");
         }
     }
 

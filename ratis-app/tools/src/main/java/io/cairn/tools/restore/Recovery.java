@@ -2,9 +2,9 @@ package io.cairn.tools.restore;
 
 import io.cairn.common.DurableFiles;
 import io.cairn.consensus.StartRefusedException;
-import io.cairn.consensus.bootstrap.DataDirectory;
-import io.cairn.consensus.bootstrap.DirectoryReset;
-import io.cairn.consensus.bootstrap.PersistedSettings;
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.directory.DirectoryReset;
+import io.cairn.consensus.directory.PersistedSettings;
 import io.cairn.server.machine.MachineFile;
 import io.cairn.server.machine.ReplayDriver;
 import io.cairn.store.model.FaultException;

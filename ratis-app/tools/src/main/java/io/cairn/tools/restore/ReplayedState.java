@@ -68,8 +68,9 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
         from.verifyCopy(Seed.copy(from.files(), directory), directory);
         if (FormatConverter.isNeeded(from.files())) {
             throw new ToolException(
-                    "an unreleased build made this backup, and this build cannot replay its archive."
-                            + " Name the backup itself to restore it without the Raft log, or restore with that build and save a new backup");
+                    "an unreleased build made this backup, and this build cannot replay its archive. Name the backup"
+                            + " itself to restore it without the Raft log, or restore with that build and save a new"
+                            + " backup");
         }
         try (Store store = Store.open(directory, StoreOptions.DEFAULTS)) {
             archive.replay(store, machine, runsKeptCode, listener);

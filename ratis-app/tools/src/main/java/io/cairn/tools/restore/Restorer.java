@@ -102,7 +102,8 @@ public final class Restorer {
                             + " up to revision " + state.revision() + " at " + state.time());
                     if (options.at().orElse(null) instanceof Moment.Revision && state.hasLogs()) {
                         listener.warn(
-                                "records have no revisions, so those that were appended after that revision and before the next are left out. To keep them, name a time or LOG@POSITION");
+                                "records have no revisions, so those that were appended after that revision and before"
+                                        + " the next are left out. To keep them, name a time or LOG@POSITION");
                     }
                     return new Result(restored, Optional.of(state.time()));
                 });

@@ -1,6 +1,6 @@
 package io.cairn.tools.restore;
 
-import io.cairn.consensus.bootstrap.SurvivingDirectory;
+import io.cairn.consensus.directory.SurvivingDirectory;
 import io.cairn.consensus.raft.EntryConsumer;
 import io.cairn.consensus.ratis.storage.RaftLogContents;
 import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;

@@ -1,8 +1,8 @@
 package io.cairn.tools.restore;
 
 import io.cairn.common.DurableFiles;
-import io.cairn.consensus.bootstrap.Identity;
-import io.cairn.consensus.bootstrap.SurvivingDirectory;
+import io.cairn.consensus.directory.Identity;
+import io.cairn.consensus.directory.SurvivingDirectory;
 import io.cairn.consensus.raft.EntryConsumer;
 import io.cairn.consensus.ratis.storage.RaftLogContents;
 import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;

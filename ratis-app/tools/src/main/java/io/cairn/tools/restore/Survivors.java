@@ -1,8 +1,8 @@
 package io.cairn.tools.restore;
 
 import io.cairn.consensus.StartRefusedException;
-import io.cairn.consensus.bootstrap.Identity;
-import io.cairn.consensus.bootstrap.SurvivingDirectory;
+import io.cairn.consensus.directory.Identity;
+import io.cairn.consensus.directory.SurvivingDirectory;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Member;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.DurableFiles;
-import io.cairn.consensus.bootstrap.DataDirectory;
-import io.cairn.consensus.bootstrap.Identity;
-import io.cairn.consensus.bootstrap.StartedDirectory;
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.directory.Identity;
+import io.cairn.consensus.directory.StartedDirectory;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.Store;
 import io.cairn.store.View;

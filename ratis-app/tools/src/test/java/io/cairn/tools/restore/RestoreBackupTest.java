@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cairn.consensus.StartRefusedException;
-import io.cairn.consensus.bootstrap.DataDirectory;
-import io.cairn.consensus.bootstrap.Identity;
-import io.cairn.consensus.bootstrap.PersistedSettings;
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.directory.Identity;
+import io.cairn.consensus.directory.PersistedSettings;
 import io.cairn.store.backup.BackupState;
 import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.testkit.Directories;

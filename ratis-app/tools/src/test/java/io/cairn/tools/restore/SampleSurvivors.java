@@ -1,8 +1,8 @@
 package io.cairn.tools.restore;
 
 import io.cairn.common.Bytes;
-import io.cairn.consensus.bootstrap.DataDirectory;
 import io.cairn.consensus.bootstrap.SampleIdentities;
+import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.ratis.storage.WrittenRaftLog;
 import io.cairn.store.Store;
 import io.cairn.store.command.Batch;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.cairn.api.etcd.Member;
 import io.cairn.api.etcd.MemberListRequest;
 import io.cairn.api.etcd.MemberUpdateRequest;
-import io.cairn.consensus.bootstrap.DataDirectory;
+import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.server.Peer;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
@@ -71,17 +71,17 @@ class LaterStartIT {
 
     private PeerConfig config(String advertised, String initial) throws Exception {
         Path file = Files.writeString(data.resolve("config"), """
-                name: a
-                data-dir: %s
-                listen-client-urls: http://127.0.0.1:%d
-                listen-client-http-urls: %s
-                advertise-client-urls: %s
-                listen-metrics-urls: %s
-                listen-peer-urls: http://127.0.0.1:%d,http://127.0.0.2:%<d
-                disk-refuse-bytes: 0
-                disk-reserve-bytes: 0
-                %s
-                """.formatted(
+            name: a
+            data-dir: %s
+            listen-client-urls: http://127.0.0.1:%d
+            listen-client-http-urls: %s
+            advertise-client-urls: %s
+            listen-metrics-urls: %s
+            listen-peer-urls: http://127.0.0.1:%d,http://127.0.0.2:%<d
+            disk-refuse-bytes: 0
+            disk-reserve-bytes: 0
+            %s
+            """.formatted(
                 data, grpcPort, address.clientUrl(), advertised, address.httpUrl(), address.peerPort(), initial));
         return PeerConfigReader.read(
                 new String[] {"--config-file=" + file}, Map.of(), warning -> {}, DataDirectory::persistedSettings);

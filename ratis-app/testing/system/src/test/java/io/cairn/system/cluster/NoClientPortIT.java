@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.cairn.api.etcd.MemberListRequest;
-import io.cairn.consensus.bootstrap.DataDirectory;
+import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.server.Peer;
 import io.cairn.server.config.PeerConfigReader;
 import io.cairn.testkit.Await;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.client.CairnClient;
-import io.cairn.consensus.bootstrap.DirectoryReset;
+import io.cairn.consensus.directory.DirectoryReset;
 import io.cairn.store.backup.Backup;
 import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.Restore;

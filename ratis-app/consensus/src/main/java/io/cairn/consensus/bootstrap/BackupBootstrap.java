@@ -1,0 +1,22 @@
+package io.cairn.consensus.bootstrap;
+
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.protocol.HelloResponse;
+import io.cairn.protocol.InitialMember;
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/** The bootstrap of a cluster from restored data, which replaces the usual one if a restore has filled the data directory. */
+public interface BackupBootstrap {
+    /** Adds this peer's clock, restored data and bootstrapped cluster to a response, for the other initial members. Thread-safe. */
+    void describe(HelloResponse.Builder hello);
+
+    /**
+     * Blocks until the directory belongs to a cluster, and the peer has its state.
+     *
+     * @param waitingFor receives a description of what this peer is waiting for
+     * @throws StartRefusedException if the other members have a cluster without this directory
+     */
+    void run(InitialMember self, MemberDiscovery discovery, Consumer<String> waitingFor)
+            throws IOException, StartRefusedException, InterruptedException;
+}

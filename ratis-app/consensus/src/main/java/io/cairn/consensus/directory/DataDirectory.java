@@ -1,0 +1,371 @@
+package io.cairn.consensus.directory;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.directory.Identity.Phase;
+import io.cairn.consensus.disk.OwnerOnly;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.UnsupportedRocksDbException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A peer's data directory, locked by this process: identity, Raft log, store and snapshots, all on one file system.
+ * Identity changes are durable on return. Not thread-safe.
+ */
+public final class DataDirectory implements AutoCloseable {
+    public static final String LOCK = "lock";
+
+    /** Harmless leftovers of an aborted first start, or files owned by the file system. */
+    private static final Set<String> IGNORED_WHEN_NEW = Set.of(LOCK, "identity.tmp", "lost+found");
+
+    /** The files that k3s, RKE2 and Bitnami's image write into the data directory before they start the server. */
+    private static final Set<String> INSTALLER_FILES = Set.of("config", "name", "member_id", "new_member_envs");
+
+    /** Marker file: the store may be corrupt. */
+    private static final String SUSPECT = "store-suspect";
+
+    /** See {@link Outvote}. */
+    private static final String OUTVOTED = "outvoted";
+
+    /** Marker file: this peer's history has diverged from its cluster's. The file says why, and what to do. */
+    private static final String DIVERGED = "diverged";
+
+    /** See {@link Provenance}. */
+    private static final String PROVENANCE = "provenance";
+
+    static final String RAFT = "raft";
+    static final String STORE = "store";
+    private static final String DAMAGED_STORE = "store.damaged";
+    static final String SNAPSHOTS = "snapshots";
+    static final String INCOMING = "incoming";
+    private static final String FOUNDING = "founding";
+
+    /** The directory with restored data. No other program uses this name, since a restore deletes whatever an interrupted restore left under it. */
+    public static final String RESTORED = "cairn-restore";
+
+    /** The directory in which the host of the state machine records its progress. */
+    public static final String MACHINE = "machine";
+
+    private static final Set<String> STATE = Set.of(
+            IdentityFile.NAME,
+            RAFT,
+            STORE,
+            DAMAGED_STORE,
+            SNAPSHOTS,
+            INCOMING,
+            FOUNDING,
+            RESTORED,
+            SUSPECT,
+            OUTVOTED,
+            RepairEvidence.NAME,
+            DIVERGED,
+            PROVENANCE,
+            MACHINE);
+
+    private final Path path;
+    private final FileChannel lockFile;
+    private final IdentityFile identityFile;
+    private volatile Identity identity;
+    private @Nullable Provenance provenance;
+
+    private DataDirectory(Path path, FileChannel lockFile, IdentityFile identityFile, Identity identity) {
+        this.path = path;
+        this.lockFile = lockFile;
+        this.identityFile = identityFile;
+        this.identity = identity;
+    }
+
+    /** Opens the directory, or creates it with a new identity, and increments the incarnation. */
+    public static DataDirectory open(Path path, String name, String token) throws StartRefusedException {
+        try {
+            Files.createDirectories(path);
+            requireNoForeignFiles(path);
+            new IdentityFile(path).requireReleasedFormat();
+            FileChannel lockFile = lock(path);
+            try {
+                IdentityFile file = new IdentityFile(path);
+                Identity known = file.exists() ? known(file, path, name, token) : fresh(name, token);
+                Identity counted = known.nextIncarnation();
+                file.write(counted);
+                // Only now is it certain that the path is a data directory, and not a mistyped one.
+                OwnerOnly.restrict(path);
+                return new DataDirectory(path, lockFile, file, counted);
+            } catch (IOException | StartRefusedException | RuntimeException | Error e) {
+                lockFile.close();
+                throw e;
+            }
+        } catch (IOException e) {
+            throw unusable(path, e);
+        }
+    }
+
+    /**
+     * Reads the settings stored in a directory, without changing it. Empty if the identity is missing or unreadable;
+     * {@link #open} reports the reason.
+     */
+    public static Optional<PersistedSettings> persistedSettings(Path path) {
+        try {
+            Identity identity = new IdentityFile(path).read();
+            String address = identity.founders().stream()
+                    .filter(member -> member.id() == identity.id())
+                    .map(Participant::address)
+                    .findFirst()
+                    .orElse(null);
+            return Optional.of(new PersistedSettings(identity.name(), identity.token(), address));
+        } catch (IOException | StartRefusedException none) {
+            return Optional.empty();
+        }
+    }
+
+    static StartRefusedException unusable(Path path, IOException cause) {
+        String advice = cause instanceof AccessDeniedException
+                ? "; the user " + System.getProperty("user.name") + " must be able to read and write it"
+                : "";
+        return new StartRefusedException("cannot use the data directory " + path + ": " + cause + advice, cause);
+    }
+
+    public static FileChannel lock(Path path) throws IOException, StartRefusedException {
+        FileChannel channel = LockFiles.tryExclusive(path.resolve(LOCK));
+        if (channel == null) {
+            throw new StartRefusedException("another process uses the data directory " + path
+                    + ", or this one already does; nothing was changed");
+        }
+        return channel;
+    }
+
+    private static Identity read(IdentityFile file, Path path) throws IOException, StartRefusedException {
+        try {
+            return file.read();
+        } catch (StartRefusedException e) {
+            throw new StartRefusedException(e.getMessage() + ". " + RecoveryAdvice.reset(path), e);
+        }
+    }
+
+    private static Identity known(IdentityFile file, Path path, String name, String token)
+            throws IOException, StartRefusedException {
+        Identity identity = read(file, path);
+        if (identity.phase() == Phase.NEW
+                && !(identity.name().equals(name) && identity.token().equals(token))) {
+            // This peer has not voted or acknowledged anything. A mistyped name or token may be why its first start
+            // failed.
+            return fresh(name, token);
+        }
+        if (!identity.name().equals(name)) {
+            throw new StartRefusedException("the data directory " + path + " belongs to the peer '" + identity.name()
+                    + "', not to '" + name + "'; correct --data-dir or --name");
+        }
+        if (!identity.token().equals(token)) {
+            throw new StartRefusedException("the data directory " + path + " belongs to the cluster with token '"
+                    + identity.token() + "', not to '" + token + "'; correct --data-dir or --initial-cluster-token");
+        }
+        if (Files.exists(path.resolve(DIVERGED))) {
+            throw new StartRefusedException(Files.readString(path.resolve(DIVERGED)));
+        }
+        if (identity.phase() == Phase.REMOVED) {
+            throw new StartRefusedException("the data directory " + path
+                    + " belongs to a peer that was removed from its cluster;"
+                    + " to add it again, run `" + RecoveryAdvice.resetCommand(path) + "` and `cairn member add " + name
+                    + " --peer-urls=URL`, then start it with --initial-cluster-state=existing");
+        }
+        return identity;
+    }
+
+    /**
+     * Rejects a directory with unexpected files. Runs before anything is created in it, since it may belong to another
+     * program.
+     */
+    private static void requireNoForeignFiles(Path path) throws IOException, StartRefusedException {
+        List<String> others = contents(path);
+        if (others.equals(List.of(RESTORED))) {
+            throw new StartRefusedException(
+                    "a restore into the data directory " + path + " has not finished; wait for it, or run it again");
+        }
+        if (!others.isEmpty() && !new IdentityFile(path).exists() && !DirectoryReset.isComplete(path)) {
+            throw new StartRefusedException("the data directory " + path + " has no identity but holds " + others.get(0)
+                    + (DirectoryReset.isOfPeer(path)
+                            ? ": this peer must not vote with these files. " + RecoveryAdvice.reset(path)
+                            : ", which may be another program's; nothing was changed. Choose another --data-dir"));
+        }
+    }
+
+    /** The names that keep a directory from counting as empty. */
+    public static List<String> contents(Path path) throws IOException {
+        return DurableFiles.names(path).stream()
+                .filter(name -> !isIgnoredWhenNew(name))
+                .toList();
+    }
+
+    /** Whether this entry of a data directory is part of its peer's state. */
+    static boolean isState(String name) {
+        return STATE.contains(name);
+    }
+
+    private static boolean isIgnoredWhenNew(String name) {
+        return IGNORED_WHEN_NEW.contains(name) || INSTALLER_FILES.contains(name) || DirectoryReset.isSetAside(name);
+    }
+
+    private static Identity fresh(String name, String token) {
+        return new Identity(Identity.randomId(), name, token, Phase.NEW, 0, List.of(), 0, 0);
+    }
+
+    public Identity identity() {
+        return identity;
+    }
+
+    /** Irrevocably commits to founding a cluster with these peers. */
+    public void adopt(long clusterId, List<Participant> founders) throws IOException {
+        save(identity.adopted(clusterId, founders));
+    }
+
+    /** Joins a cluster to replace this peer's lost identity. */
+    public void join(long clusterId, List<Participant> members) throws IOException {
+        save(identity.joining(clusterId, members));
+    }
+
+    /** Accepts an invitation: this directory takes the reserved id, unless another directory already has. */
+    public void invited(long clusterId, List<Participant> members, long invitedId) throws IOException {
+        save(identity.invited(clusterId, members, invitedId));
+    }
+
+    /** See {@link Phase#LISTED}. */
+    public void listed() throws IOException {
+        save(identity.in(Phase.LISTED));
+    }
+
+    /** Records that the peer was removed from its cluster, which makes the directory unusable. */
+    public void removed() throws IOException {
+        save(identity.in(Phase.REMOVED));
+    }
+
+    /** Records that other peers may now rely on this peer's votes and acknowledgements. */
+    public void started() throws IOException {
+        save(identity.in(Phase.STARTED));
+    }
+
+    private void save(Identity next) throws IOException {
+        identityFile.write(next);
+        identity = next;
+    }
+
+    /** Recovery instructions for when this directory is unusable. */
+    public String remedy() {
+        return RecoveryAdvice.reset(path);
+    }
+
+    /** The exception for an I/O error while the directory was opened. */
+    public StartRefusedException unreadable(Exception cause) {
+        if (cause instanceof UnsupportedRocksDbException) {
+            return new StartRefusedException("cannot start: " + cause.getMessage(), cause);
+        }
+        return cause instanceof AccessDeniedException denied
+                ? unusable(path, denied)
+                : new StartRefusedException(
+                        "cannot open the data directory: " + cause.getMessage() + ". "
+                                + RecoveryAdvice.replaceDisk(path),
+                        cause);
+    }
+
+    /** Makes the next start verify the whole store before using it. */
+    public void markSuspect(String reason) throws IOException {
+        Files.writeString(path.resolve(SUSPECT), reason);
+    }
+
+    /** Makes every later start fail with this message. */
+    public void diverged(String reason) throws IOException {
+        DurableFiles.write(divergedMarker(), reason.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public Path divergedMarker() {
+        return path.resolve(DIVERGED);
+    }
+
+    public boolean isSuspect() {
+        return Files.exists(path.resolve(SUSPECT));
+    }
+
+    /** Makes the next start replace the store and the snapshots with the majority's data. */
+    public void markOutvoted(Outvote outvote) throws IOException {
+        outvote.write(path.resolve(OUTVOTED));
+    }
+
+    @Nullable
+    public Outvote outvote() throws IOException {
+        return Outvote.read(path.resolve(OUTVOTED));
+    }
+
+    /** Call only once this peer's id is final, that is, after an invitation has been looked up. */
+    public Provenance provenance() throws IOException {
+        if (provenance == null) {
+            provenance = new Provenance(path.resolve(PROVENANCE), identity.id());
+        }
+        return provenance;
+    }
+
+    public RepairEvidence evidence() {
+        return RepairEvidence.in(path);
+    }
+
+    /** Clears both markers, after the store was verified or rebuilt. */
+    public void clearSuspect() throws IOException {
+        Files.deleteIfExists(path.resolve(SUSPECT));
+        Files.deleteIfExists(path.resolve(OUTVOTED));
+        DurableFiles.sync(path);
+    }
+
+    /** Where a damaged store is kept until the repair is complete. */
+    public Path damagedStore() {
+        return path.resolve(DAMAGED_STORE);
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** The file that records what the founders of a restored cluster agreed on. */
+    public Path founding() {
+        return path.resolve(FOUNDING);
+    }
+
+    /**
+     * Cleans up after a crash while founding a restored cluster. Deletes the partial results if the founding had not
+     * taken effect, and the restored data if it had.
+     */
+    public void discardInterruptedFounding() throws IOException {
+        if (identity.phase() == Phase.SEEDED) {
+            DurableFiles.delete(snapshots());
+            Files.deleteIfExists(founding());
+        } else if (identity.phase() == Phase.RESTORED) {
+            DurableFiles.delete(path.resolve(RESTORED));
+        }
+    }
+
+    public Path raft() {
+        return path.resolve(RAFT);
+    }
+
+    public Path store() {
+        return path.resolve(STORE);
+    }
+
+    public Path snapshots() {
+        return path.resolve(SNAPSHOTS);
+    }
+
+    public Path incoming() {
+        return path.resolve(INCOMING);
+    }
+
+    @Override
+    public void close() throws IOException {
+        lockFile.close();
+    }
+}

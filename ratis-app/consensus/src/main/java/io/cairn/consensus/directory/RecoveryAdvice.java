@@ -1,0 +1,42 @@
+package io.cairn.consensus.directory;
+
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
+/**
+ * Advice for a data directory that its peer cannot use. It never includes deleting the directory, which may hold the last
+ * copy of the data.
+ */
+public final class RecoveryAdvice {
+    private static final Pattern SHELL_SAFE = Pattern.compile("[\\w./:=,@+-]+");
+
+    private RecoveryAdvice() {}
+
+    /** Advice for damaged files on a working disk. */
+    static String reset(Path directory) {
+        return "If the other members serve clients, run `" + resetCommand(directory)
+                + "` with their --endpoints and start this peer again: it fetches the data from them. "
+                + otherwise(directory);
+    }
+
+    public static String resetCommand(Path directory) {
+        return "cairn member reset " + quoted(directory);
+    }
+
+    /** Advice for a failing disk. */
+    static String replaceDisk(Path directory) {
+        return "If the disk is broken and the other members serve clients, start this peer on a new disk with"
+                + " --initial-cluster-state=existing: it fetches the data from them. " + otherwise(directory);
+    }
+
+    private static String otherwise(Path directory) {
+        return "If they do not, start them first. If there are none, or a majority is lost, keep this directory and run"
+                + " `cairn recover inspect " + quoted(directory) + "`, or restore a backup";
+    }
+
+    /** Quotes a value, if necessary, so that it is a single word in a shell command. */
+    public static String quoted(Object word) {
+        String text = word.toString();
+        return SHELL_SAFE.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+}

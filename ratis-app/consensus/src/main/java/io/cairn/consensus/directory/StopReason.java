@@ -1,0 +1,60 @@
+package io.cairn.consensus.directory;
+
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.FailStop.DivergedException;
+import io.cairn.consensus.FailStop.OutvotedException;
+import io.cairn.consensus.FailStop.RemovedException;
+import io.cairn.consensus.FailStop.RepairableException;
+import io.cairn.store.model.FaultException;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Records why the peer stopped, so that the next start can act on it immediately. */
+public record StopReason(DataDirectory directory, FailStop failStop) implements FailStop {
+    private static final Logger LOG = LoggerFactory.getLogger(StopReason.class);
+
+    @Override
+    public void stop(String what, Throwable cause) {
+        try {
+            record(what, cause);
+        } catch (IOException e) {
+            LOG.warn("cannot record why this peer stops", e);
+        }
+        if (!(cause instanceof OutvotedException) && !isDamage(cause)) {
+            failStop.stop(what, cause);
+            return;
+        }
+        if (cause instanceof OutvotedException outvoted && outvoted.isSuperseded()) {
+            failStop.stop(what + "; the next start fetches their data", new RepairableException(cause));
+            return;
+        }
+        String obstacle = directory.evidence().obstacle();
+        if (obstacle == null) {
+            failStop.stop("the store is damaged; the next start repairs it: " + what, new RepairableException(cause));
+        } else {
+            failStop.stop("the store is damaged: " + what + ". " + obstacle, cause);
+        }
+    }
+
+    private void record(String what, Throwable cause) throws IOException {
+        if (cause instanceof RemovedException) {
+            directory.removed();
+        } else if (cause instanceof DivergedException) {
+            directory.diverged(what);
+        } else if (cause instanceof OutvotedException outvoted) {
+            directory.markOutvoted(new Outvote(outvoted.index(), outvoted.majority(), outvoted.isSuperseded()));
+        } else if (isDamage(cause)) {
+            directory.markSuspect(what);
+        }
+    }
+
+    private static boolean isDamage(Throwable cause) {
+        for (Throwable one = cause; one != null; one = one.getCause()) {
+            if (one instanceof FaultException fault && fault.isDamage()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,66 @@
+package io.cairn.consensus.recovery;
+
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.ratis.storage.RaftLogContents;
+import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;
+import io.cairn.consensus.ratis.storage.RaftLogFiles;
+import io.cairn.store.model.EntryId;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A Raft log that was validated before Ratis reads it. Ratis would reject an entry torn by a power loss without
+ * suggesting a fix, and would silently drop some acknowledged entries.
+ *
+ * @param end index of the last entry, or the index preceding an empty Raft log; 0 if there is no Raft log
+ */
+record CheckedRaftLog(RaftLogContents contents, long end) {
+    private static final Logger LOG = LoggerFactory.getLogger(CheckedRaftLog.class);
+
+    /**
+     * Truncates an unacknowledged torn tail, completes an interrupted purge, and rejects any other corruption. The entries
+     * that remain are durable on return.
+     *
+     * @param covered the last index in the store or in a snapshot
+     */
+    static CheckedRaftLog check(DataDirectory directory, RaftLogFiles files, long covered)
+            throws IOException, StartRefusedException {
+        if (files.exists()) {
+            files.endPurge(covered);
+        }
+        RaftLogContents contents = files.read(covered, null);
+        RaftLogDamage damage = contents.damage();
+        long start = files.exists() ? files.firstIndex() : 0;
+        long end = Math.max(contents.last().index(), start - 1);
+        if (damage != null) {
+            cutTornTail(directory, files, damage, covered);
+        }
+        if (files.exists()) {
+            files.sync(end, contents.last().term());
+        }
+        return new CheckedRaftLog(contents, end);
+    }
+
+    private static void cutTornTail(DataDirectory directory, RaftLogFiles files, RaftLogDamage damage, long covered)
+            throws IOException, StartRefusedException {
+        // A committed entry was synced, so damage to it cannot be a torn write.
+        if (!damage.torn() || damage.index() <= Math.max(covered, files.commitIndex())) {
+            throw new StartRefusedException("the Raft log is damaged where it may have been acknowledged: " + damage
+                    + ". Nothing was changed, and without it this peer must not vote. " + directory.remedy());
+        }
+        LOG.warn("truncating a torn, unacknowledged write left by a power loss or a kill: {}", damage);
+        files.cut(damage);
+    }
+
+    /**
+     * Whether the Raft log leads up to the snapshot. False if it ends before the snapshot, or has a different entry at
+     * the snapshot's last index: its entries were then never committed, and this peer must not replicate them as the
+     * leader (Raft, figure 13).
+     */
+    boolean leadsTo(EntryId snapshot) {
+        long term = contents.term(snapshot.index());
+        return end >= snapshot.index() && (term == 0 || term == snapshot.term());
+    }
+}

@@ -1,0 +1,127 @@
+package io.cairn.consensus.recovery;
+
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.ratis.RatisLog;
+import io.cairn.consensus.ratis.storage.RaftLogFiles;
+import io.cairn.store.ReplicatedState;
+import io.cairn.store.model.CrashPoint;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.offline.Inspection;
+import io.cairn.store.snapshot.Snapshot;
+import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
+import io.cairn.store.snapshot.SnapshotStore;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The only way in which a peer installs a snapshot: from its leader, as a new member, for a repair, or from a restore.
+ * It sets the store, the Raft log and the configuration together, while Ratis is not running. Every start goes through
+ * it too, which completes an install that a crash has interrupted.
+ *
+ * <p>Afterwards the Raft log is empty or contains the store's last entry, there is no gap between a snapshot and the
+ * Raft log, and Ratis starts with the store's configuration or a later one from the Raft log.
+ */
+public record SnapshotInstall(DataDirectory directory, ReplicatedState store, SnapshotStore snapshots) {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstall.class);
+
+    /**
+     * Installs the snapshot that a running peer has received, and returns the entry that the Raft log continues from.
+     */
+    public EntryId ofReceived() throws IOException {
+        Snapshot received = snapshots.adoptIfFinished(directory.incoming());
+        CrashPoint.INSTALL_ADOPTED.reached();
+        return of(received);
+    }
+
+    /** @param snapshot one of {@link #snapshots}; null to keep the store as it is */
+    public EntryId of(@Nullable Snapshot snapshot) throws IOException {
+        try {
+            return run(snapshot, checkRaftLog());
+        } catch (StartRefusedException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    CheckedRaftLog checkRaftLog() throws IOException, StartRefusedException {
+        long covered = Math.max(store.lastEntry().index(), snapshots.newestIndex());
+        return CheckedRaftLog.check(directory, files(), covered);
+    }
+
+    /** @throws StartRefusedException if the Raft log lacks entries that no snapshot covers */
+    EntryId run(@Nullable Snapshot snapshot, CheckedRaftLog raftLog) throws IOException, StartRefusedException {
+        RaftLogFiles files = files();
+        if (snapshot != null) {
+            // The store must never be of a later term than the Raft log.
+            files.raiseTerm(Inspection.of(snapshot.files()).state().lastEntry().term());
+            store.install(snapshot.files());
+            CrashPoint.INSTALL_STORED.reached();
+        }
+        if (files.exists()) {
+            requireAcknowledged(files, raftLog);
+            if (!raftLog.leadsTo(store.lastEntry())) {
+                files.discard(store.lastEntry().index());
+                CrashPoint.INSTALL_LOG_CUT.reached();
+            }
+            files.startFrom(store.cluster().configuration(), store.lastEntry().index());
+        }
+        return snapshotBefore(files.exists() ? files.firstIndex() : 0);
+    }
+
+    private RaftLogFiles files() {
+        return RatisLog.files(directory.raft(), directory.identity().clusterId());
+    }
+
+    private void requireAcknowledged(RaftLogFiles files, CheckedRaftLog raftLog)
+            throws IOException, StartRefusedException {
+        long last = Math.max(raftLog.end(), store.lastEntry().index());
+        long acknowledged = Math.max(files.commitIndex(), files.syncedIndex());
+        if (acknowledged > last) {
+            throw new StartRefusedException("the Raft log ends at " + last + ", but entry " + acknowledged
+                    + " was stored here: this peer has lost entries that it acknowledged. " + directory.remedy());
+        }
+    }
+
+    /**
+     * Returns the entry to replay from, and takes a snapshot if necessary. Ratis replays from the newest snapshot, and
+     * spins forever if the Raft log starts later than that.
+     *
+     * @param raftLogStart the first index of the Raft log; 0 if the Raft log is empty
+     */
+    private EntryId snapshotBefore(long raftLogStart) throws IOException, StartRefusedException {
+        Snapshot newest = snapshots.newest();
+        EntryId from = newest == null ? EntryId.START : newest.lastIncluded();
+        long needed = raftLogStart == 0 ? store.lastEntry().index() : raftLogStart - 1;
+        if (from.index() >= needed) {
+            return from;
+        }
+        if (store.lastEntry().index() < needed) {
+            throw new StartRefusedException(
+                    "the Raft log begins at " + raftLogStart + " but neither a snapshot nor the store, which is at "
+                            + store.lastEntry().index() + ", reaches it. " + directory.remedy());
+        }
+        return snapshotOfStore();
+    }
+
+    /**
+     * Takes a snapshot of the store. The files of a snapshot may hold later entries than its name says, so this is
+     * common after an install.
+     */
+    private EntryId snapshotOfStore() throws IOException {
+        EntryId lastIncluded = store.lastEntry();
+        LOG.info("no snapshot reaches the Raft log: taking one of the store at {}", lastIncluded);
+        SnapshotInfo info = new SnapshotInfo(
+                lastIncluded,
+                store.cluster().revision(),
+                System.currentTimeMillis(),
+                directory.identity().clusterId());
+        SnapshotStore.SnapshotSource checkpoint = files -> {
+            store.writeCheckpoint(files);
+            Inspection.requireIncluded(files, lastIncluded);
+        };
+        snapshots.create(info, checkpoint, () -> false);
+        return lastIncluded;
+    }
+}

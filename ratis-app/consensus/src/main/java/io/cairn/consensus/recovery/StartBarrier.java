@@ -1,0 +1,129 @@
+package io.cairn.consensus.recovery;
+
+import io.cairn.common.concurrent.Clock;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delays opening the client port at startup. Clients must not see state older than what was acknowledged before, so the
+ * peer first gets the leader's commit index and applies up to it. Only a peer that neither reaches a majority nor hears
+ * from a leader serves the state that it had before it stopped. Blocks.
+ */
+public final class StartBarrier {
+    private static final Logger LOG = LoggerFactory.getLogger(StartBarrier.class);
+
+    /** How long to wait for a majority. The same as in etcd, and enough for an election and another peer's startup. */
+    static final Duration ALONE_AFTER = Duration.ofSeconds(5);
+
+    /** Timeout in case a response is lost; allows for the leader's confirmation round. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
+
+    private final Supplier<CompletableFuture<Long>> committed;
+    private final Supplier<CompletableFuture<Boolean>> reachesMajority;
+    private final BooleanSupplier hearsLeader;
+    private final LongSupplier applied;
+    private final Clock clock;
+
+    /**
+     * @param committed requests an index that covers every write acknowledged so far
+     * @param reachesMajority probes whether a majority responds
+     * @param hearsLeader whether a leader has recently contacted this peer. That counts as reaching a majority, because a
+     *     leader without one steps down, and because probes can time out on an overloaded machine
+     * @param applied last index applied here
+     */
+    public StartBarrier(
+            Supplier<CompletableFuture<Long>> committed,
+            Supplier<CompletableFuture<Boolean>> reachesMajority,
+            BooleanSupplier hearsLeader,
+            LongSupplier applied,
+            Clock clock) {
+        this.committed = committed;
+        this.reachesMajority = reachesMajority;
+        this.hearsLeader = hearsLeader;
+        this.applied = applied;
+        this.clock = clock;
+    }
+
+    /**
+     * Returns true once this peer has caught up, or false if no majority was reachable for several seconds.
+     *
+     * @param storedCommit this peer's commit index before it stopped; entries up to it are applied in either case
+     * @param awaitsOperator whether this peer cannot apply its next entry without an operator, who needs the client
+     *     port; this method then returns false
+     */
+    public boolean await(long storedCommit, BooleanSupplier awaitsOperator) throws InterruptedException {
+        Long target = null;
+        long now = clock.nanoTime();
+        long reached = now;
+        long nextProbe = now + PROBE_INTERVAL.toNanos();
+        long nextLog = now + LOG_INTERVAL.toNanos();
+        while (true) {
+            target = target == null ? resultOrNull(committed.get()) : target;
+            if (target != null && applied.getAsLong() >= Math.max(target, storedCommit)) {
+                return true;
+            }
+            if (awaitsOperator.getAsBoolean()) {
+                return false;
+            }
+            now = clock.nanoTime();
+            if (now - nextProbe >= 0) {
+                if (findsMajority()) {
+                    target = lowerTarget(target);
+                    reached = clock.nanoTime();
+                } else if (now - reached >= ALONE_AFTER.toNanos() && applied.getAsLong() >= storedCommit) {
+                    // The check uses the time from before the probe, because a machine that was paused since then has
+                    // not tried to reach anyone.
+                    return false;
+                }
+                nextProbe = clock.nanoTime() + PROBE_INTERVAL.toNanos();
+            }
+            if (now - nextLog >= 0) {
+                LOG.info("catching up: applied {} of {}", applied.getAsLong(), target == null ? "unknown" : target);
+                nextLog = now + LOG_INTERVAL.toNanos();
+            }
+            clock.sleep(POLL_INTERVAL);
+        }
+    }
+
+    /** A probe that fails takes long, so the leader may have been heard only before it or only after it. */
+    private boolean findsMajority() throws InterruptedException {
+        return hearsLeader.getAsBoolean()
+                || Boolean.TRUE.equals(resultOrNull(reachesMajority.get()))
+                || hearsLeader.getAsBoolean();
+    }
+
+    /**
+     * Lowers the target if a newer read index is lower. A read index may include entries that are lost with their
+     * leader, and an idle cluster would then never reach it.
+     */
+    private @Nullable Long lowerTarget(@Nullable Long target) throws InterruptedException {
+        if (target == null) {
+            return null;
+        }
+        return Math.min(target, Objects.requireNonNullElse(resultOrNull(committed.get()), target));
+    }
+
+    /** Null on failure or timeout; a retry may find another leader. */
+    private static <T> @Nullable T resultOrNull(CompletableFuture<T> request) throws InterruptedException {
+        try {
+            return request.get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("no response yet: {}", e.toString());
+            return null;
+        }
+    }
+}

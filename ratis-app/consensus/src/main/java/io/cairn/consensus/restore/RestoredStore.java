@@ -1,0 +1,87 @@
+package io.cairn.consensus.restore;
+
+import io.cairn.common.DurableFiles;
+import io.cairn.consensus.bootstrap.Founding;
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.protocol.InitialMember;
+import io.cairn.protocol.RestoredCluster;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Member;
+import io.cairn.store.model.Restore;
+import io.cairn.store.model.StoredState;
+import io.cairn.store.offline.Inspection;
+import io.cairn.store.offline.Seed;
+import io.cairn.store.snapshot.CheckedText;
+import io.cairn.store.snapshot.Snapshot;
+import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
+import io.cairn.store.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The data that a restore leaves in a data directory. It stays unchanged until the cluster is founded, so a founding that
+ * is interrupted begins again.
+ */
+final class RestoredStore {
+
+    private final Path path;
+
+    RestoredStore(Path dataDirectory) {
+        this.path = dataDirectory.resolve(DataDirectory.RESTORED);
+    }
+
+    Path path() {
+        return path;
+    }
+
+    Path store() {
+        return path.resolve("store");
+    }
+
+    void describe(RestoredData data) throws IOException {
+        DurableFiles.writeNew(path.resolve(RestoredData.FILE), data.encode());
+        DurableFiles.sync(store());
+        DurableFiles.sync(path);
+    }
+
+    RestoredData description() throws IOException {
+        return RestoredData.decode(CheckedText.read(path.resolve(RestoredData.FILE)));
+    }
+
+    /**
+     * Makes the snapshot that the cluster's Raft log starts after. Joining peers receive it until a newer snapshot
+     * exists.
+     */
+    Snapshot snapshot(RestoredCluster cluster, long clusterId, SnapshotStore snapshots) throws IOException {
+        Path copy = path.resolve("copy");
+        DurableFiles.delete(copy);
+        Seed.link(Inspection.live(store()), copy);
+        StoredState state = Seed.initialize(copy, newCluster(cluster));
+        SnapshotInfo info =
+                new SnapshotInfo(state.lastEntry(), state.revision(), System.currentTimeMillis(), clusterId);
+        return Objects.requireNonNull(snapshots.create(info, files -> Seed.writeCheckpoint(copy, files), () -> false));
+    }
+
+    private Seed.NewCluster newCluster(RestoredCluster cluster) throws IOException {
+        RestoredData data = description();
+        List<InitialMember> founders = cluster.getFoundersList();
+        return new Seed.NewCluster(
+                founders.stream()
+                        .map(f -> new Member(
+                                f.getId(), f.getName(), List.of("http://" + f.getPeerUrl()), List.of(), true))
+                        .toList(),
+                new Configuration(Founding.participants(founders), List.of()),
+                new Restore(
+                        data.contents().cluster(),
+                        data.contents().revision(),
+                        cluster.getFirstRevision(),
+                        cluster.getBeganMillis()),
+                data.options().markCompacted());
+    }
+
+    void delete() throws IOException {
+        DurableFiles.delete(path);
+    }
+}

@@ -1,0 +1,24 @@
+package io.cairn.consensus.directory;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** For tests of other packages. */
+public final class StartedDirectory {
+    private StartedDirectory() {}
+
+    /** Marks the directory as if its peer had already participated in its cluster. */
+    public static void mark(Path path, String name, String token) throws Exception {
+        try (DataDirectory directory = DataDirectory.open(path, name, token)) {
+            directory.started();
+        }
+    }
+
+    /** Opens a new directory as one of that cluster. */
+    public static DataDirectory open(Path path, long clusterId) throws Exception {
+        DataDirectory directory = DataDirectory.open(path, "n1", "t");
+        directory.adopt(clusterId, List.of());
+        directory.started();
+        return directory;
+    }
+}

@@ -1,0 +1,70 @@
+package io.cairn.consensus.recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.ratis.RatisLog;
+import io.cairn.consensus.ratis.storage.RaftLogFiles;
+import io.cairn.consensus.ratis.storage.WrittenRaftLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A power loss during a purge leaves entries 1 and 2 and the log from 7 on. */
+class CheckedRaftLogTest {
+    private static final long CLUSTER = 5;
+    private static final long GOES_ON_AT = 7;
+    private static final long END = 20;
+
+    @TempDir
+    Path folder;
+
+    private DataDirectory directory;
+    private RaftLogFiles files;
+
+    @BeforeEach
+    void purgeInPart() throws Exception {
+        directory = DataDirectory.open(folder, "n1", "t");
+        new WrittenRaftLog(directory.raft(), CLUSTER).other(1).other(1).close();
+        WrittenRaftLog rest = new WrittenRaftLog(directory.raft(), CLUSTER).from(GOES_ON_AT);
+        for (long index = GOES_ON_AT; index <= END; index++) {
+            rest.other(1);
+        }
+        rest.term(1).open(10);
+        files = RatisLog.files(directory.raft(), CLUSTER);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        directory.close();
+    }
+
+    @Test
+    void shouldEndThePurgeWhenItsStateReachesOverTheGap() throws Exception {
+        assertEquals(END, CheckedRaftLog.check(directory, files, GOES_ON_AT - 1).end());
+        assertEquals(GOES_ON_AT, files.firstIndex());
+        assertNull(files.read(0, null).damage());
+    }
+
+    @Test
+    void shouldRejectALogGapBeyondTheAppliedState() throws Exception {
+        StartRefusedException refused =
+                assertThrows(StartRefusedException.class, () -> CheckedRaftLog.check(directory, files, GOES_ON_AT - 2));
+        assertTrue(String.valueOf(refused.getMessage()).contains("continues at entry " + GOES_ON_AT));
+        assertEquals(1, files.firstIndex());
+    }
+
+    @Test
+    void shouldReadBehindTheGapWithoutChangingAnything() throws Exception {
+        assertEquals(END, files.read(GOES_ON_AT - 1, null).last().index());
+        assertEquals(2, files.read(GOES_ON_AT - 2, null).last().index());
+        assertEquals(1, files.firstIndex());
+    }
+}

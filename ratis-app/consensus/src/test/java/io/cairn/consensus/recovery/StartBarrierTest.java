@@ -1,0 +1,126 @@
+package io.cairn.consensus.recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.common.concurrent.SimulatedTime;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Test;
+
+class StartBarrierTest {
+    private static final CompletableFuture<Long> NO_LEADER =
+            CompletableFuture.failedFuture(new IllegalStateException("no leader"));
+    private static final CompletableFuture<Boolean> YES = CompletableFuture.completedFuture(true);
+    private static final CompletableFuture<Boolean> NO = CompletableFuture.completedFuture(false);
+    private static final BooleanSupplier SILENCE = () -> false;
+
+    private final SimulatedTime time = new SimulatedTime();
+
+    @Test
+    void shouldWaitUntilTheFirstCommitIndexIsApplied() throws Exception {
+        AtomicLong committed = new AtomicLong(100);
+        AtomicLong applied = new AtomicLong(97);
+        StartBarrier barrier = new StartBarrier(
+                () -> CompletableFuture.completedFuture(committed.getAndAdd(1000)),
+                () -> YES,
+                SILENCE,
+                applied::incrementAndGet,
+                time);
+        assertTrue(barrier.await(0, () -> false));
+        assertEquals(100, applied.get());
+    }
+
+    /** The index included entries that were never committed, and the next leader's log is shorter. */
+    @Test
+    void shouldNotWaitForAnIndexThatWasLostWithItsLeader() throws Exception {
+        AtomicLong index = new AtomicLong(100);
+        long began = time.nanoTime();
+        StartBarrier barrier = new StartBarrier(
+                () -> CompletableFuture.completedFuture(index.getAndSet(95)),
+                () -> YES,
+                SILENCE,
+                () -> {
+                    assertTrue(time.nanoTime() - began < StartBarrier.ALONE_AFTER.toNanos(), "still waiting");
+                    return 95;
+                },
+                time);
+
+        assertTrue(barrier.await(0, () -> false));
+    }
+
+    @Test
+    void shouldKeepWaitingWhileAMajorityHasNoLeader() throws Exception {
+        AtomicLong requests = new AtomicLong();
+        long began = time.nanoTime();
+        // Longer than a peer without a majority would wait.
+        StartBarrier barrier = new StartBarrier(
+                () -> time.nanoTime() - began < 2 * StartBarrier.ALONE_AFTER.toNanos()
+                        ? NO_LEADER
+                        : CompletableFuture.completedFuture(requests.incrementAndGet()),
+                () -> YES,
+                SILENCE,
+                () -> 5,
+                time);
+        assertTrue(barrier.await(0, () -> false));
+        assertEquals(1, requests.get());
+    }
+
+    /** A request that went unanswered because this peer stalled says nothing about the others. */
+    @Test
+    void shouldProbeAgainAfterAPause() throws Exception {
+        AtomicLong requests = new AtomicLong();
+        StartBarrier barrier = new StartBarrier(
+                () -> requests.get() < 2 ? NO_LEADER : CompletableFuture.completedFuture(5L),
+                () -> {
+                    if (requests.incrementAndGet() > 1) {
+                        return YES;
+                    }
+                    time.advance(StartBarrier.ALONE_AFTER);
+                    return NO;
+                },
+                SILENCE,
+                () -> 5,
+                time);
+        assertTrue(barrier.await(0, () -> false));
+    }
+
+    /** On an overloaded machine, every probe can time out while the leader's heartbeats and entries arrive. */
+    @Test
+    void shouldCatchUpWhileItHearsALeaderAlthoughItsProbesFail() throws Exception {
+        long began = time.nanoTime();
+        LongSupplier applied = () -> Duration.ofNanos(time.nanoTime() - began).toSeconds();
+        StartBarrier barrier =
+                new StartBarrier(() -> CompletableFuture.completedFuture(60L), () -> NO, () -> true, applied, time);
+
+        assertTrue(barrier.await(0, () -> false));
+        assertEquals(60, applied.getAsLong());
+    }
+
+    @Test
+    void shouldGiveUpOnlyAfterTheLeaderHasFallenSilent() throws Exception {
+        long silentFrom = time.nanoTime() + 3 * StartBarrier.ALONE_AFTER.toNanos();
+        BooleanSupplier hearsLeader = () -> time.nanoTime() - silentFrom < 0;
+
+        assertFalse(new StartBarrier(() -> NO_LEADER, () -> NO, hearsLeader, () -> 5, time).await(0, () -> false));
+        assertFalse(hearsLeader.getAsBoolean());
+    }
+
+    @Test
+    void shouldGiveUpWhenNoMajorityCanBeReached() throws Exception {
+        StartBarrier barrier = new StartBarrier(() -> NO_LEADER, () -> NO, SILENCE, () -> 5, time);
+        assertFalse(barrier.await(0, () -> false));
+    }
+
+    @Test
+    void shouldReplayItsOwnCommitsEvenWithoutAMajority() throws Exception {
+        long began = time.nanoTime();
+        LongSupplier applied = () -> Duration.ofNanos(time.nanoTime() - began).toSeconds();
+        assertFalse(new StartBarrier(() -> NO_LEADER, () -> NO, SILENCE, applied, time).await(60, () -> false));
+        assertTrue(applied.getAsLong() >= 60);
+    }
+}
