@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs one peer in the foreground. All flags except --supervise go to the peer: start-peer.sh --help
-#   --supervise      restart the peer after a fail-stop, backing off from 1 s to 30 s; on a full disk, retry until
+#   --supervise      restart the peer after a fail-stop, at once and then backing off from 1 s to 30 s; on a full disk, retry until
 #                    there is space. No restart after a clean stop, a kill, invalid settings, or removal from
 #                    the cluster
 #   CAIRN_JAVA_OPTS  extra JVM flags; for more or less memory, use --memory-limit
@@ -86,7 +86,7 @@ remove_pid_file() {
 }
 
 run_supervised() {
-  local backoff=$BACKOFF_MIN_SECONDS started code last_code=0
+  local backoff=0 started code last_code=0
   stopping=
   child=
   last_child=
@@ -115,7 +115,7 @@ run_supervised() {
     if [[ $EXITS_KILLED == *" $code "* ]]; then
       die "the peer was killed (exit $code), by a signal or the OOM killer (see dmesg); not restarting" "$code"
     fi
-    ((SECONDS - started < HEALTHY_SECONDS)) || backoff=$BACKOFF_MIN_SECONDS
+    ((SECONDS - started < HEALTHY_SECONDS)) || backoff=0
     if ((code != EXIT_DISK_FULL)); then
       warn "the peer exited with code $code; restarting in $backoff s"
     elif ((last_code != EXIT_DISK_FULL)); then
@@ -127,7 +127,8 @@ run_supervised() {
     sleep "$backoff" &
     wait $! || true
     [[ -z $stopping ]] || exit "$code"
-    backoff=$((backoff * 2 < BACKOFF_MAX_SECONDS ? backoff * 2 : BACKOFF_MAX_SECONDS))
+    backoff=$((backoff == 0 ? BACKOFF_MIN_SECONDS : backoff * 2))
+    ((backoff <= BACKOFF_MAX_SECONDS)) || backoff=$BACKOFF_MAX_SECONDS
   done
 }
 

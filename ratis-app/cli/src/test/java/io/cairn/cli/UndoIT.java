@@ -160,28 +160,28 @@ class UndoIT {
         long bad = put("b", "new");
 
         assertPrints(ExitCode.OK, """
-                - a/changed old
-                + a/changed new\\x0aline two
-                + a/created new
-                - a/deleted old
-                - a/empty\s
-                """, cairn("diff --prefix=a/ --from=" + good));
+            - a/changed old
+            + a/changed new\\x0aline two
+            + a/created new
+            - a/deleted old
+            - a/empty\s
+            """, cairn("diff --prefix=a/ --from=" + good));
         assertPrints(ExitCode.OK, """
-                a/changed would be overwritten
-                a/created would be deleted
-                a/deleted would be restored
-                a/empty would be restored
-                2 keys would be restored
-                1 key would be overwritten
-                1 key would be deleted
-                """, cairn("revert --plan --prefix=a/ --to=" + good));
+            a/changed would be overwritten
+            a/created would be deleted
+            a/deleted would be restored
+            a/empty would be restored
+            2 keys would be restored
+            1 key would be overwritten
+            1 key would be deleted
+            """, cairn("revert --plan --prefix=a/ --to=" + good));
         assertPrints(ExitCode.OK, """
-                a/changed overwritten
-                a/created deleted
-                2 keys restored
-                1 key overwritten
-                1 key deleted
-                """, cairn("revert --prefix=a/ --to=" + good));
+            a/changed overwritten
+            a/created deleted
+            2 keys restored
+            1 key overwritten
+            1 key deleted
+            """, cairn("revert --prefix=a/ --to=" + good));
 
         assertEquals(
                 bad + 1,
@@ -199,10 +199,10 @@ class UndoIT {
         put("a/other", "later");
 
         assertPrints(ExitCode.KEYS_KEPT, """
-                {"key":"YS8wMDAwMQ==","result":"changed_meanwhile"}
-                {"plan":false,"transactions":1,"restored":2,"overwritten":0,"deleted":0,"already_reverted":0,\
-                "leased":0,"changed_twice":0,"changed_meanwhile":1,"too_large":0}
-                """, cairn("undo -w json " + mistake));
+            {"key":"YS8wMDAwMQ==","result":"changed_meanwhile"}
+            {"plan":false,"transactions":1,"restored":2,"overwritten":0,"deleted":0,"already_reverted":0,\
+            "leased":0,"changed_twice":0,"changed_meanwhile":1,"too_large":0}
+            """, cairn("undo -w json " + mistake));
 
         assertEquals(Map.of("a/00000", "v0", "a/00001", "later", "a/00002", "v2", "a/other", "later"), state());
     }
@@ -248,10 +248,10 @@ class UndoIT {
         kv.put(Bytes.utf8("a/now"), Bytes.EMPTY, leased);
 
         assertPrints(ExitCode.OK, """
-                a/now left out (with a lease, then or now)
-                a/then left out (with a lease, then or now)
-                2 keys left out (with a lease, then or now)
-                """, cairn("revert --force --prefix=a/ --to=" + good));
+            a/now left out (with a lease, then or now)
+            a/then left out (with a lease, then or now)
+            2 keys left out (with a lease, then or now)
+            """, cairn("revert --force --prefix=a/ --to=" + good));
         assertEquals(Map.of("a/now", ""), state());
     }
 
@@ -266,10 +266,10 @@ class UndoIT {
                 cairn("revert --prefix=a/ --to=" + good, "writing", () -> kv.compact(put("a/05050", "meanwhile")));
 
         assertPrints(ExitCode.KEYS_KEPT, """
-                a/05050 kept (changed meanwhile)
-                5099 keys restored
-                1 key kept (changed meanwhile)
-                """, run);
+            a/05050 kept (changed meanwhile)
+            5099 keys restored
+            1 key kept (changed meanwhile)
+            """, run);
         assertEquals(expected, state());
     }
 

@@ -1,7 +1,9 @@
 package io.cairn.consensus;
 
 import io.cairn.store.command.Versions;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +40,8 @@ public record ReplicaStatus(
         Versions supported,
         long clockSkewMillis,
         long standstillMillis,
-        @Nullable Startup startup) {
+        @Nullable Startup startup,
+        Map<StartupPhase, Duration> startupPhases) {
     public ReplicaStatus {
         followers = List.copyOf(followers);
         transfers = List.copyOf(transfers);

@@ -4,17 +4,19 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
-import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.SharedScheduler;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.StartupTimer;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.FirstStart;
 import io.cairn.consensus.directory.RepairEvidence;
 import io.cairn.consensus.directory.StopReason;
+import io.cairn.consensus.node.Application;
 import io.cairn.consensus.node.RaftNode;
 import io.cairn.consensus.raft.RaftState;
 import io.cairn.consensus.ratis.repair.RatisInternals;
@@ -37,7 +39,7 @@ import io.cairn.store.rocksdb.RocksVersion;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +60,7 @@ public final class Peer implements AutoCloseable {
     private final ReplicatedStore replicated;
     private final ApiServer api;
     private final MachineHost machineHost;
-    private final Thread startup = DaemonThreads.of("startup", this::joinAndServe);
+
     private final AtomicBoolean stopped = new AtomicBoolean();
 
     /**
@@ -66,7 +68,12 @@ public final class Peer implements AutoCloseable {
      * does.
      */
     public static Peer start(PeerConfig config, FailStop failStop) throws StartRefusedException {
-        return start(config, new OwnMachine(null, config.stateMachine()), true, new MetricRegistry(), failStop);
+        return start(config, new StartupTimer(null, Clock.SYSTEM), failStop);
+    }
+
+    /** @param timer the timer of this start, which may include the start of the JVM */
+    static Peer start(PeerConfig config, StartupTimer timer, FailStop failStop) throws StartRefusedException {
+        return start(config, new OwnMachine(null, config.stateMachine()), true, timer, new MetricRegistry(), failStop);
     }
 
     /**
@@ -80,11 +87,22 @@ public final class Peer implements AutoCloseable {
     public static Peer start(
             PeerConfig config, @Nullable StateMachine machine, MetricRegistry metrics, FailStop failStop)
             throws StartRefusedException {
-        return start(config, new OwnMachine(machine, config.stateMachine()), false, metrics, failStop);
+        return start(
+                config,
+                new OwnMachine(machine, config.stateMachine()),
+                false,
+                new StartupTimer(null, Clock.SYSTEM),
+                metrics,
+                failStop);
     }
 
     private static Peer start(
-            PeerConfig config, OwnMachine machine, boolean restartsItself, MetricRegistry metrics, FailStop failStop)
+            PeerConfig config,
+            OwnMachine machine,
+            boolean restartsItself,
+            StartupTimer timer,
+            MetricRegistry metrics,
+            FailStop failStop)
             throws StartRefusedException {
         RatisInternals.resolve();
         FirstStart.check(config.consensus());
@@ -93,9 +111,8 @@ public final class Peer implements AutoCloseable {
         CloseStack resources = new CloseStack();
         try {
             RocksVersion.loaded().requireSupported();
-            Peer peer = new Peer(config, machine, restartsItself, metrics, failStop, resources);
-            peer.node.start();
-            peer.startup.start();
+            Peer peer = new Peer(config, machine, restartsItself, timer, metrics, failStop, resources);
+            peer.node.start(peer.new PeerApplication());
             return peer;
         } catch (IOException | RuntimeException e) {
             // Ratis reports unreadable files with arbitrary exceptions.
@@ -111,6 +128,7 @@ public final class Peer implements AutoCloseable {
             PeerConfig config,
             OwnMachine machine,
             boolean restartsItself,
+            StartupTimer timer,
             MetricRegistry metrics,
             FailStop onFault,
             CloseStack resources)
@@ -134,7 +152,8 @@ public final class Peer implements AutoCloseable {
         EventLoops loops = resources.push(new EventLoops());
 
         LiveStore store = new LiveStore(options.memory());
-        var nodeHost = new RaftNode.Host(directory, store, loops, tls.peerTls(), metrics, machine::offer, failStop);
+        var nodeHost =
+                new RaftNode.Host(timer, directory, store, loops, tls.peerTls(), metrics, machine::offer, failStop);
         CloseStack afterNode = resources.push(new CloseStack());
         node = resources.push(RaftNode.open(options, nodeHost));
         replicated = new ReplicatedStore(node, store.get());
@@ -160,13 +179,23 @@ public final class Peer implements AutoCloseable {
         api = resources.push(ApiServer.open(replicated, config.api(), etcdHost));
     }
 
-    private void joinAndServe() {
-        try {
-            node.join();
+    /** Starts the services as the node's start proceeds. */
+    private final class PeerApplication implements Application {
+        @Override
+        public void joined() {
             api.start();
-            if (node.catchUp(machineHost::awaitsOperator)) {
+        }
+
+        @Override
+        public boolean awaitsOperator() {
+            return machineHost.awaitsOperator();
+        }
+
+        @Override
+        public List<String> serve(boolean caughtUp) throws IOException, StartRefusedException, InterruptedException {
+            if (caughtUp) {
                 machineHost.start();
-            } else if (!machineHost.awaitsOperator()) {
+            } else if (!awaitsOperator()) {
                 LOG.warn("no majority reachable: serving this peer's own last state");
             }
             api.serve();
@@ -178,13 +207,7 @@ public final class Peer implements AutoCloseable {
                 LOG.info("{} serves clients on {}", config.consensus().name(), String.join(", ", clients.listenUrls()));
             }
             machineHost.start();
-            node.publish(clients.advertisedUrls());
-        } catch (InterruptedException stopping) {
-            Thread.currentThread().interrupt();
-        } catch (IOException | StartRefusedException | RuntimeException | Error e) {
-            if (!stopped.get()) {
-                failStop.stop(Objects.requireNonNullElse(e.getMessage(), "joining the cluster"), e);
-            }
+            return clients.advertisedUrls();
         }
     }
 
@@ -248,8 +271,7 @@ public final class Peer implements AutoCloseable {
      */
     public void stop() {
         if (stopped.compareAndSet(false, true)) {
-            startup.interrupt();
-            CloseStack.inOrder(() -> node.leave(true), () -> api.stop(DRAIN_TIMEOUT), machineHost::stop, node::stop);
+            node.stop(() -> CloseStack.inOrder(() -> api.stop(DRAIN_TIMEOUT), machineHost::stop));
         }
     }
 
@@ -258,9 +280,9 @@ public final class Peer implements AutoCloseable {
      */
     public void halt() {
         if (stopped.compareAndSet(false, true)) {
-            startup.interrupt();
+
             api.connections().set(ClientConnections.State.CLOSED);
-            CloseStack.inOrder(() -> node.leave(false), machineHost::stop, replicated.store()::skipLastFlush);
+            CloseStack.inOrder(node::halt, machineHost::stop, replicated.store()::skipLastFlush);
         }
         close();
     }

@@ -5,14 +5,18 @@ import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.FailStop.RemovedException;
 import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.StartupTimer;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.disk.StartSpace;
 import io.cairn.server.config.ConfigException;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.security.Security;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +47,9 @@ public final class PeerMain {
     private static final String NAME_CACHE_SECONDS = "1";
 
     private static final AtomicReference<@Nullable Peer> RUNNING = new AtomicReference<>();
+
+    /** A start after a repair runs in the same JVM. */
+    private static final AtomicBoolean FIRST_START = new AtomicBoolean(true);
 
     private PeerMain() {}
 
@@ -110,13 +117,18 @@ public final class PeerMain {
     private static Peer start(PeerConfig config, FailStop failStop) throws StartRefusedException {
         requireFreeSpace(config);
         try {
-            return Peer.start(config, failStop);
+            return Peer.start(
+                    config, new StartupTimer(FIRST_START.getAndSet(false) ? uptime() : null, Clock.SYSTEM), failStop);
         } catch (StartRefusedException e) {
             if (e.getCause() instanceof IOException) {
                 requireFreeSpace(config);
             }
             throw e;
         }
+    }
+
+    private static Duration uptime() {
+        return Duration.ofMillis(ManagementFactory.getRuntimeMXBean().getUptime());
     }
 
     private static void requireFreeSpace(PeerConfig config) {

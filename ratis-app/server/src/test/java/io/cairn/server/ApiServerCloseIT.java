@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.common.CloseStack;
 import io.cairn.common.HostPort;
+import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.FailStop;
+import io.cairn.consensus.StartupTimer;
 import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.node.Application;
 import io.cairn.consensus.node.RaftNode;
 import io.cairn.consensus.transport.EventLoops;
 import io.cairn.server.config.PeerConfig;
@@ -30,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -70,6 +74,7 @@ class ApiServerCloseIT {
         node = resources.push(RaftNode.open(
                 config.consensus(),
                 new RaftNode.Host(
+                        new StartupTimer(null, Clock.SYSTEM),
                         data,
                         store,
                         loops,
@@ -99,10 +104,25 @@ class ApiServerCloseIT {
     }
 
     private void start(ApiServer api) throws Exception {
-        node.start();
-        node.join();
-        api.start();
-        assertTrue(node.catchUp(() -> false));
+        CompletableFuture<Boolean> started = new CompletableFuture<>();
+        node.start(new Application() {
+            @Override
+            public void joined() {
+                api.start();
+            }
+
+            @Override
+            public boolean awaitsOperator() {
+                return false;
+            }
+
+            @Override
+            public List<String> serve(boolean caughtUp) {
+                started.complete(caughtUp);
+                return List.of();
+            }
+        });
+        assertTrue(Await.result(started));
     }
 
     private HostPort clientPort() {

@@ -62,6 +62,14 @@ public interface ReplicatedState extends AutoCloseable {
     Map<Long, Long> entryLimits();
 
     /**
+     * Begins to write the applied entries to the database files, so that a restart does not have to replay them. Does not wait for
+     * the disk.
+     *
+     * @return false if nothing was begun, because earlier flushes are still being written or compacted and another could stall writes
+     */
+    boolean requestFlush();
+
+    /**
      * Links or copies the database files into a new directory, without syncing them. The files hold the published state
      * or a later state.
      *

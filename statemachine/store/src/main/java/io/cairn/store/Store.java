@@ -476,6 +476,15 @@ public final class Store implements ReplicatedState {
     }
 
     @Override
+    public boolean requestFlush() {
+        try (PinnedView view = pinned()) {
+            return view.database().flushInBackground();
+        } catch (RocksDBException e) {
+            throw RocksFailures.writing(e);
+        }
+    }
+
+    @Override
     public void writeCheckpoint(Path directory) throws IOException {
         try (PinnedView view = pinned()) {
             view.database().writeCheckpoint(directory);

@@ -215,10 +215,13 @@ public final class StatusCommand extends ClientCommand {
     }
 
     private static Json json(PeerStatus.Startup startup) {
+        Json phases = new Json();
+        startup.phases().forEach((name, took) -> phases.put(name, took.toMillis()));
         return new Json()
                 .put("snapshot_index", startup.snapshotIndex())
                 .put("replayed_entries", startup.replayedEntries())
-                .put("took_ms", startup.took().toMillis());
+                .put("took_ms", startup.took().toMillis())
+                .put("phases_ms", phases);
     }
 
     /** For example {@code snapshot 120 + 4 replayed in 310ms}. */

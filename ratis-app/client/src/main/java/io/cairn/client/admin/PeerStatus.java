@@ -4,6 +4,8 @@ import io.cairn.api.admin.Follower;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.UserDataSize;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -250,10 +252,23 @@ public record PeerStatus(
      * @param snapshotIndex the last entry of the snapshot that it started from, its own or another peer's; 0 if there was none
      * @param replayedEntries the entries that it applied until it had caught up
      * @param took the time from opening the data directory until then
+     * @param phases the duration of each phase of the start, in order and by name, for example {@code store} or {@code catch_up}; empty for a peer of version 1.0.0
      */
-    public record Startup(long snapshotIndex, long replayedEntries, Duration took) {
+    public record Startup(long snapshotIndex, long replayedEntries, Duration took, Map<String, Duration> phases) {
+        public Startup {
+            phases = Collections.unmodifiableMap(new LinkedHashMap<>(phases));
+        }
+
+        /** Creates a report without phases. */
+        public Startup(long snapshotIndex, long replayedEntries, Duration took) {
+            this(snapshotIndex, replayedEntries, took, Map.of());
+        }
+
         private static Startup of(io.cairn.api.admin.Startup wire) {
-            return new Startup(wire.getSnapshotIndex(), wire.getReplayedEntries(), Duration.ofMillis(wire.getTookMs()));
+            Map<String, Duration> phases = new LinkedHashMap<>();
+            wire.getPhasesList().forEach(phase -> phases.put(phase.getName(), Duration.ofMillis(phase.getTookMs())));
+            return new Startup(
+                    wire.getSnapshotIndex(), wire.getReplayedEntries(), Duration.ofMillis(wire.getTookMs()), phases);
         }
     }
 

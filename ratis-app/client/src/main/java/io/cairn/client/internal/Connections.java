@@ -39,7 +39,15 @@ public final class Connections implements AutoCloseable {
      */
     private static final Duration RECONNECT_INTERVAL = Duration.ofMillis(500);
 
+    /** The same at the beginning of an outage, since a restarted peer is usually back within {@link #RESTART_TIME}. */
+    private static final Duration EARLY_RECONNECT_INTERVAL = Duration.ofMillis(100);
+
+    private static final Duration RESTART_TIME = Duration.ofSeconds(5);
+
     private static final String LEARNER_TEXT = "etcdserver: rpc not supported for learner";
+
+    /** When the current series of reconnects began. */
+    private volatile long outageNanos = System.nanoTime();
 
     private final List<Endpoint> endpoints;
     private final Duration connectTimeout;
@@ -122,7 +130,11 @@ public final class Connections implements AutoCloseable {
     public void reconnect() {
         long tried = triedNanos.get();
         long now = System.nanoTime();
-        if (now - tried >= RECONNECT_INTERVAL.toNanos() && triedNanos.compareAndSet(tried, now)) {
+        if (now - tried > RESTART_TIME.toNanos()) {
+            outageNanos = now;
+        }
+        Duration interval = now - outageNanos < RESTART_TIME.toNanos() ? EARLY_RECONNECT_INTERVAL : RECONNECT_INTERVAL;
+        if (now - tried >= interval.toNanos() && triedNanos.compareAndSet(tried, now)) {
             channels.values().forEach(ManagedChannel::resetConnectBackoff);
         }
     }

@@ -2,6 +2,7 @@ package io.cairn.consensus.apply;
 
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.ApplyGaps;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -18,9 +19,21 @@ import org.jspecify.annotations.Nullable;
 public final class ApplyMeter {
     private static final long NO_WORK = Long.MIN_VALUE;
 
+    /** What Ratis and a cold JVM spend on an entry besides applying it. Measured on two cores, with small puts. */
+    private static final long ENTRY_OVERHEAD_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    /** A peer that has just started runs code that is not optimized yet, which takes at least twice as long. */
+    private static final int COLD_SLOWDOWN = 2;
+
+    /** The moving average of the replay time covers about this many entries, so that one pause does not dominate it. */
+    private static final int AVERAGED_ENTRIES = 1024;
+
     private final ApplyTimes times;
     private final Clock clock;
     private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong replayNanos = new AtomicLong();
+    private final AtomicLong averageReplayNanos = new AtomicLong(ENTRY_OVERHEAD_NANOS);
+
     private long begunAt;
 
     /** When the pending work started waiting. */
@@ -48,8 +61,15 @@ public final class ApplyMeter {
         long nanos = clock.nanoTime();
         bytes.setRelease(bytes.get() + encodedBytes);
         times.applied(nanos - begunAt);
+        addReplayTime(ENTRY_OVERHEAD_NANOS + COLD_SLOWDOWN * (nanos - begunAt));
         closeGap(nanos);
         waitingSince = more ? nanos : NO_WORK;
+    }
+
+    private void addReplayTime(long nanos) {
+        replayNanos.setRelease(replayNanos.get() + nanos);
+        long average = averageReplayNanos.get();
+        averageReplayNanos.setRelease(average + (nanos - average) / AVERAGED_ENTRIES);
     }
 
     private void closeGap(long nanos) {
@@ -79,6 +99,16 @@ public final class ApplyMeter {
     /** Encoded bytes of all batches since the process started. */
     public long bytes() {
         return bytes.getAcquire();
+    }
+
+    /** Estimates how long a restarted peer would take to apply all the entries that this process has applied. */
+    public Duration replayTime() {
+        return Duration.ofNanos(replayNanos.getAcquire());
+    }
+
+    /** Estimates how long a restarted peer would take to apply this many entries like the recent ones. */
+    public Duration replayTime(long entries) {
+        return Duration.ofNanos(averageReplayNanos.getAcquire()).multipliedBy(entries);
     }
 
     /** Starts counting gaps, including the gap that is currently open. Supports only one caller. */

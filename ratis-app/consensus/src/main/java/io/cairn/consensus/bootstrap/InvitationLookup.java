@@ -1,6 +1,7 @@
 package io.cairn.consensus.bootstrap;
 
 import io.cairn.common.HostPort;
+import io.cairn.common.concurrent.Backoff;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.StartRefusedException;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class InvitationLookup {
     private static final Logger LOG = LoggerFactory.getLogger(InvitationLookup.class);
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY_MAX = Duration.ofMillis(200);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** How long to wait for the invitation. Members that just started may not have applied the invitation yet. */
@@ -65,6 +66,7 @@ public final class InvitationLookup {
     private void awaitInvitation() throws StartRefusedException, IOException, InterruptedException {
         long start = clock.nanoTime();
         long nextLog = start + LOG_INTERVAL.toNanos();
+        Backoff backoff = new Backoff(RETRY_DELAY_MAX);
         long firstResponse = 0;
         while (true) {
             HelloResponse response = queryAll();
@@ -97,7 +99,7 @@ public final class InvitationLookup {
                         options.cluster().members().keySet());
                 nextLog += LOG_INTERVAL.toNanos();
             }
-            clock.sleep(RETRY_INTERVAL);
+            clock.sleep(backoff.next());
         }
     }
 

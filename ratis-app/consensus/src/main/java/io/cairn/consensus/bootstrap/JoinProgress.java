@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /** Waits until this peer has applied what the leader had when the peer was added, and logs progress. */
 public final class JoinProgress {
     private static final Logger LOG = LoggerFactory.getLogger(JoinProgress.class);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /**

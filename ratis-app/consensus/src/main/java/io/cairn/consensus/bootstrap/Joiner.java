@@ -1,5 +1,6 @@
 package io.cairn.consensus.bootstrap;
 
+import io.cairn.common.concurrent.Backoff;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.DataDirectory;
@@ -49,7 +50,7 @@ record Joiner(
     /** A step waits for at most two configuration changes. One that takes longer is simply requested again. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(15);
 
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+    private static final Duration RETRY_DELAY_MAX = Duration.ofMillis(500);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** Rejections that are not retryable. */
@@ -67,8 +68,9 @@ record Joiner(
         if (claims) {
             // The claim must be settled first: it is a command, and once this peer votes, there may be no quorum
             // without this peer.
+            Backoff backoff = new Backoff(RETRY_DELAY_MAX);
             while (!isListed(self.getId())) {
-                clock.sleep(RETRY_INTERVAL);
+                clock.sleep(backoff.next());
                 listen(self);
             }
             directory.listed();
@@ -105,6 +107,7 @@ record Joiner(
                 .setClaim(directory.identity().claim())
                 .setReplacesVoter(directory.identity().replacesVoter())
                 .build();
+        Backoff backoff = new Backoff(RETRY_DELAY_MAX);
         long nextLog = clock.nanoTime();
         while (true) {
             if (server.raft().leadsReady()) {
@@ -139,7 +142,7 @@ record Joiner(
                 LOG.info("join step {} is pending: {}", step, failures);
                 nextLog = clock.nanoTime() + LOG_INTERVAL.toNanos();
             }
-            clock.sleep(RETRY_INTERVAL);
+            clock.sleep(backoff.next());
         }
     }
 

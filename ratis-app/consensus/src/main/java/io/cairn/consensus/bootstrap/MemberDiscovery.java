@@ -1,5 +1,6 @@
 package io.cairn.consensus.bootstrap;
 
+import io.cairn.common.concurrent.Backoff;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.peer.HelloClient;
@@ -19,12 +20,13 @@ import org.slf4j.LoggerFactory;
 public final class MemberDiscovery {
     private static final Logger LOG = LoggerFactory.getLogger(MemberDiscovery.class);
 
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY_MAX = Duration.ofMillis(200);
     private static final Duration LOG_FIRST_AFTER = Duration.ofSeconds(3);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     private final HelloClient hello;
     private final Clock clock;
+    private final Backoff backoff = new Backoff(RETRY_DELAY_MAX);
     private long nextLog;
 
     /**
@@ -81,6 +83,6 @@ public final class MemberDiscovery {
             LOG.info("waiting for {}", waitingFor);
             nextLog = clock.nanoTime() + LOG_INTERVAL.toNanos();
         }
-        clock.sleep(RETRY_INTERVAL);
+        clock.sleep(backoff.next());
     }
 }

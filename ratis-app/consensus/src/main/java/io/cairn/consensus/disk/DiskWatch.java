@@ -157,7 +157,8 @@ public final class DiskWatch implements AutoCloseable {
         if (isReserveNeeded(usable)) {
             reserve.release();
             LOG.error(
-                    "only {} MiB of disk space are free: released the reserve of {} MiB so that the Raft log can be written",
+                    "only {} MiB of disk space are free: released the reserve of {} MiB so that the Raft log can be"
+                            + " written",
                     mib(usable),
                     mib(reserve.bytes()));
             usable = usableBytes();
@@ -199,15 +200,15 @@ public final class DiskWatch implements AutoCloseable {
                         worse ? "taking a snapshot" : "writes are accepted again");
             case REFUSING ->
                 LOG.error(
-                        "the disk is nearly full: {} of {} MiB are free; until {} are, this peer leads only if no other can, and"
-                                + " the cluster rejects writes unless a majority has space",
+                        "the disk is nearly full: {} of {} MiB are free; until {} are, this peer leads only if no"
+                                + " other can, and the cluster rejects writes unless a majority has space",
                         free,
                         total,
                         mib(LevelRule.clearBytes(marks.refuseBytes())));
             case FULL ->
                 LOG.error(
-                        "the disk is full: {} of {} MiB are free; this peer rejects entries while the others have a quorum"
-                                + " without it, and catches up when space is freed",
+                        "the disk is full: {} of {} MiB are free; this peer rejects entries while the others have a"
+                                + " quorum without it, and catches up when space is freed",
                         free,
                         total);
         }

@@ -6,6 +6,7 @@ import io.cairn.consensus.bootstrap.PeerUrls;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.peer.PeerService;
 import io.cairn.consensus.raft.MemberChanges;
+import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.protocol.InitialMember;
 import io.cairn.protocol.JoinRequest;
 import io.cairn.protocol.JoinResponse;
@@ -41,7 +42,7 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
     private static final Logger LOG = LoggerFactory.getLogger(JoinService.class);
 
     /**
-     * A predecessor that responded within this many election timeouts is alive, so the joiner was started with a
+     * A predecessor that responded within this many election timeouts may be alive, in which case the joiner was started with a
      * mistyped data directory.
      */
     private static final int SILENT_ELECTION_TIMEOUTS = 3;
@@ -95,7 +96,7 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
         if (predecessor.isEmpty() && kept.equals(now.current()) && !now.includes(me.getId())) {
             throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "no member named '" + me.getName() + "'");
         }
-        predecessor.ifPresent(this::requireDead);
+        predecessor.ifPresent(found -> requireGone(found, now, join));
         if (predecessor.isPresent() && join.getStep() == JoinRequest.Step.VOTE && now.includes(me.getId())) {
             return removeFirst(now, predecessor.get(), request);
         }
@@ -197,15 +198,28 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
         return participants.stream().filter(p -> p.id() != id).toList();
     }
 
-    private void requireDead(Predecessor predecessor) {
+    /**
+     * Protects a live member from a joiner with a mistyped data directory. Catching up harms no one, so the joiner may begin as soon as the
+     * predecessor stops responding. Removing the predecessor requires a long silence, or evidence that its process is gone.
+     */
+    private void requireGone(Predecessor predecessor, Configuration now, JoinRequest join) {
         // The leader gets no responses from itself, but is obviously alive.
         long silent = predecessor.id() == raft.leader() ? 0 : raft.silentMillis(predecessor.id());
-        if (silent < SILENT_ELECTION_TIMEOUTS * electionTimeout.toMillis()) {
+        boolean unreachable = raft.replication(predecessor.id()) == ReplicationState.UNREACHABLE;
+        boolean removes = join.getStep() == JoinRequest.Step.VOTE;
+        if (silent < SILENT_ELECTION_TIMEOUTS * electionTimeout.toMillis()
+                && !(unreachable && (!removes || hasTakenAddress(join.getMe().getId(), predecessor, now)))) {
             throw new PeerRefusalException(
                     Refusal.Reason.STILL_ALIVE,
                     "the member of that name, " + Long.toHexString(predecessor.id()) + ", responded " + silent
                             + " ms ago");
         }
+    }
+
+    /** Whether the joiner acknowledges entries at the predecessor's address. Only one process can listen there. */
+    private boolean hasTakenAddress(long joiner, Predecessor predecessor, Configuration now) {
+        return now.address(joiner).equals(now.address(predecessor.id()))
+                && raft.replication(joiner).isInSync();
     }
 
     /** The joiner knows only that it has what was committed when it was added, which may be long ago. */

@@ -64,7 +64,7 @@ record Predecessor(long id, boolean votes) {
                 Refusal.Reason.TAKEN,
                 "it is unclear which member this peer replaces: its name is " + joiner.getName() + ", but its address "
                         + joiner.getPeerUrl() + " belongs to " + others
-                        + "; start it with other --listen-peer-urls and --initial-advertise-peer-urls, or first free the"
-                        + " address with `cairn member update` or `cairn member remove`");
+                        + "; start it with other --listen-peer-urls and --initial-advertise-peer-urls, or first free"
+                        + " the address with `cairn member update` or `cairn member remove`");
     }
 }

@@ -1,10 +1,13 @@
 package io.cairn.consensus.metrics;
 
 import com.codahale.metrics.Counter;
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.consensus.apply.ApplyTimes;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Metrics reported by a peer's components, some under etcd's names. Thread-safe; cheap. */
 public final class ConsensusMetrics implements ApplyTimes {
@@ -49,5 +52,10 @@ public final class ConsensusMetrics implements ApplyTimes {
     /** Adds a counter whose count is kept elsewhere. */
     public void counter(String name, LongSupplier count) {
         registry.register(name, new ComputedCounter(count));
+    }
+
+    /** Adds a gauge in seconds, whose value is kept elsewhere. */
+    public void duration(String name, Supplier<Duration> value) {
+        registry.register(name, (Gauge<Double>) () -> value.get().toMillis() / (double) TimeUnit.SECONDS.toMillis(1));
     }
 }

@@ -6,6 +6,8 @@ import io.cairn.common.concurrent.StepLoop;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.StartupPhase;
+import io.cairn.consensus.StartupTimer;
 import io.cairn.consensus.apply.ApplyMeter;
 import io.cairn.consensus.apply.ApplyProgress;
 import io.cairn.consensus.apply.OwnIdentity;
@@ -35,6 +37,7 @@ import java.util.function.LongSupplier;
 record Core(
         ConsensusOptions options,
         Clock clock,
+        StartupTimer timer,
         long openedNanos,
         DataDirectory directory,
         OwnIdentity identity,
@@ -51,7 +54,9 @@ record Core(
         Clock clock = Clock.SYSTEM;
         long openedNanos = clock.nanoTime();
         DataDirectory directory = host.directory();
+        host.timer().enter(StartupPhase.STORE);
         OpenedState state = StateLoader.open(options, host);
+        host.timer().enter(StartupPhase.SERVICES);
         resources.push(state.store());
         PeerTransport transport = resources.push(host.loops().transport(host.tls()));
 
@@ -63,6 +68,7 @@ record Core(
         return new Core(
                 options,
                 clock,
+                host.timer(),
                 openedNanos,
                 directory,
                 new OwnIdentity(identity.id(), identity.incarnation(), new SecureRandom().nextLong()),

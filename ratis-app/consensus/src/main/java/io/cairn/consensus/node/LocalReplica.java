@@ -152,7 +152,8 @@ record LocalReplica(
                 supported,
                 clockSkewMillis(),
                 standstillMillis(),
-                core.progress().startup());
+                core.progress().startup(),
+                core.timer().phases());
     }
 
     @Override

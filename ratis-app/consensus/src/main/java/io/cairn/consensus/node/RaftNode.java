@@ -18,6 +18,7 @@ import io.cairn.consensus.Replica;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.StartupTimer;
 import io.cairn.consensus.UpgradeControl;
 import io.cairn.consensus.WriteTrace;
 import io.cairn.consensus.apply.Applier;
@@ -47,10 +48,8 @@ import io.cairn.consensus.ratis.metrics.RatisRegistries;
 import io.cairn.consensus.ratis.repair.RatisInternals;
 import io.cairn.consensus.ratis.storage.SegmentReader;
 import io.cairn.consensus.read.LinearizableReads;
-import io.cairn.consensus.read.QuorumProbe;
 import io.cairn.consensus.read.ReadIndex;
 import io.cairn.consensus.read.ReadIndexService;
-import io.cairn.consensus.recovery.StartBarrier;
 import io.cairn.consensus.restore.RestoredFounding;
 import io.cairn.consensus.snapshot.SnapshotFetcher;
 import io.cairn.consensus.time.ClusterClock;
@@ -61,15 +60,12 @@ import io.cairn.consensus.version.VersionGate;
 import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.PublishEntryLimit;
 import io.cairn.store.command.Outcome;
 import io.cairn.tls.endpoint.TlsEndpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -78,8 +74,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One peer's {@link Consensus}. Its owner calls {@link #open}, {@link #start}, {@link #join}, {@link #catchUp} and
- * {@link #publish} in this order, and at the end {@link #leave}, {@link #stop} and {@link #close}.
+ * One peer's {@link Consensus}. {@link #open} loads the data directory, and {@link #start} runs the remaining
+ * {@linkplain StartupPhase phases} of the start. {@link #stop} or {@link #halt} ends the peer's part in its cluster, and
+ * {@link #close} releases its resources.
  */
 public final class RaftNode implements Consensus, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
@@ -87,11 +84,13 @@ public final class RaftNode implements Consensus, AutoCloseable {
     /**
      * The resources that the process provides, and that it closes after the node.
      *
+     * @param timer the timer of this start, which the process has begun
      * @param states the factory that opens the store; the node closes the store
      * @param tls the credentials for the peer port; null for plaintext
      * @param machine supplies the state machine that this peer offers, or null if there is none
      */
     public record Host(
+            StartupTimer timer,
             DataDirectory directory,
             ReplicatedState.Factory states,
             EventLoops loops,
@@ -114,14 +113,10 @@ public final class RaftNode implements Consensus, AutoCloseable {
     private final Applier applier;
     private final RatisServer ratis;
     private final MemberCalls members;
-    private final Bootstrap bootstrap;
+    private final StartupSequence startup;
     private final MemberWatch memberWatch;
     private final StallWatch stalls;
     private final LocalReplica replica;
-    private volatile boolean joined;
-
-    /** The highest index that this peer knew to be committed when it started. */
-    private volatile long storedCommit;
 
     /** Loads the data directory, and repairs it from other peers if it has to. Opens no port. Blocks. */
     public static RaftNode open(ConsensusOptions options, Host host) throws IOException, StartRefusedException {
@@ -168,7 +163,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
         resources.push(applier::stopping);
 
         members = memberCalls();
-        bootstrap = bootstrap();
+        Bootstrap bootstrap = bootstrap();
+        startup = new StartupSequence(core, ratis, bootstrap, readIndex, proposer);
         memberWatch = resources.push(memberWatch());
         watchdog = resources.push(watchdog(new NodeProgress(core, storage, groupCommit, forwarder)));
         replica = new LocalReplica(
@@ -202,7 +198,10 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 core.identity(),
                 forwarder,
                 new WriteAdmission(
-                        () -> joined, storage.snapshots().schedule()::isRaftLogFull, lag::entries, core.clock()),
+                        () -> startup.hasJoined(),
+                        storage.snapshots().schedule()::isRaftLogFull,
+                        lag::entries,
+                        core.clock()),
                 slow,
                 traces(),
                 core.options().memory(),
@@ -266,7 +265,11 @@ public final class RaftNode implements Consensus, AutoCloseable {
                         tls,
                         options.memory()),
                 new RatisServer.Connections(
-                        core.raft(), applier, core.network().service(), storage.pressure()::rejectsEntries),
+                        core.raft(),
+                        applier,
+                        core.network().service(),
+                        storage.pressure()::rejectsEntries,
+                        storage.snapshots().costs()),
                 identity.clusterId(),
                 identity.initialConfiguration());
     }
@@ -341,76 +344,30 @@ public final class RaftNode implements Consensus, AutoCloseable {
         return created;
     }
 
-    /** Opens the peer port. Commands are queued until this peer has joined its cluster, or they time out. */
-    public void start() throws IOException {
-        ratis.start(replica.clusterId());
-        storedCommit = core.raft().commit();
-        if (!core.options().address().open()
-                && core.raft().configuration().current().size() > 1) {
-            throw new IOException("the other members of this peer's cluster must reach it; set listen-peer-urls");
-        }
+    /**
+     * Opens the peer port and the Raft log. The peer then joins its cluster and catches up in the background, and calls the
+     * application when it has. Commands are queued until this peer has joined, or they time out.
+     */
+    public void start(Application application) throws IOException {
+        startup.openRaftLog();
         proposer.start();
         stalls.start();
         watchdog.start();
+        long storedIndex = core.raft().lastIndex();
+        startup.proceed(() -> startAsMember(storedIndex), application);
     }
 
-    /** Blocks until this peer has founded or joined its cluster. */
-    public void join() throws IOException, StartRefusedException, InterruptedException {
-        long storedIndex = core.raft().lastIndex();
-        bootstrap.run();
+    private void startAsMember(long storedIndex) {
         storage.start();
         clock.start();
         memberWatch.start(core.directory().identity(), storedIndex);
-        joined = true;
-        core.proposerLoop().wake();
-    }
-
-    /**
-     * Blocks until this peer has applied everything that was acknowledged before it started.
-     *
-     * @param awaitsOperator whether this peer cannot apply its next entry, which it has never applied, without an
-     *     operator
-     * @return false if that is so or if no majority is reachable, so that its state may be stale
-     */
-    public boolean catchUp(BooleanSupplier awaitsOperator) throws InterruptedException {
-        boolean caughtUp = awaitBarrier(awaitsOperator);
-        LOG.info("{}", core.progress().recovered(Duration.ofNanos(core.clock().nanoTime() - core.openedNanos())));
-        if (!caughtUp) {
-            return false;
-        }
-        // The limit is published before this peer's clients can send a command that the peer has no memory for.
-        entryLimit().tryPublish();
-        return true;
-    }
-
-    private boolean awaitBarrier(BooleanSupplier awaitsOperator) throws InterruptedException {
-        QuorumProbe probe = new QuorumProbe(core.id(), core.raft(), core.calls());
-        return new StartBarrier(
-                        readIndex::fromLeader,
-                        probe::reachesMajority,
-                        core.raft()::hearsLeader,
-                        replica.appliedIndex()::get,
-                        core.clock())
-                .await(storedCommit, awaitsOperator);
     }
 
     /**
      * Whether this peer is back at the state that it had before it stopped. Until then, its state must not be served.
      */
     public boolean hasReplayed() {
-        return replica.appliedIndex().get() >= storedCommit;
-    }
-
-    /** Blocks until the replicated state has this peer's name, URLs and limits. */
-    public void publish(List<String> clientUrls) throws InterruptedException {
-        new MemberPublisher(core.options(), clientUrls, core.id(), proposer, core.store()).publish();
-        entryLimit().publish();
-    }
-
-    private EntryLimitPublisher entryLimit() {
-        PublishEntryLimit own =
-                new PublishEntryLimit(core.id(), core.options().memory().entryBytes());
-        return new EntryLimitPublisher(own, core.store()::entryLimits, proposer);
+        return startup.hasReplayed();
     }
 
     @Override
@@ -488,18 +445,26 @@ public final class RaftNode implements Consensus, AutoCloseable {
     }
 
     /**
-     * Begins the shutdown. Requests in progress can still complete. Blocks, with a timeout.
+     * Transfers leadership, lets the requests in progress complete, and takes a last snapshot, so that the next start has nothing to
+     * replay. Blocks, with timeouts.
      *
-     * @param graceful true to transfer leadership; false to drop off the network as in a crash
+     * @param drain stops the application; runs while this peer can still replicate its requests
      */
-    public void leave(boolean graceful) {
+    public void stop(Runnable drain) {
+        CloseStack.inOrder(
+                () -> leave(this::handOver), drain::run, storage.disk(), proposer, storage.snapshots()::stop);
+    }
+
+    /** Drops off the network as in a crash, without a leadership transfer or a last snapshot. */
+    public void halt() {
+        leave(() -> refuse(sender -> true));
+    }
+
+    private void leave(Runnable departure) {
+        startup.close();
         applier.stopping();
-        if (graceful) {
-            handOver();
-        } else {
-            refuse(sender -> true);
-        }
-        if (!joined) {
+        departure.run();
+        if (!startup.hasJoined()) {
             // Queued commands were never sent and never will be, so fail them now.
             proposer.close();
         }
@@ -510,17 +475,12 @@ public final class RaftNode implements Consensus, AutoCloseable {
         new LeaderHandover(core.id(), core.raft(), storage.pressure()::hasSpace, timeout).run();
     }
 
-    /** Fails the pending commands and takes a last snapshot, so that the next start has nothing to replay. Blocks. */
-    public void stop() {
-        CloseStack.inOrder(storage.disk(), proposer, storage.snapshots()::stop);
-    }
-
     /**
      * Closes the node without taking a snapshot. Stops the Raft log's users before Ratis, which would leave a purge in
      * progress to time out.
      */
     @Override
     public void close() {
-        CloseStack.inOrder(applier::stopping, storage.disk(), proposer, storage.snapshots(), resources);
+        CloseStack.inOrder(startup, applier::stopping, storage.disk(), proposer, storage.snapshots(), resources);
     }
 }

@@ -1,6 +1,7 @@
 package io.cairn.consensus.peer;
 
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
@@ -101,8 +102,11 @@ public final class PeerCalls {
     private static PeerResponse checked(byte[] bytes, long target) {
         PeerResponse response;
         try {
-            response = PeerResponse.parseFrom(bytes);
-        } catch (InvalidProtocolBufferException e) {
+            // Aliasing avoids a copy of each snapshot chunk.
+            CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+            in.enableAliasing(true);
+            response = PeerResponse.parseFrom(in);
+        } catch (IOException e) {
             throw new CompletionException(e);
         }
         if (response.hasRefusal() && response.getRefusal().getReason() == Refusal.Reason.UNSPECIFIED) {

@@ -4,6 +4,7 @@ import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.MemoryPlan;
+import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.raft.CommitListener;
 import io.cairn.consensus.ratis.convert.RaftGroups;
 import io.cairn.consensus.ratis.convert.RaftIds;
@@ -81,7 +82,8 @@ public final class RatisServer implements AutoCloseable {
      * @param handler the handler of non-Raft calls on the peer port
      * @param paused whether a peer, this one included, accepts no entries for lack of disk space; called for every message
      */
-    public record Connections(RatisLog raft, CommitListener consumer, PeerHandler handler, LongPredicate paused) {}
+    public record Connections(
+            RatisLog raft, CommitListener consumer, PeerHandler handler, LongPredicate paused, CatchUpCosts costs) {}
 
     private final Options options;
     private final RatisLog raft;
@@ -129,7 +131,7 @@ public final class RatisServer implements AutoCloseable {
                 elections,
                 () -> pause.isPaused(options.id()),
                 queueThread);
-        replicators = new Replicators(pause, options.electionTimeout(), Clock.SYSTEM);
+        replicators = new Replicators(pause, connections.costs(), options.electionTimeout(), Clock.SYSTEM);
         rpc = new RaftRpc(
                 options.listen(),
                 options.tls(),

@@ -2,18 +2,28 @@ package io.cairn.consensus.snapshot;
 
 import io.cairn.consensus.TransferStatus;
 import io.cairn.store.model.EntryId;
+import java.util.function.LongSupplier;
 
 /**
  * A snapshot being fetched.
  *
  * @param peer the sender's id
  * @param reused bytes that were already available locally
+ * @param received the bytes that are on disk, verified or not; for the receiving thread only
+ * @param progress the progress of both receiving and verifying
  */
-record IncomingTransfer(long peer, String peerName, EntryId lastIncluded, long total, long reused, Progress progress) {
+record IncomingTransfer(
+        long peer,
+        String peerName,
+        EntryId lastIncluded,
+        long total,
+        long reused,
+        LongSupplier received,
+        Progress progress) {
 
     /** Bytes still to be fetched. */
     long missing() {
-        return total - progress.bytes();
+        return total - received.getAsLong();
     }
 
     /** Thread-safe. */

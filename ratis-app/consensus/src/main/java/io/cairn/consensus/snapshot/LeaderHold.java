@@ -42,7 +42,7 @@ record LeaderHold(PeerCalls calls, String ownName) {
                         .setTerm(receiving.lastIncluded().term())
                         .setIndex(receiving.lastIncluded().index())
                         .setTotal(receiving.total())
-                        .setReceived(receiving.progress().bytes())
+                        .setReceived(receiving.received().getAsLong())
                         .setReused(receiving.reused())
                         .setMinIndex(minIndex)
                         .setName(ownName)

@@ -2,10 +2,13 @@ package io.cairn.consensus.snapshot;
 
 import io.cairn.consensus.apply.ApplyProgress;
 import io.cairn.consensus.directory.Provenance;
+import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /** This peer's state machine, how far the Raft log is applied to it, and its snapshots on disk. */
@@ -15,12 +18,31 @@ public record LocalState(
         SnapshotStore snapshots,
         LongSupplier clusterId,
         Provenance provenance,
-        Received received) {
+        Received received)
+        implements CatchUpCosts {
+    /** The part of an install that does not depend on its size: a new snapshot on the sender, and reopening the store and Ratis. */
+    static final Duration INSTALL_OVERHEAD = Duration.ofMillis(400);
+
+    /** About what a gigabit link or a cloud disk moves. */
+    private static final long INSTALL_BYTES_PER_SECOND = 100L << 20;
+
     /** Makes the snapshot that was received from another peer this peer's state. */
     @FunctionalInterface
     public interface Received {
         /** Returns the ID of the entry that the Raft log continues from. The Raft log must be closed. */
         EntryId install() throws IOException;
+    }
+
+    @Override
+    public Duration replayTime(long entries) {
+        return progress.meter().replayTime(entries);
+    }
+
+    @Override
+    public Duration installTime() {
+        Snapshot newest = snapshots.newest();
+        return INSTALL_OVERHEAD.plus(
+                Duration.ofSeconds(newest == null ? 0 : newest.bytes()).dividedBy(INSTALL_BYTES_PER_SECOND));
     }
 
     SnapshotSchedule.ApplyPoint applied() {

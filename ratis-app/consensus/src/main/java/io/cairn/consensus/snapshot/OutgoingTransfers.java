@@ -35,7 +35,7 @@ public final class OutgoingTransfers implements RaftLogHolds {
      * @param newestSnapshot the index of this peer's newest snapshot, or 0
      * @param commits a peer's last known commit index, or 0 if unknown
      * @param throttlesFor whether to throttle writes for a peer whose transfer was outrun by a purge; true only on the
-     *     leader, and only of a voter
+     *     leader, and only of {@link FutureVoters}
      */
     public OutgoingTransfers(
             LongSupplier newestSnapshot, LongUnaryOperator commits, LongPredicate throttlesFor, Clock clock) {
@@ -149,7 +149,9 @@ public final class OutgoingTransfers implements RaftLogHolds {
         for (OutgoingTransfer transfer : List.copyOf(byPeer.values())) {
             long commit = commits.applyAsLong(transfer.peer());
             transfer.committed(now, commit);
-            boolean caughtUp = transfer.isComplete() && commit >= target;
+            // A peer that is past its snapshot without having received all of it was sent the Raft log instead.
+            boolean isPast = commit > transfer.transferred().lastIncluded().index();
+            boolean caughtUp = (transfer.isComplete() || isPast) && commit >= target;
             if (caughtUp || transfer.isSilent(now, TransferLimits.HOLD_IDLE_MAX)) {
                 byPeer.remove(transfer.peer(), transfer);
             }

@@ -1,12 +1,12 @@
 package io.cairn.consensus.snapshot;
 
+import io.cairn.common.concurrent.Backoff;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.directory.Provenance;
 import io.cairn.consensus.peer.HelloClient;
 import io.cairn.consensus.snapshot.SpaceCheck.NoSpaceException;
 import io.cairn.protocol.HelloResponse;
 import io.cairn.store.model.UnsupportedRocksDbException;
-import io.cairn.store.offline.Inspection;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotDownload {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
-    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+    private static final Duration RETRY_DELAY_MAX = Duration.ofMillis(500);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /**
@@ -35,7 +35,7 @@ public final class SnapshotDownload {
     private final List<String> addresses;
     private final Provenance provenance;
     private final SpaceCheck space;
-    private final SnapshotReceiver.BlockCheck blocks;
+    private final BlockCheck blocks;
     private final Clock clock;
 
     /**
@@ -45,7 +45,7 @@ public final class SnapshotDownload {
      */
     public SnapshotDownload(
             HelloClient hello, List<String> addresses, Provenance provenance, LongSupplier freeBytes, Clock clock) {
-        this(hello, addresses, provenance, freeBytes, Inspection::verify, clock);
+        this(hello, addresses, provenance, freeBytes, BlockCheck.STORE, clock);
     }
 
     SnapshotDownload(
@@ -53,7 +53,7 @@ public final class SnapshotDownload {
             List<String> addresses,
             Provenance provenance,
             LongSupplier freeBytes,
-            SnapshotReceiver.BlockCheck blocks,
+            BlockCheck blocks,
             Clock clock) {
         this.blocks = blocks;
         this.provenance = provenance;
@@ -78,6 +78,8 @@ public final class SnapshotDownload {
                 new SnapshotReceiver(directory, hello.self().getName(), local, provenance, blocks, () -> 0, clock);
         long start = clock.nanoTime();
         long nextLog = start;
+        Backoff backoff = new Backoff(RETRY_DELAY_MAX);
+
         while (clock.nanoTime() - start < SEARCH_TIMEOUT.toNanos()) {
             for (String address : addresses) {
                 if (fetchFrom(address, sources, receiver, minIndex)) {
@@ -88,7 +90,7 @@ public final class SnapshotDownload {
                 LOG.info("waiting for a peer that has a snapshot at {} or later, at {}", minIndex, addresses);
                 nextLog = clock.nanoTime() + LOG_INTERVAL.toNanos();
             }
-            Blocking.sleep(clock, RETRY_INTERVAL);
+            Blocking.sleep(clock, backoff.next());
         }
         throw new IOException("no peer at " + addresses + " sent a snapshot at " + minIndex + " or later within "
                 + SEARCH_TIMEOUT.toSeconds() + " s");

@@ -2,6 +2,7 @@ package io.cairn.consensus.snapshot;
 
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.Scheduler;
+import io.cairn.consensus.FailStop;
 import io.cairn.consensus.TransferStatus;
 import io.cairn.consensus.apply.Applier.Installs;
 import io.cairn.consensus.apply.ApplyProgress;
@@ -13,6 +14,8 @@ import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.model.UnsupportedRocksDbException;
+import io.cairn.store.snapshot.IncomingSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches a snapshot when the leader has purged entries that this peer needs. Uses a follower's snapshot if the leader
+ * Fetches a snapshot when the leader has purged entries that this peer needs, or expects a snapshot to be faster. Uses a follower's snapshot if the leader
  * agrees to retain the Raft log after it, otherwise the leader's. Files are fsynced and verified in a separate
  * directory before Ratis is notified. An interrupted transfer resumes from any available peer, and data in local
  * snapshots is reused.
@@ -60,7 +63,8 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
             RaftState raft,
             Path directory,
             LongSupplier freeBytes,
-            SnapshotReceiver.BlockCheck blocks) {}
+            BlockCheck blocks,
+            FailStop failStop) {}
 
     /** @param scheduler the scheduler that runs the transfers, which block */
     SnapshotFetcher(
@@ -87,6 +91,23 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         this.sources = new SnapshotSources(self.id());
         this.space = new SpaceCheck(self.freeBytes(), clock);
         this.backoff = new FetchBackoff(clock);
+    }
+
+    /** Call once the Raft log exists. */
+    void start() {
+        scheduler.every(TransferLimits.LEFTOVER_POLL_INTERVAL, this::deleteLeftover);
+    }
+
+    /** Deletes a snapshot that this peer began to fetch and has since passed with the Raft log. Its links would keep deleted tables on disk. */
+    private synchronized void deleteLeftover() {
+        try {
+            EntryId leftover = IncomingSnapshot.partialPosition(self.directory());
+            if (leftover != null && leftover.index() < progress.delivered().index()) {
+                IncomingSnapshot.discard(self.directory());
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot delete the unused snapshot in {}: {}", self.directory(), e.toString());
+        }
     }
 
     @Override
@@ -171,6 +192,10 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
                 failure = source == request.leader ? null : failure;
             } catch (NoSpaceException | CancelledException e) {
                 throw e;
+            } catch (UnsupportedRocksDbException e) {
+                // Fetching it again would not help with a snapshot that is too new for this process' RocksDB.
+                self.failStop().stop("the install of a snapshot", e);
+                throw e;
             } catch (IOException | PeerRefusalException e) {
                 LOG.info("no snapshot from {}: {}", Long.toHexString(source), e.toString());
                 failure = e;
@@ -190,7 +215,10 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         while (true) {
             try {
                 return receiver.fetch(source, attempt, request.minIndex, attempt);
-            } catch (NoSpaceException | CancelledException | SnapshotReceiver.BadBlockException e) {
+            } catch (NoSpaceException
+                    | CancelledException
+                    | SnapshotReceiver.BadBlockException
+                    | UnsupportedRocksDbException e) {
                 throw e;
             } catch (IOException e) {
                 request.checkCancelled();
@@ -297,7 +325,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     }
 
     @Override
-    public void install() throws IOException {
+    public synchronized void install() throws IOException {
         snapshotter.install();
         scheduler.execute(sources::complete);
     }

@@ -2,11 +2,10 @@ package io.cairn.consensus.snapshot;
 
 import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.consensus.TransferStatus;
 import io.cairn.consensus.directory.Provenance;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
-import io.cairn.protocol.ChunkRequest;
-import io.cairn.protocol.ChunkResponse;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
@@ -14,27 +13,27 @@ import io.cairn.protocol.SnapshotRequest;
 import io.cairn.protocol.SnapshotResponse;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
-import io.cairn.store.offline.Inspection;
+import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.store.snapshot.IncomingSnapshot;
 import io.cairn.store.snapshot.Manifest;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives a snapshot into a dedicated directory, chunk by chunk, and verifies it. Reuses local data and resumes
+ * Receives a snapshot into a dedicated directory, and verifies each file while the next ones arrive. Reuses local data and resumes
  * interrupted transfers. One transfer at a time; the status accessors are thread-safe.
  */
 final class SnapshotReceiver {
@@ -51,6 +50,9 @@ final class SnapshotReceiver {
     private final AtomicLong reusedBytes = new AtomicLong();
     private volatile @Nullable IncomingTransfer receiving;
 
+    /** Null before the first transfer. */
+    private @Nullable ByteBuffer buffer;
+
     /** The last snapshot of each sender that had a bad block, so that it is not fetched over and over. */
     private final Map<Long, Manifest> rejected = new HashMap<>();
 
@@ -61,12 +63,6 @@ final class SnapshotReceiver {
         BadBlockException(String sender, @Nullable String detail) {
             super("the data of " + sender + " is damaged (" + detail + "); `cairn check` finds and repairs that");
         }
-    }
-
-    /** Reads every block of a snapshot's tables; see {@link Inspection#verify(Path, LongConsumer)}. */
-    @FunctionalInterface
-    interface BlockCheck {
-        void verify(Path files, LongConsumer progress) throws IOException;
     }
 
     /** Sends a call to the peer that has the snapshot. */
@@ -117,7 +113,7 @@ final class SnapshotReceiver {
     EntryId fetch(long peer, Sender sender, long minIndex, Guard guard) throws IOException {
         SnapshotResponse offer;
         try {
-            offer = call(sender, PeerRequest.newBuilder().setSnapshot(wanted(minIndex)))
+            offer = await(sender.call(PeerRequest.newBuilder().setSnapshot(wanted(minIndex))))
                     .getSnapshot();
         } catch (PeerRefusalException refusal) {
             if (refusal.reason() == Refusal.Reason.NOT_FOUND) {
@@ -134,41 +130,35 @@ final class SnapshotReceiver {
             throw new BadBlockException(offer.getName(), "it offers the same snapshot again");
         }
         guard.offered(new IncomingTransfer(
-                peer, offer.getName(), lastIncluded, manifest.bytes(), 0, new Progress(clock.nanoTime(), 0)));
+                peer, offer.getName(), lastIncluded, manifest.bytes(), 0, () -> 0, new Progress(clock.nanoTime(), 0)));
         provenance.copying(lastIncluded.index(), offer.getSourcesList());
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, manifest)) {
+        ExecutorService verifiers =
+                Executors.newFixedThreadPool(TransferLimits.VERIFIER_THREADS, DaemonThreads.named("snapshot-verifier"));
+        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, manifest, blocks::verifyFile, verifiers)) {
             IncomingTransfer begun = begin(peer, offer.getName(), lastIncluded, incoming);
             guard.progressed(begun);
             receiving = begun;
-            receive(begun, sender, incoming, guard);
+            receiveIntact(begun, sender, incoming, guard);
+            blocks.verifyStructure(directory.resolve(Snapshot.FILES));
             incoming.finish();
-            verifyBlocks(begun, manifest, guard);
             guard.progressed(begun);
+        } catch (FaultException damage) {
+            throw reject(peer, offer.getName(), manifest, damage);
         } finally {
+            verifiers.shutdown();
             receiving = null;
         }
         LOG.info("fetched and verified the snapshot {}", lastIncluded);
         return lastIncluded;
     }
 
-    private void verifyBlocks(IncomingTransfer from, Manifest manifest, Guard guard) throws IOException {
-        try {
-            blocks.verify(directory.resolve(Snapshot.FILES), table -> {
-                try {
-                    guard.progressed(from);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
-        } catch (UncheckedIOException stopped) {
-            throw Objects.requireNonNull(stopped.getCause());
-        } catch (FaultException damage) {
-            DurableFiles.delete(directory);
-            rejected.put(from.peer(), manifest);
-            BadBlockException bad = new BadBlockException(from.peerName(), damage.getMessage());
-            LOG.error("discarding the fetched snapshot: {}", bad.getMessage());
-            throw bad;
-        }
+    private BadBlockException reject(long peer, String peerName, Manifest manifest, FaultException damage)
+            throws IOException {
+        DurableFiles.delete(directory);
+        rejected.put(peer, manifest);
+        BadBlockException bad = new BadBlockException(peerName, damage.getMessage());
+        LOG.error("discarding the fetched snapshot: {}", bad.getMessage());
+        return bad;
     }
 
     private SnapshotRequest wanted(long minIndex) throws IOException {
@@ -205,56 +195,75 @@ final class SnapshotReceiver {
                 lastIncluded,
                 incoming.bytesTotal(),
                 reused,
-                new Progress(clock.nanoTime(), incoming.bytesReceived()));
+                incoming::bytesReceived,
+                new Progress(clock.nanoTime(), done(incoming)));
+    }
+
+    /** Fetches corrupt files a second time from the same sender, which makes that sender check its own copies. */
+    private void receiveIntact(IncomingTransfer from, Sender sender, IncomingSnapshot incoming, Guard guard)
+            throws IOException {
+        try {
+            receive(from, sender, incoming, guard);
+        } catch (CorruptSnapshotException corrupt) {
+            LOG.warn("fetching a file of the snapshot again: {}", corrupt.getMessage());
+            receive(from, sender, incoming, guard);
+        }
     }
 
     private void receive(IncomingTransfer from, Sender sender, IncomingSnapshot incoming, Guard guard)
             throws IOException {
-        long nextReport = clock.nanoTime() + TransferLimits.PROGRESS_INTERVAL.toNanos();
-        long nextCheck = clock.nanoTime() + TransferLimits.HOLD_RENEW_INTERVAL.toNanos();
-        IncomingSnapshot.Missing missing;
-        while ((missing = incoming.nextMissing(TransferLimits.CHUNK_BYTES)) != null) {
-            byte[] data = chunk(from, sender, missing);
-            incoming.write(missing.file(), missing.offset(), data);
-            fetchedBytes.addAndGet(data.length);
-            from.progress().at(clock.nanoTime(), incoming.bytesReceived());
-            if (clock.nanoTime() - nextCheck > 0) {
-                guard.progressed(from);
-                nextCheck = clock.nanoTime() + TransferLimits.HOLD_RENEW_INTERVAL.toNanos();
+        if (buffer == null) {
+            buffer = ByteBuffer.allocateDirect(TransferLimits.CHUNK_BYTES);
+        }
+        ChunkPipeline chunks = new ChunkPipeline(from, incoming, sender, buffer, clock);
+        Reporter reporter = new Reporter(from, incoming, guard);
+        for (int length = chunks.receiveNext(); length > 0; length = chunks.receiveNext()) {
+            fetchedBytes.addAndGet(length);
+            reporter.update();
+        }
+        while (!incoming.awaitVerified(TransferLimits.HOLD_RENEW_INTERVAL)) {
+            reporter.update();
+        }
+    }
+
+    /** A byte counts half when it has arrived and half when it is verified, so that the time left covers both. */
+    private static long done(IncomingSnapshot incoming) {
+        return (incoming.bytesReceived() + incoming.bytesVerified()) / 2;
+    }
+
+    /** Reports the progress of a transfer to its status, its guard and the log. */
+    private final class Reporter {
+        private final IncomingTransfer transfer;
+        private final IncomingSnapshot incoming;
+        private final Guard guard;
+        private long nextCheck = clock.nanoTime() + TransferLimits.HOLD_RENEW_INTERVAL.toNanos();
+        private long nextLog = clock.nanoTime() + TransferLimits.PROGRESS_INTERVAL.toNanos();
+
+        Reporter(IncomingTransfer transfer, IncomingSnapshot incoming, Guard guard) {
+            this.transfer = transfer;
+            this.incoming = incoming;
+            this.guard = guard;
+        }
+
+        void update() throws IOException {
+            long now = clock.nanoTime();
+            transfer.progress().at(now, done(incoming));
+            if (now - nextCheck >= 0) {
+                guard.progressed(transfer);
+                nextCheck = now + TransferLimits.HOLD_RENEW_INTERVAL.toNanos();
             }
-            if (clock.nanoTime() - nextReport > 0) {
+            if (now - nextLog >= 0) {
                 LOG.info(
                         "fetching the snapshot {}: {}",
-                        from.lastIncluded(),
-                        from.status(clock.nanoTime()).progress());
-                nextReport += TransferLimits.PROGRESS_INTERVAL.toNanos();
+                        transfer.lastIncluded(),
+                        transfer.status(now).progress());
+                nextLog = now + TransferLimits.PROGRESS_INTERVAL.toNanos();
             }
         }
     }
 
-    private static byte[] chunk(IncomingTransfer from, Sender sender, IncomingSnapshot.Missing missing)
-            throws IOException {
-        ChunkRequest chunk = ChunkRequest.newBuilder()
-                .setTerm(from.lastIncluded().term())
-                .setIndex(from.lastIncluded().index())
-                .setFile(missing.file())
-                .setOffset(missing.offset())
-                .setLength(missing.length())
-                .setReceived(from.progress().bytes())
-                .setReused(from.reused())
-                .build();
-        ChunkResponse response =
-                call(sender, PeerRequest.newBuilder().setChunk(chunk)).getChunk();
-        byte[] data = response.getData().toByteArray();
-        if (data.length == 0 || data.length > missing.length() || ChunkSum.of(data) != response.getCrc32C()) {
-            throw new IOException(missing.file() + " at " + missing.offset() + ": corrupted in transit");
-        }
-        return data;
-    }
-
-    private static PeerResponse call(Sender sender, PeerRequest.Builder request) throws IOException {
-        return Blocking.get(
-                sender.call(request), TransferLimits.CHUNK_TIMEOUT.multipliedBy(2), "request to the sender failed");
+    static PeerResponse await(CompletableFuture<PeerResponse> response) throws IOException {
+        return Blocking.get(response, TransferLimits.CHUNK_TIMEOUT.multipliedBy(2), "request to the sender failed");
     }
 
     /** The transfer in progress, or null. */

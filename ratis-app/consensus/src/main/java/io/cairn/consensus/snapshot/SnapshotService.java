@@ -20,13 +20,16 @@ import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.SnapshotStore;
 import io.cairn.store.snapshot.SnapshotStore.Pin;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -39,9 +42,13 @@ import org.jspecify.annotations.Nullable;
  * snapshots from being deleted during a transfer.
  */
 final class SnapshotService implements AutoCloseable {
+    private record SentFile(long receiver, String name) {}
+
     private static final class InUse {
         private final Pin pin;
-        private final Set<String> verified = new HashSet<>();
+        /** The files of which a receiver has been sent the last chunk. */
+        private final Set<SentFile> sent = new HashSet<>();
+
         private long lastUseNanos;
 
         private InUse(Pin pin) {
@@ -80,8 +87,8 @@ final class SnapshotService implements AutoCloseable {
         /** Reports a corrupt snapshot. The snapshot is no longer offered once the listener has set it aside. */
         void damaged(Snapshot snapshot, CorruptSnapshotException found);
 
-        /** A peer requested a snapshot at this index or later, and there is none. */
-        void wanted(long index);
+        /** A peer is about to fetch the newest snapshot, and needs one at this index or later. Completes once any new snapshot for it is taken. */
+        CompletableFuture<?> wanted(long index);
     }
 
     SnapshotService(Source source, OutgoingTransfers outgoing, Listener listener, Clock clock, Scheduler scheduler) {
@@ -96,11 +103,29 @@ final class SnapshotService implements AutoCloseable {
     }
 
     void register(PeerService service) {
-        service.serve(CallCase.SNAPSHOT, request -> Blocking.submit(scheduler, () -> manifest(request)));
+        service.serve(
+                CallCase.SNAPSHOT,
+                request -> refresh(request.getSnapshot())
+                        .thenCompose(refreshed -> Blocking.submit(scheduler, () -> manifest(request))));
         service.serve(
                 CallCase.CHUNK,
                 request ->
                         Blocking.submit(scheduler, () -> paced(chunk(request))).thenCompose(Function.identity()));
+    }
+
+    /** Completes when the newest snapshot is worth sending, or when a new one takes too long to wait for. */
+    private CompletableFuture<?> refresh(SnapshotRequest request) {
+        CompletableFuture<Void> refreshed = new CompletableFuture<>();
+        if (source.withheld().getAsBoolean() || resumed(request) != null) {
+            refreshed.complete(null);
+            return refreshed;
+        }
+        Future<?> timeout = scheduler.schedule(TransferLimits.NEW_SNAPSHOT_TIMEOUT, () -> refreshed.complete(null));
+        listener.wanted(request.getMinIndex()).whenComplete((taken, failure) -> {
+            timeout.cancel(false);
+            refreshed.complete(null);
+        });
+        return refreshed;
     }
 
     /** Completes when the rate limit allows the chunk to be sent. */
@@ -118,9 +143,9 @@ final class SnapshotService implements AutoCloseable {
             throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "only the leader sends disputed data");
         }
         SnapshotRequest wanted = request.getSnapshot();
-        Snapshot offered = offered(wanted);
+        Snapshot resumed = resumed(wanted);
+        Snapshot offered = resumed == null ? source.snapshots().newest() : resumed;
         if (offered == null || offered.lastIncluded().index() < wanted.getMinIndex()) {
-            listener.wanted(wanted.getMinIndex());
             throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "no snapshot at the requested index yet");
         }
         // Read the term after choosing the snapshot, so that nothing in it is from a later term.
@@ -140,16 +165,16 @@ final class SnapshotService implements AutoCloseable {
     }
 
     /**
-     * The snapshot that the peer has partly received, if the Raft log still continues from it; otherwise the newest.
+     * The snapshot that the peer has partly received, if the Raft log still continues from it; otherwise null.
      */
-    private @Nullable Snapshot offered(SnapshotRequest request) {
+    private @Nullable Snapshot resumed(SnapshotRequest request) {
         EntryId part = new EntryId(request.getResumeTerm(), request.getResumeIndex());
         for (Snapshot snapshot : source.snapshots().list()) {
             if (snapshot.lastIncluded().equals(part) && part.index() >= request.getMinIndex()) {
                 return snapshot;
             }
         }
-        return source.snapshots().newest();
+        return null;
     }
 
     private InUse use(Snapshot snapshot) {
@@ -173,30 +198,50 @@ final class SnapshotService implements AutoCloseable {
             throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "the snapshot is no longer available");
         }
         use.lastUseNanos = clock.nanoTime();
-        verify(use, request.getFile());
+        SentFile file = new SentFile(call.getSender(), request.getFile());
+        if (request.getOffset() == 0 && use.sent.remove(file)) {
+            verify(use, file.name());
+        }
         int length = Math.min(request.getLength(), rateLimit.chunkBytes());
-        byte[] data = source.snapshots().read(use.pin.snapshot(), request.getFile(), request.getOffset(), length);
+        byte[] data = read(use, request, length);
+        if (request.getOffset() + data.length
+                == Objects.requireNonNull(use.pin.snapshot().manifest().file(file.name()))
+                        .size()) {
+            use.sent.add(file);
+        }
         outgoing.chunkSent(call.getSender(), use.pin.snapshot().bytes(), request, data.length);
         return ChunkResponse.newBuilder()
                 .setData(UnsafeByteOperations.unsafeWrap(data))
-                .setCrc32C(ChunkSum.of(data))
+                .setCrc32C(ChunkSum.of(ByteBuffer.wrap(data)))
                 .build();
     }
 
-    /** Never send a corrupt file: the receiver would keep refetching it. */
-    private void verify(InUse use, String file) throws IOException {
-        if (!use.verified.contains(file)) {
-            Snapshot snapshot = use.pin.snapshot();
-            try {
-                SnapshotStore.verify(snapshot, file);
-            } catch (CorruptSnapshotException e) {
-                inUse.remove(snapshot.lastIncluded());
-                use.pin.close();
-                listener.damaged(snapshot, e);
-                throw e;
-            }
-            use.verified.add(file);
+    private byte[] read(InUse use, ChunkRequest request, int length) throws IOException {
+        try {
+            return source.snapshots().read(use.pin.snapshot(), request.getFile(), request.getOffset(), length);
+        } catch (CorruptSnapshotException e) {
+            throw withdraw(use, e);
         }
+    }
+
+    /**
+     * The receiver compares each file with the manifest, so the sender need not read it beforehand. A receiver asks for a file again if it did
+     * not match. Only then does the sender check whether its own copy is at fault.
+     */
+    private void verify(InUse use, String file) throws IOException {
+        try {
+            SnapshotStore.verify(use.pin.snapshot(), file);
+        } catch (CorruptSnapshotException e) {
+            throw withdraw(use, e);
+        }
+    }
+
+    private CorruptSnapshotException withdraw(InUse use, CorruptSnapshotException damage) {
+        Snapshot snapshot = use.pin.snapshot();
+        inUse.remove(snapshot.lastIncluded());
+        use.pin.close();
+        listener.damaged(snapshot, damage);
+        return damage;
     }
 
     private void unpinIdle() {

@@ -42,6 +42,9 @@ final class Snapshotter implements SnapshotService.Listener {
     /** A failure can recur ten times a second, and its stack trace is long. */
     private static final Duration FAILURE_LOG_INTERVAL = Duration.ofSeconds(10);
 
+    /** About the time that a new snapshot takes, so a receiver is better off replaying anything less. */
+    private static final Duration REPLAY_AFTER_TRANSFER_MAX = Duration.ofMillis(200);
+
     /** @param gaps how long work waited for the apply thread while the snapshot was written */
     record Taken(Snapshot snapshot, long tookMicros, ApplyGaps gaps) {}
 
@@ -241,15 +244,24 @@ final class Snapshotter implements SnapshotService.Listener {
         });
     }
 
-    /** Takes a snapshot early for a peer that is blocked until there is one at this index or later. */
+    /** Takes a snapshot early if there is none at this index or later, or if the receiver would have much to replay after the newest. */
     @Override
-    public void wanted(long index) {
-        run("could not take the snapshot that another peer requested", () -> {
-            if (state.snapshots().newestIndex() < index
-                    && index <= state.applied().index()) {
+    public CompletableFuture<?> wanted(long index) {
+        if (!lacksSnapshot(index)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return run("could not take the snapshot that another peer requested", () -> {
+            if (lacksSnapshot(index)) {
                 take();
             }
         });
+    }
+
+    private boolean lacksSnapshot(long index) {
+        long newest = state.snapshots().newestIndex();
+        long applied = state.applied().index();
+        return index <= applied
+                && (newest < index || state.replayTime(applied - newest).compareTo(REPLAY_AFTER_TRANSFER_MAX) > 0);
     }
 
     /** Installs the snapshot that was received from another peer. The Raft log must be closed. Blocks. */

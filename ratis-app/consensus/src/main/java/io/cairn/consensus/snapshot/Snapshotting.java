@@ -2,6 +2,7 @@ package io.cairn.consensus.snapshot;
 
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.FailStop;
@@ -12,19 +13,16 @@ import io.cairn.consensus.TransferStatus;
 import io.cairn.consensus.disk.TransferSpace;
 import io.cairn.consensus.metrics.ConsensusMetrics;
 import io.cairn.consensus.peer.PeerNetwork;
+import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.store.command.Command;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.Configuration.Participant;
-import io.cairn.store.model.UnsupportedRocksDbException;
-import io.cairn.store.offline.Inspection;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -32,9 +30,12 @@ import java.util.stream.Stream;
  * peers.
  */
 public final class Snapshotting implements AutoCloseable {
+    private final LocalState state;
     private final OutgoingTransfers outgoing;
     private final SnapshotSchedule schedule;
+    private final Scheduler snapshotThread = new ThreadScheduler("snapshotter");
     private final Snapshotter snapshotter;
+    private final Flusher flusher;
     private final SnapshotControl control;
     private final SnapshotService sender;
     private final SnapshotFetcher fetcher;
@@ -54,17 +55,18 @@ public final class Snapshotting implements AutoCloseable {
             ConsensusMetrics metrics,
             FailStop failStop,
             Clock clock) {
+        this.state = state;
         outgoing = new OutgoingTransfers(
                 state.snapshots()::newestIndex,
                 raft::commitOf,
-                peer -> raft.leads() && raft.configuration().hasVoter(peer),
+                peer -> raft.leads()
+                        && FutureVoters.includes(peer, raft, state.store().cluster()),
                 clock);
         Peers peers = new Peers(network.ownId(), raft, proposals, options.electionTimeoutMax());
         TurnService turns = new TurnService(network.ownId(), peers, network.calls(), clock);
         ArchiveHolds holds = new ArchiveHolds(outgoing, clock);
         schedule = new SnapshotSchedule(policy(options), state.progress().lastIncluded(), turns, holds, clock);
-        snapshotter = new Snapshotter(
-                state, raft, schedule, metrics::snapshotTaken, failStop, clock, new ThreadScheduler("snapshotter"));
+        snapshotter = new Snapshotter(state, raft, schedule, metrics::snapshotTaken, failStop, clock, snapshotThread);
         control = new SnapshotAdmin(state, raft, schedule, snapshotter, holds, peers, clock);
 
         var source = new SnapshotService.Source(
@@ -77,13 +79,9 @@ public final class Snapshotting implements AutoCloseable {
                 () -> !raft.leads() && state.store().cluster().alarms().contains(CheckStatus.DISPUTE));
         sender = new SnapshotService(source, outgoing, snapshotter, clock, new ThreadScheduler("snapshot-sender"));
         TransferSpace space = TransferSpace.of(options.disk(), options.dataDir());
+        flusher = new Flusher(state.store(), state.progress().meter()::replayTime, () -> space.bytes() > 0, failStop);
         var receiver = new SnapshotFetcher.Receiver(
-                network.ownId(),
-                options.name(),
-                raft,
-                incoming,
-                space::bytes,
-                (files, progress) -> verify(files, progress, failStop));
+                network.ownId(), options.name(), raft, incoming, space::bytes, BlockCheck.STORE, failStop);
         fetcher = new SnapshotFetcher(
                 receiver, state, network.calls(), snapshotter, clock, new ThreadScheduler("snapshot-fetcher"));
 
@@ -94,16 +92,6 @@ public final class Snapshotting implements AutoCloseable {
         metrics.counter("cairn_transfer_fetched_bytes_total", fetcher::fetchedBytes);
         metrics.counter("cairn_transfer_reused_bytes_total", fetcher::reusedBytes);
         metrics.counter("cairn_transfer_sent_bytes_total", outgoing::sentBytes);
-    }
-
-    /** Fetching it again would not help with a snapshot that is too new for this process' RocksDB. */
-    private static void verify(Path files, LongConsumer progress, FailStop failStop) throws IOException {
-        try {
-            Inspection.verify(files, progress);
-        } catch (UnsupportedRocksDbException e) {
-            failStop.stop("the install of a snapshot", e);
-            throw e;
-        }
     }
 
     private static SnapshotPolicy policy(ConsensusOptions options) {
@@ -120,10 +108,16 @@ public final class Snapshotting implements AutoCloseable {
     /** Call once the Raft log exists. */
     public void start() {
         snapshotter.start();
+        flusher.start(snapshotThread);
+        fetcher.start();
     }
 
     public SnapshotSchedule schedule() {
         return schedule;
+    }
+
+    public CatchUpCosts costs() {
+        return state;
     }
 
     public SnapshotControl control() {

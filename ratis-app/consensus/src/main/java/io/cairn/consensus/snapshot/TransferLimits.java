@@ -4,8 +4,17 @@ import java.time.Duration;
 
 /** Limits and timeouts for snapshot transfers and snapshot turns. */
 final class TransferLimits {
-    /** The size of one chunk: large enough to be fast, small enough not to hold up Raft on the same connection. */
-    static final int CHUNK_BYTES = 1 << 20;
+    /** The largest chunk: large enough to make the cost of a request negligible, small enough to stay in a CPU's cache. */
+    static final int CHUNK_BYTES = 512 << 10;
+
+    /** How long a sender delays its offer for a new snapshot; well below {@link #OFFER_TIMEOUT}. */
+    static final Duration NEW_SNAPSHOT_TIMEOUT = Duration.ofSeconds(2);
+
+    /** How often a peer checks whether it has caught up without the snapshot that it began to fetch. */
+    static final Duration LEFTOVER_POLL_INTERVAL = Duration.ofMinutes(1);
+
+    /** While one thread waits for a file to be synced, the other verifies the next. */
+    static final int VERIFIER_THREADS = 2;
 
     /** Timeout for a chunk request; the transfer then resumes where it stopped. */
     static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(10);

@@ -370,6 +370,41 @@ class JoinServiceTest {
         assertReplacesTheLostVoter();
     }
 
+    @Test
+    void shouldReplaceAMemberAtOnceWhenTheJoinerRespondsAtItsAddress() {
+        raft.silentMillis.put(3L, 1L);
+        raft.replication.put(3L, ReplicationState.UNREACHABLE);
+
+        rejoin("n3", NEW, "h:3");
+
+        assertConfigured(N1, N2, joiner(true));
+    }
+
+    @Test
+    void shouldLetAJoinerAtAnotherAddressCatchUpButNotVoteUntilItsPredecessorIsSilentForLong() {
+        raft.silentMillis.put(3L, 2999L);
+        raft.replication.put(3L, ReplicationState.UNREACHABLE);
+        raft.reconfigures = true;
+
+        service.handle(request("n3", NEW, "h:9", Step.LISTEN)).join();
+        assertConfigured(N1, N2, N3, new Participant(NEW, "h:9", false));
+        raft.reconfigured.clear();
+
+        assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n3", NEW, "h:9", Step.VOTE)));
+    }
+
+    /** The joiner only claims the address: it runs on another machine, with a copy of its predecessor's settings. */
+    @Test
+    void shouldNotTakeTheAddressForEvidenceUnlessTheJoinerRespondsThere() {
+        haveReadReplica();
+        have(N1, N2, N3, LEARNER, new Participant(NEW, "h:4", false));
+        raft.silentMillis.put(PLACE, 1L);
+        raft.replication.put(PLACE, ReplicationState.UNREACHABLE);
+        raft.replication.put(NEW, ReplicationState.UNREACHABLE);
+
+        assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n4", NEW, "h:4", Step.VOTE)));
+    }
+
     /** A peer was started on an empty directory under the leader's own name; the leader does not respond to itself. */
     @Test
     void shouldNotSwapItselfOut() {

@@ -422,7 +422,8 @@ class LeaderMembersTest {
         assertEquals(
                 List.of(
                         "n44 is added at http://h:44 and does not vote yet",
-                        "you start its peer with --initial-cluster-state existing; it copies a snapshot and the Raft log",
+                        "you start its peer with --initial-cluster-state existing; it copies a snapshot and the Raft"
+                                + " log",
                         "n1 is the leader, so it first transfers leadership to another voter",
                         "n44 is promoted to a voter once it has caught up",
                         "n1 is removed, and its peer exits with code 4 when it learns of that"),

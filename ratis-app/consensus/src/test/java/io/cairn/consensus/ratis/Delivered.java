@@ -1,5 +1,6 @@
 package io.cairn.consensus.ratis;
 
+import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.raft.CommitListener;
 import io.cairn.consensus.ratis.storage.TermDurability;
 import io.cairn.store.command.Batch;
@@ -36,7 +37,11 @@ public class Delivered implements CommitListener {
     /** Connects a new log to this consumer, and echoes the calls that are not Raft's. */
     final RatisServer.Connections connections() {
         return new RatisServer.Connections(
-                new RatisLog(), this, CompletableFuture::completedFuture, peer -> peer == paused);
+                new RatisLog(),
+                this,
+                CompletableFuture::completedFuture,
+                peer -> peer == paused,
+                CatchUpCosts.PREFER_LOG);
     }
 
     @Override

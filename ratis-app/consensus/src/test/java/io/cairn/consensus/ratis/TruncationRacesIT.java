@@ -179,7 +179,8 @@ class TruncationRacesIT {
                             .getTermIndex(stored - 1)
                             .getTerm(),
                     files.read(0, null).term(stored),
-                    "the term of the entry that it has committed as the leader, and of the one that a restart would apply");
+                    "the term of the entry that it has committed as the leader, and of the one that a restart would"
+                            + " apply");
         }
         assertFalse(vote.isDone(), "voted before the entries were replaced");
         resume.complete(null);

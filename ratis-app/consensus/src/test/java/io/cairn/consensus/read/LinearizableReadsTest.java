@@ -318,8 +318,8 @@ class LinearizableReadsTest {
     @Test
     void shouldRejectWhatItCannotProve() {
         assertEquals(
-                "cairn: this peer has not been up to date since it started, the read allows 5000 ms; ask another peer, or"
-                        + " allow more",
+                "cairn: this peer has not been up to date since it started, the read allows 5000 ms; ask another peer,"
+                        + " or allow more",
                 staleness(reads.fresh(Duration.ofSeconds(5))));
     }
 

@@ -20,6 +20,7 @@ import io.cairn.store.snapshot.SnapshotStore;
 import io.cairn.testkit.LossyDisk;
 import io.cairn.testkit.LossyDisks;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -68,12 +69,15 @@ class InstallPowerLossIT {
 
     private Path receive() throws IOException {
         SnapshotStore source = SnapshotStore.open(directory.resolve("sent"), 2);
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(on("incoming"), sent.manifest())) {
-            Missing next = incoming.nextMissing(SnapshotStore.MAX_CHUNK);
+        try (IncomingSnapshot incoming =
+                IncomingSnapshot.begin(on("incoming"), sent.manifest(), file -> {}, Runnable::run)) {
+            Missing next = incoming.nextMissing(0, SnapshotStore.MAX_CHUNK);
             while (next != null) {
                 incoming.write(
-                        next.file(), next.offset(), source.read(sent, next.file(), next.offset(), next.length()));
-                next = incoming.nextMissing(SnapshotStore.MAX_CHUNK);
+                        next.file(),
+                        next.offset(),
+                        ByteBuffer.wrap(source.read(sent, next.file(), next.offset(), next.length())));
+                next = incoming.nextMissing(0, SnapshotStore.MAX_CHUNK);
             }
             return incoming.finish();
         }

@@ -82,7 +82,8 @@ class GuardRemovalTest {
                 Invariant.MATCH_INDEX_IS_DURABLE,
                 "consensus.ratis.rpc.FollowerProgress",
                 "default -> {",
-                "default -> { follower.setSnapshotIndex(raftLog.getStartIndex()); appender.getLeaderState().onFollowerSuccessAppendEntries(follower);"),
+                "default -> { follower.setSnapshotIndex(raftLog.getStartIndex());"
+                        + " appender.getLeaderState().onFollowerSuccessAppendEntries(follower);"),
         COMMIT_NEEDS_PREVIOUS_ENTRY(
                 Invariant.COMMITTED_ENTRIES_NEVER_CHANGE,
                 "consensus.ratis.rpc.FollowerProgress",

@@ -151,4 +151,9 @@ final class MemoryState implements ReplicatedState {
 
     @Override
     public void close() {}
+
+    @Override
+    public boolean requestFlush() {
+        throw new UnsupportedOperationException("the simulation flushes its model of the disk itself");
+    }
 }

@@ -18,6 +18,7 @@ import io.cairn.consensus.propose.Forwarder;
 import io.cairn.consensus.propose.GroupCommit;
 import io.cairn.consensus.propose.ProposeService;
 import io.cairn.consensus.propose.Proposer;
+import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.ratis.repair.EntryPause;
 import io.cairn.consensus.ratis.rpc.Replicators;
 import io.cairn.consensus.read.LinearizableReads;
@@ -80,7 +81,10 @@ final class SimulatedPeer {
         service = new PeerService(id, () -> 0);
         calls = new PeerCalls(this::send, id, () -> 0, Long::toString);
         replicators = new Replicators(
-                new EntryPause(any -> false), Duration.ofNanos(1000L * Scenario.ELECTION_TIMEOUT_MICROS), world.time);
+                new EntryPause(any -> false),
+                CatchUpCosts.PREFER_LOG,
+                Duration.ofNanos(1000L * Scenario.ELECTION_TIMEOUT_MICROS),
+                world.time);
         raft = new ModelRaft(this, from, elected);
         snapshots = new ModelSnapshots(this, from);
 

@@ -11,7 +11,6 @@ import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.peer.PeerService;
 import io.cairn.consensus.raft.ScriptedRaft;
-import io.cairn.protocol.ChunkRequest;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.store.model.Configuration;
@@ -44,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Peer 1 needs a snapshot. The leader (2) has one at index 50, the follower (3) at 40; the log starts at 31. */
 class FollowerTransferTest {
-    private static final int CHUNKS = 4;
+    private static final int TABLE_BYTES = 4 << 20;
 
     @TempDir
     Path directory;
@@ -56,7 +55,7 @@ class FollowerTransferTest {
     private long raftLogStart = 31;
     private volatile long freeBytes = Long.MAX_VALUE;
 
-    /** Checked for each chunk the follower sends. */
+    /** Checked for each chunk that the follower is to send from the second half of its file. */
     private volatile BooleanSupplier followerIsCut = () -> false;
 
     private AppliedEntries receiver;
@@ -90,7 +89,7 @@ class FollowerTransferTest {
                     new SnapshotInfo(new EntryId(5, lastIncluded), 1, 1, 9),
                     dir -> {
                         Files.createDirectory(dir);
-                        byte[] table = new byte[CHUNKS * TransferLimits.CHUNK_BYTES];
+                        byte[] table = new byte[TABLE_BYTES];
                         Arrays.fill(table, (byte) id);
                         Files.write(dir.resolve("000001.sst"), table);
                     },
@@ -126,7 +125,13 @@ class FollowerTransferTest {
         peer = new ReceivingPeer(directory.resolve("receiver"), receiver, (what, cause) -> {}, time);
         // The files of these snapshots are no tables, so they have no blocks to check.
         var self = new SnapshotFetcher.Receiver(
-                1, "n1", raft, directory.resolve("receiver/incoming"), () -> freeBytes, (files, progress) -> {});
+                1,
+                "n1",
+                raft,
+                directory.resolve("receiver/incoming"),
+                () -> freeBytes,
+                ScriptedBlockCheck.NONE,
+                (what, cause) -> {});
         // Everything runs on this one thread, which is also the only one to move the time.
         fetcher = peer.fetcher(self, this::carry, new ThreadScheduler("fetcher"));
     }
@@ -143,7 +148,9 @@ class FollowerTransferTest {
         try {
             PeerRequest request = PeerRequest.parseFrom(bytes);
             requests.add(request);
-            if (request.getTarget() == 3 && request.hasChunk() && followerIsCut.getAsBoolean()) {
+            if (request.getTarget() == 3
+                    && request.getChunk().getOffset() >= TABLE_BYTES / 2
+                    && followerIsCut.getAsBoolean()) {
                 return CompletableFuture.failedFuture(new IOException("cut"));
             }
             return senders.get(Long.parseLong(address)).calls.handle(bytes);
@@ -160,15 +167,21 @@ class FollowerTransferTest {
         return fetcher.fetch(leader, new EntryId(5, first), raft.configuration).get(60, TimeUnit.SECONDS);
     }
 
-    private List<Long> sentChunks() {
+    /** The peers that were asked for chunks, in order. */
+    private List<Long> askedForChunks() {
         return requests.stream()
                 .filter(PeerRequest::hasChunk)
                 .map(PeerRequest::getTarget)
+                .distinct()
                 .toList();
     }
 
+    private void assertFetchedEachByteOnce() {
+        assertEquals(TABLE_BYTES, fetcher.fetchedBytes());
+    }
+
     private void assertFilesOf(long sender) throws IOException {
-        byte[] table = new byte[CHUNKS * TransferLimits.CHUNK_BYTES];
+        byte[] table = new byte[TABLE_BYTES];
         Arrays.fill(table, (byte) sender);
         assertArrayEquals(table, Files.readAllBytes(peer.fetchedFiles().resolve("000001.sst")));
     }
@@ -176,7 +189,7 @@ class FollowerTransferTest {
     @Test
     void shouldFetchFromAFollowerWhileTheLeaderHoldsItsLog() throws Exception {
         assertEquals(new EntryId(5, 40), fetch(31));
-        assertEquals(List.of(3L, 3L, 3L, 3L), sentChunks());
+        assertEquals(List.of(3L), askedForChunks());
         assertFilesOf(3);
         assertEquals(List.of(40L), senders.get(2L).holds());
         String reason = senders.get(2L).outgoing.holds().get(0).reason();
@@ -204,7 +217,7 @@ class FollowerTransferTest {
     @Test
     void shouldFetchFromTheLeaderWhenNoFollowerHasARecentSnapshot() throws Exception {
         assertEquals(new EntryId(5, 50), fetch(42));
-        assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
+        assertEquals(List.of(2L), askedForChunks());
     }
 
     /**
@@ -216,7 +229,7 @@ class FollowerTransferTest {
     void shouldFetchFromTheLeaderWhenItsLogStartsAfterTheFollowersSnapshot(long raftLogStart) throws Exception {
         this.raftLogStart = raftLogStart;
         assertEquals(new EntryId(5, 50), fetch(31));
-        assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
+        assertEquals(List.of(2L), askedForChunks());
         assertEquals(List.of(50L), senders.get(2L).holds());
     }
 
@@ -225,14 +238,14 @@ class FollowerTransferTest {
     void shouldNotFetchFromAFollowerInALaterTerm() throws Exception {
         senders.get(3L).term = 6;
         assertEquals(new EntryId(5, 50), fetch(31));
-        assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
+        assertEquals(List.of(2L), askedForChunks());
     }
 
     @Test
     void shouldNotFetchFromAFollowerWhenTheLeaderIsDeposed() throws Exception {
         raft.ready = false;
         assertEquals(new EntryId(5, 50), fetch(31));
-        assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
+        assertEquals(List.of(2L), askedForChunks());
     }
 
     /** A leader that does not know the snapshot is committed may be a stale leader. */
@@ -240,16 +253,15 @@ class FollowerTransferTest {
     void shouldNotFetchFromAFollowerThatIsAheadOfTheLeadersCommit() throws Exception {
         raft.commit = 39;
         assertEquals(new EntryId(5, 50), fetch(31));
-        assertEquals(List.of(2L, 2L, 2L, 2L), sentChunks());
+        assertEquals(List.of(2L), askedForChunks());
     }
 
     @Test
     void shouldFetchFromTheLeaderWhenTheFollowerFailsMidTransfer() throws Exception {
-        AtomicInteger chunks = new AtomicInteger();
-        followerIsCut = () -> chunks.incrementAndGet() > 2;
+        followerIsCut = () -> true;
         assertEquals(new EntryId(5, 50), fetch(31));
         assertFilesOf(2);
-        assertEquals(4, sentChunks().stream().filter(id -> id == 2).count());
+        assertEquals(TABLE_BYTES, senders.get(2L).outgoing.sentBytes());
         assertEquals(List.of(50L), senders.get(2L).holds());
         assertEquals(-1, senders.get(2L).outgoing.outrunNeedMillis(), "no writer has outrun it");
     }
@@ -260,15 +272,15 @@ class FollowerTransferTest {
         CompletableFuture<CompletableFuture<EntryId>> pending = new CompletableFuture<>();
         AtomicInteger chunks = new AtomicInteger();
         followerIsCut = () -> {
-            boolean third = chunks.incrementAndGet() == 3;
-            if (third) {
+            boolean first = chunks.incrementAndGet() == 1;
+            if (first) {
                 pending.join().completeExceptionally(new IOException("led by 3 now"));
             }
-            return third;
+            return first;
         };
         pending.complete(fetcher.fetch(2, new EntryId(5, 31), raft.configuration));
         assertEquals(new EntryId(5, 40), fetchFor(3, 31));
-        assertEquals(List.of(3L, 3L, 3L, 3L, 3L), sentChunks(), "the third one twice");
+        assertFetchedEachByteOnce();
         assertFilesOf(3);
         List<Long> wanted = requests.stream()
                 .filter(PeerRequest::hasSnapshot)
@@ -283,7 +295,7 @@ class FollowerTransferTest {
         assertEquals(new EntryId(5, 40), fetch(31));
         requests.clear();
         assertEquals(new EntryId(5, 40), fetchFor(3, 31));
-        assertEquals(List.of(), sentChunks());
+        assertEquals(List.of(), askedForChunks());
         assertFilesOf(3);
     }
 
@@ -291,30 +303,24 @@ class FollowerTransferTest {
     @Test
     void shouldResumeFromTheFollowerAfterABriefOutage() throws Exception {
         AtomicInteger chunks = new AtomicInteger();
-        followerIsCut = () -> chunks.incrementAndGet() == 3;
+        followerIsCut = () -> chunks.incrementAndGet() == 1;
         assertEquals(new EntryId(5, 40), fetch(31));
         assertFilesOf(3);
-        List<Long> offsets = requests.stream()
-                .filter(PeerRequest::hasChunk)
-                .map(PeerRequest::getChunk)
-                .map(ChunkRequest::getOffset)
-                .toList();
-        long mib = TransferLimits.CHUNK_BYTES;
-        assertEquals(List.of(0L, mib, 2 * mib, 2 * mib, 3 * mib), offsets);
+        assertFetchedEachByteOnce();
     }
 
     /** The leader died too; the next leader asks again. */
     @Test
     void shouldResumeFromTheSameFollowerAtTheNextAttempt() throws Exception {
-        AtomicInteger chunks = new AtomicInteger();
-        followerIsCut = () -> chunks.incrementAndGet() > 2;
+        followerIsCut = () -> true;
         Sender leader = senders.get(2L);
         leader.snapshots.quarantine(leader.snapshots.newest());
         assertNull(fetch(31), "the leader has none, and that counts");
         followerIsCut = () -> false;
         requests.clear();
         assertEquals(new EntryId(5, 40), fetch(31));
-        assertEquals(List.of(3L, 3L), sentChunks());
+        assertEquals(List.of(3L), askedForChunks());
+        assertFetchedEachByteOnce();
     }
 
     @Test
@@ -322,16 +328,16 @@ class FollowerTransferTest {
         senders.get(3L).term = 6;
         raft.term = 4;
         assertThrows(ExecutionException.class, () -> fetch(31));
-        assertEquals(List.of(), sentChunks());
+        assertEquals(List.of(), askedForChunks());
     }
 
     @Test
     void shouldNotBeginWithoutSpaceForTheMissingBytes() throws Exception {
-        freeBytes = CHUNKS * TransferLimits.CHUNK_BYTES - 1;
+        freeBytes = TABLE_BYTES - 1;
         assertThrows(ExecutionException.class, () -> fetch(31));
-        assertEquals(List.of(), sentChunks(), "from the leader neither");
+        assertEquals(List.of(), askedForChunks(), "from the leader neither");
         assertTrue(fetcher.noSpace().startsWith("has no space for a snapshot: 4 MiB"), fetcher::noSpace);
-        freeBytes = CHUNKS * TransferLimits.CHUNK_BYTES;
+        freeBytes = TABLE_BYTES;
         assertEquals(new EntryId(5, 40), fetch(31));
         assertEquals("", fetcher.noSpace());
     }
@@ -339,18 +345,18 @@ class FollowerTransferTest {
     /** Something else fills the disk mid-transfer; received data is kept, so only the remainder needs space. */
     @Test
     void shouldResumeWhenTheRemainingBytesFit() throws Exception {
-        AtomicInteger chunks = new AtomicInteger();
-        followerIsCut = () -> chunks.incrementAndGet() > 2;
+        followerIsCut = () -> true;
         Sender leader = senders.get(2L);
         leader.snapshots.quarantine(leader.snapshots.newest());
         fetch(31);
         followerIsCut = () -> false;
-        freeBytes = TransferLimits.CHUNK_BYTES;
+        freeBytes = TABLE_BYTES / 4;
         assertThrows(ExecutionException.class, () -> fetch(31));
-        freeBytes = 2 * TransferLimits.CHUNK_BYTES;
+        freeBytes = TABLE_BYTES / 2;
         requests.clear();
         assertEquals(new EntryId(5, 40), fetch(31));
-        assertEquals(List.of(3L, 3L), sentChunks());
+        assertEquals(List.of(3L), askedForChunks());
+        assertFetchedEachByteOnce();
     }
 
     /** The leader's writers outran the transfer, even though the leader was not the sender. */

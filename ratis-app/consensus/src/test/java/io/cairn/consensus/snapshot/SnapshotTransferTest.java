@@ -100,7 +100,8 @@ class SnapshotTransferTest {
                 new ScriptedRaft(),
                 directory.resolve("follower/incoming"),
                 () -> Long.MAX_VALUE,
-                Inspection::verify);
+                BlockCheck.STORE,
+                (what, cause) -> stops.add(what));
         fetcher = peer.fetcher(self, this::carry, new InlineScheduler(time));
     }
 
@@ -180,7 +181,7 @@ class SnapshotTransferTest {
 
     /** The chunks would arrive intact but carry the corruption from the leader's disk, on every retry. */
     @Test
-    void shouldNeverSendADamagedFile() throws Exception {
+    void shouldMakeTheSenderSetASnapshotWithADamagedFileAside() throws Exception {
         Snapshot bad = leaderSnapshots.newest();
         String name = bad.manifest().files().stream()
                 .filter(f -> f.size() > 0)
@@ -194,7 +195,8 @@ class SnapshotTransferTest {
         Files.write(file, bytes);
         assertThrows(ExecutionException.class, () -> fetch(3));
         assertEquals(List.of(name), unsent.damagedFiles());
-        assertEquals(0, fetcher.fetchedBytes(), "nothing of it was sent");
+        assertEquals(bad.bytes(), fetcher.fetchedBytes(), "nothing was sent twice");
+        assertNull(peer.snapshots.adoptIfFinished(peer.incoming));
         takeSnapshot();
         assertEquals(new EntryId(1, 4), fetch(3));
     }
@@ -204,15 +206,19 @@ class SnapshotTransferTest {
         failAfter = 4;
         assertThrows(ExecutionException.class, () -> fetch(3));
         assertNull(peer.snapshots.adoptIfFinished(peer.incoming), "half a snapshot is none");
-        List<PeerRequest> before = requests.stream()
+        List<String> before = requests.stream()
                 .filter(PeerRequest::hasChunk)
                 .limit(failAfter - 1)
+                .map(request -> request.getChunk().getFile())
                 .toList();
         failAfter = Integer.MAX_VALUE;
         requests.clear();
         assertEquals(new EntryId(1, 4), fetch(3));
-        List<PeerRequest> after =
-                requests.stream().filter(PeerRequest::hasChunk).toList();
+        List<String> after = requests.stream()
+                .filter(PeerRequest::hasChunk)
+                .filter(request -> request.getChunk().getOffset() == 0)
+                .map(request -> request.getChunk().getFile())
+                .toList();
         assertTrue(before.stream().noneMatch(after::contains), "fetched twice");
     }
 
@@ -318,7 +324,10 @@ class SnapshotTransferTest {
                     for (FileSum file : before.manifest().files()) {
                         Files.copy(before.files().resolve(file.name()), dir.resolve(file.name()));
                     }
-                    Files.write(dir.resolve("999999.sst"), new byte[3000]);
+                    Files.copy(
+                            before.files()
+                                    .resolve(before.manifest().files().get(0).name()),
+                            dir.resolve("999999.sst"));
                 },
                 () -> false);
     }
@@ -335,7 +344,7 @@ class SnapshotTransferTest {
         assertNull(fetcher.transfer(), "it is over");
         TransferStatus last = received.get(received.size() - 1);
         assertEquals("n2", last.peerName());
-        assertTrue(last.bytes() > 0 && last.bytes() < last.totalBytes(), last::toString);
+        assertTrue(last.bytes() < last.totalBytes(), last::toString);
         assertEquals(leaderSnapshots.newest().bytes(), last.totalBytes());
         assertEquals("n1", sent.get(0).peerName());
         assertTrue(sent.get(sent.size() - 1).bytes() > sent.get(0).bytes(), sent::toString);
@@ -405,6 +414,23 @@ class SnapshotTransferTest {
     }
 
     @Test
+    void shouldDeleteAPartialSnapshotOnceTheRaftLogHasPassedIt() {
+        fetcher.start();
+        failAfter = 3;
+        assertThrows(ExecutionException.class, () -> fetch(3));
+        follower.configuration(TWO);
+        time.advance(TransferLimits.LEFTOVER_POLL_INTERVAL);
+        assertTrue(Files.exists(peer.incoming), "it may still be resumed");
+
+        while (follower.last() <= leader.last()) {
+            follower.put();
+        }
+        time.advance(TransferLimits.LEFTOVER_POLL_INTERVAL);
+
+        assertFalse(Files.exists(peer.incoming));
+    }
+
+    @Test
     void shouldRecordWhoseDataItCopies() throws Exception {
         fetch(3);
         assertEquals(Set.of(1L, 2L, 7L), peer.provenance.sources());
@@ -453,9 +479,9 @@ class SnapshotTransferTest {
                         .setHello(HelloResponse.newBuilder().setMe(member).setClusterId(9))));
         HelloClient hello = new HelloClient(new PeerCalls(this::carry, 1, () -> 9, id -> null), member.build(), "");
         SnapshotStore local = SnapshotStore.open(directory.resolve("repaired"), 1);
-        SnapshotReceiver.BlockCheck oldRocksDb = (files, progress) -> {
+        BlockCheck oldRocksDb = new ScriptedBlockCheck(file -> {
             throw new UnsupportedRocksDbException("table format 6");
-        };
+        });
         var download =
                 new SnapshotDownload(hello, List.of("2"), peer.provenance, () -> Long.MAX_VALUE, oldRocksDb, time);
 

@@ -6,6 +6,7 @@ import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Records the snapshots that a sender could not send, and sets the damaged ones aside. */
@@ -26,7 +27,8 @@ record Unsent(SnapshotStore snapshots, List<Long> wanted, List<String> damagedFi
     }
 
     @Override
-    public void wanted(long index) {
+    public CompletableFuture<?> wanted(long index) {
         wanted.add(index);
+        return CompletableFuture.completedFuture(null);
     }
 }

@@ -23,6 +23,7 @@ import io.cairn.consensus.FollowerStatus;
 import io.cairn.consensus.MemberControl.MemberProgress;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.Stalls;
+import io.cairn.consensus.StartupPhase;
 import io.cairn.consensus.TransferStatus;
 import io.cairn.consensus.UpgradeControl;
 import io.cairn.store.UserDataUsage;
@@ -30,9 +31,11 @@ import io.cairn.store.View;
 import io.cairn.store.command.Versions;
 import io.cairn.store.logs.Overdue;
 import io.cairn.store.timer.Hold;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** Converts a peer's status to cairn.v1.Admin messages. */
 public final class AdminMessages {
@@ -64,12 +67,14 @@ public final class AdminMessages {
                 .build();
     }
 
-    static Startup startup(io.cairn.consensus.Startup startup) {
-        return Startup.newBuilder()
+    static Startup startup(io.cairn.consensus.Startup startup, Map<StartupPhase, Duration> phases) {
+        Startup.Builder wire = Startup.newBuilder()
                 .setSnapshotIndex(startup.snapshotIndex())
                 .setReplayedEntries(startup.replayedEntries())
-                .setTookMs(startup.took().toMillis())
-                .build();
+                .setTookMs(startup.took().toMillis());
+        phases.forEach(
+                (phase, took) -> wire.addPhasesBuilder().setName(phase.label()).setTookMs(took.toMillis()));
+        return wire.build();
     }
 
     static io.cairn.api.admin.Stalls stalls(Stalls stalls) {

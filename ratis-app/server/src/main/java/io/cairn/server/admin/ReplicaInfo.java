@@ -63,7 +63,9 @@ public record ReplicaInfo(Replica replica, ConsensusOptions options, BooleanSupp
         if (!status.stalls().isDiskStalled()) {
             repairAgeMillis().ifPresent(response::setRepairAgeMs);
         }
-        Optional.ofNullable(status.startup()).map(AdminMessages::startup).ifPresent(response::setStartup);
+        Optional.ofNullable(status.startup())
+                .map(startup -> AdminMessages.startup(startup, status.startupPhases()))
+                .ifPresent(response::setStartup);
         return response.setName(options.name())
                 .setId(memberId())
                 .setClusterId(clusterId())

@@ -292,7 +292,8 @@ public final class DivergenceCheck implements AutoCloseable {
         disputedRounds = isAlarmed() || isSettled(index) ? 0 : disputedRounds + 1;
         if (disputedRounds >= DISPUTED_ROUNDS_MAX) {
             LOG.error(
-                    "members have different data after entry {}, and no independent majority agrees: raising the CORRUPT alarm",
+                    "members have different data after entry {}, and no independent majority agrees: raising the"
+                            + " CORRUPT alarm",
                     index);
             proposals.propose(new SetAlarm(CheckStatus.DISPUTE, true));
         }

@@ -46,7 +46,8 @@ class ActivationTest {
                 null,
                 Files.writeString(
                         directory.resolve("A.java"),
-                        "import io.cairn.common.*; import io.cairn.statemachine.*; public class A implements StateMachine { public Bytes apply(Bytes c, Transaction t) { return c; } }"));
+                        "import io.cairn.common.*; import io.cairn.statemachine.*; public class A implements"
+                                + " StateMachine { public Bytes apply(Bytes c, Transaction t) { return c; } }"));
         own.load();
         same = MemberFeatures.ofThisBuild(own.offer());
         received.putAll(Map.of(1L, same, 2L, same));

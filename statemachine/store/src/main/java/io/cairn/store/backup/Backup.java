@@ -110,7 +110,8 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
             throw new CorruptSnapshotException(
                     Snapshot.FILES,
                     String.format(
-                            "hold revision %d (compacted %d, hash %08x), but %s had revision %d (compacted %d, hash %08x)",
+                            "hold revision %d (compacted %d, hash %08x), but %s had revision %d (compacted %d, hash"
+                                    + " %08x)",
                             found.revision(),
                             found.compactedRevision(),
                             found.hash(),

@@ -39,6 +39,9 @@ public final class Database {
     /** Each attempt outlasts at least one flush, and writes stall long before this many flushes are waiting. */
     private static final int FLUSH_ATTEMPTS_MAX = 32;
 
+    /** An optional flush is put off at this many uncompacted tables. RocksDB slows writes down at 20. */
+    private static final int LEVEL_0_TABLES_MAX = 10;
+
     private final RocksDB rocks;
     private final List<ColumnFamilyHandle> handles;
     private final References references = new References();
@@ -134,13 +137,13 @@ public final class Database {
      * enough that an entry which was applied after the call has reached the tables.
      */
     public void flush() throws RocksDBException {
-        requestFlush();
+        requestFlush(true);
         if (!hasImmutableMemtable()) {
             return;
         }
         long applied = appliedIndex(ReadTier.READ_ALL_TIER);
         for (int attempt = 0; attempt < FLUSH_ATTEMPTS_MAX; attempt++) {
-            requestFlush();
+            requestFlush(true);
             if (!hasImmutableMemtable() || appliedIndex(ReadTier.PERSISTED_TIER) > applied) {
                 return;
             }
@@ -148,8 +151,26 @@ public final class Database {
         throw new RocksDBException("a memtable is still unwritten after " + FLUSH_ATTEMPTS_MAX + " flushes");
     }
 
-    private void requestFlush() throws RocksDBException {
-        try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true).setWaitForFlush(true)) {
+    /** See {@link io.cairn.store.ReplicatedState#requestFlush}. */
+    public boolean flushInBackground() throws RocksDBException {
+        if (hasImmutableMemtable() || hasCompactionBacklog()) {
+            return false;
+        }
+        requestFlush(false);
+        return true;
+    }
+
+    private boolean hasCompactionBacklog() throws RocksDBException {
+        for (ColumnFamilyHandle family : handles) {
+            if (Integer.parseInt(rocks.getProperty(family, "rocksdb.num-files-at-level0")) >= LEVEL_0_TABLES_MAX) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void requestFlush(boolean wait) throws RocksDBException {
+        try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true).setWaitForFlush(wait)) {
             rocks.flush(flush, handles);
         }
     }

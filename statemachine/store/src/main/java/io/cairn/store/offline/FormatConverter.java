@@ -114,7 +114,8 @@ public final class FormatConverter {
         Versions.Machine machine = Versions.Machine.read(in);
         if (keysWereShared && machine != null) {
             LOG.warn(
-                    "the state machine {} kept its keys in the key-value store; it now finds them through Transaction.shared()",
+                    "the state machine {} kept its keys in the key-value store; it now finds them through"
+                            + " Transaction.shared()",
                     machine.name());
         }
         return new Versions(ClusterVersion.OLDEST, machine);

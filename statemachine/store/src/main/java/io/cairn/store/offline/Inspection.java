@@ -21,7 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
@@ -94,16 +94,37 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
      * @throws IOException if the files cannot be read
      */
     public static void verify(Path files) throws IOException {
-        verify(files, bytes -> {});
+        scrub(files, (rocks, records) -> TableScrub.run(rocks, records, bytes -> {}));
     }
 
-    /** @param progress a callback that receives the number of bytes that were read; may throw to abort */
-    public static void verify(Path files, LongConsumer progress) throws IOException {
+    /** Like {@link #verify}, for one file of a database whose other files may be missing. Thread-safe. */
+    public static void verifyFile(Path file) throws IOException {
+        RocksVersion.loaded().requireReadableFile(file);
+        try {
+            TableScrub.verifyFile(file);
+        } catch (RocksDBException e) {
+            if (RocksFailures.isCorrupt(e)) {
+                throw FaultException.damage(file.getFileName() + " is corrupt: " + e.getMessage(), e);
+            }
+            throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Does the rest of what {@link #verify} does once every file has passed {@link #verifyFile}, which reads only a few bytes of each. */
+    public static void verifyStructure(Path files) throws IOException {
+        scrub(files, TableScrub::verifyStructure);
+    }
+
+    private interface Scrub {
+        void run(RocksDB rocks, @Nullable ColumnFamilyHandle records) throws RocksDBException;
+    }
+
+    private static void scrub(Path files, Scrub scrub) throws IOException {
         RocksVersion.loaded().requireReadable(files);
         List<byte[]> all = labels(files);
         int records = all.stream().map(Bytes::unsafeWrap).toList().indexOf(Bytes.unsafeWrap(Family.RECORDS.label()));
         read(files, all, (rocks, families) -> {
-            TableScrub.run(rocks, records < 0 ? null : families.get(records), progress);
+            scrub.run(rocks, records < 0 ? null : families.get(records));
             return files;
         });
     }

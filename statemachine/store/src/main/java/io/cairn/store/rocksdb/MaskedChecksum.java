@@ -12,6 +12,10 @@ final class MaskedChecksum {
     static int of(byte[] bytes, int offset, int length) {
         CRC32C checksum = new CRC32C();
         checksum.update(bytes, offset, length);
+        return of(checksum);
+    }
+
+    static int of(CRC32C checksum) {
         return Integer.rotateRight((int) checksum.getValue(), ROTATION) + DELTA;
     }
 }

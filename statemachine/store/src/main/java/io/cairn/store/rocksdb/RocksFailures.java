@@ -55,7 +55,7 @@ public final class RocksFailures {
         return damage ? FaultException.damage(message, e) : new FaultException(message, e);
     }
 
-    static boolean isCorrupt(RocksDBException e) {
+    public static boolean isCorrupt(RocksDBException e) {
         return is(e, Status.Code.Corruption);
     }
 

@@ -66,13 +66,17 @@ public record RocksVersion(int major, int minor) {
             return;
         }
         for (Path file : DurableFiles.list(database)) {
-            int format = Generations.isTable(file) && Files.isRegularFile(file) ? format(file) : 0;
-            if (format > tableFormat() && format <= NEWEST_FORMAT) {
-                throw new UnsupportedRocksDbException(
-                        file + " has table format " + format + ", but with RocksDB " + this
-                                + ", which the class path has, Cairn reads only formats up to " + tableFormat()
-                                + ". Keep the data directory, and run this peer with RocksDB " + OWN);
-            }
+            requireReadableFile(file);
+        }
+    }
+
+    /** Like {@link #requireReadable}, for one file of a database. */
+    public void requireReadableFile(Path file) throws IOException {
+        int format = isBefore(OWN) && Generations.isTable(file) && Files.isRegularFile(file) ? format(file) : 0;
+        if (format > tableFormat() && format <= NEWEST_FORMAT) {
+            throw new UnsupportedRocksDbException(file + " has table format " + format + ", but with RocksDB " + this
+                    + ", which the class path has, Cairn reads only formats up to " + tableFormat()
+                    + ". Keep the data directory, and run this peer with RocksDB " + OWN);
         }
     }
 

@@ -10,10 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.SstFileReader;
 import org.rocksdb.Status;
 
@@ -22,8 +20,6 @@ import org.rocksdb.Status;
  * paced, skips blob files, and trusts the indexes and filters that it has in memory.
  */
 public final class TableScrub {
-    /** An open iterator keeps files on disk that compactions have replaced, so it is reopened after this many bytes. */
-    private static final long PART_BYTES = 8 << 20;
 
     private TableScrub() {}
 
@@ -31,41 +27,80 @@ public final class TableScrub {
     public static void run(RocksDB rocks, @Nullable ColumnFamilyHandle records, LongConsumer throttle)
             throws RocksDBException {
         verifyTables(rocks, throttle);
-        if (records == null || BlobFiles.of(rocks, records).count() == 0) {
-            return;
-        }
-        verifyFrames(rocks, records, throttle);
-        byte[] from = new byte[0];
-        while (from != null) {
-            from = verifyBlobs(rocks, records, from, throttle);
+        if (records != null) {
+            forEachBlobFile(rocks, file -> {
+                verifyFrame(file, records.getID());
+                throttle.accept(BlobFileFormat.FRAME_BYTES);
+                verifyRecords(file, throttle);
+            });
         }
     }
 
-    private static void verifyFrames(RocksDB rocks, ColumnFamilyHandle records, LongConsumer throttle)
-            throws RocksDBException {
+    /** Verifies what {@link #verifyFile} cannot: that no table is missing, and that the blob files belong to their family. */
+    public static void verifyStructure(RocksDB rocks, @Nullable ColumnFamilyHandle records) throws RocksDBException {
+        for (LiveFileMetaData table : rocks.getLiveFilesMetaData()) {
+            if (path(table).toFile().length() != table.size()) {
+                throw failure(Status.Code.Corruption, path(table) + " is missing or has the wrong size");
+            }
+        }
+        if (records != null) {
+            forEachBlobFile(rocks, file -> verifyFrame(file, records.getID()));
+        }
+    }
+
+    /** Verifies a table or the records of a blob file by itself, through the page cache. Other files are ignored. */
+    public static void verifyFile(Path file) throws RocksDBException {
+        if (Generations.isTable(file)) {
+            try (Tuning tuning = new Tuning(StoreOptions.DEFAULTS, false);
+                    Options buffered = new Options(tuning.database(), tuning.of(Family.LATEST))) {
+                verify(file, buffered);
+            }
+        } else if (Generations.isImmutable(file.toString())) {
+            verifyRecords(file, bytes -> {});
+        }
+    }
+
+    private interface BlobFileCheck {
+        void verify(Path file) throws RocksDBException;
+    }
+
+    private static void forEachBlobFile(RocksDB rocks, BlobFileCheck check) throws RocksDBException {
         for (String name : liveBlobFiles(rocks)) {
             try {
-                verifyFrame(Path.of(rocks.getName(), name), records.getID());
+                check.verify(Path.of(rocks.getName(), name));
             } catch (RocksDBException e) {
                 // A compaction may have deleted the file.
                 if (liveBlobFiles(rocks).contains(name)) {
                     throw e;
                 }
             }
-            throttle.accept(BlobFileFrame.BYTES);
         }
     }
 
     private static void verifyFrame(Path file, int familyId) throws RocksDBException {
         try {
-            if (!BlobFileFrame.isIntact(file, familyId)) {
+            if (!BlobFileFormat.isFrameIntact(file, familyId)) {
                 throw failure(Status.Code.Corruption, "the header or the footer of " + file + " is damaged");
             }
         } catch (IOException e) {
-            throw Files.notExists(file)
-                    ? failure(Status.Code.Corruption, "a file of records is missing: " + file)
-                    : failure(Status.Code.IOError, file + ": " + e.getMessage());
+            throw unreadable(file, e);
         }
+    }
+
+    private static void verifyRecords(Path file, LongConsumer throttle) throws RocksDBException {
+        try {
+            if (!BlobFileFormat.areRecordsIntact(file, throttle)) {
+                throw failure(Status.Code.Corruption, "a record in " + file + " does not match its checksum");
+            }
+        } catch (IOException e) {
+            throw unreadable(file, e);
+        }
+    }
+
+    private static RocksDBException unreadable(Path file, IOException cause) {
+        return Files.notExists(file)
+                ? failure(Status.Code.Corruption, "a file of records is missing: " + file)
+                : failure(Status.Code.IOError, file + ": " + cause.getMessage());
     }
 
     private static RocksDBException failure(Status.Code code, String message) {
@@ -76,24 +111,6 @@ public final class TableScrub {
         return rocks.getLiveFiles(false).files.stream()
                 .filter(name -> name.endsWith(".blob"))
                 .toList();
-    }
-
-    /** An iterator reads and verifies the blob of each row that it comes to. Returns where to go on, or null at the end. */
-    private static byte @Nullable [] verifyBlobs(
-            RocksDB rocks, ColumnFamilyHandle records, byte[] from, LongConsumer throttle) throws RocksDBException {
-        long read = 0;
-        byte[] next;
-
-        try (ReadOptions uncached = new ReadOptions().setFillCache(false);
-                RocksIterator rows = rocks.newIterator(records, uncached)) {
-            for (rows.seek(from); rows.isValid() && read < PART_BYTES; rows.next()) {
-                read += rows.value().length;
-            }
-            rows.status();
-            next = rows.isValid() ? rows.key() : null;
-        }
-        throttle.accept(read);
-        return next;
     }
 
     private static void verifyTables(RocksDB rocks, LongConsumer throttle) throws RocksDBException {

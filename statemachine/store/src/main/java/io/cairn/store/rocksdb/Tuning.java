@@ -85,7 +85,7 @@ public final class Tuning implements AutoCloseable {
      */
     private static final long BLOB_BYTES_MIN = 1 << 10;
 
-    /** Part of the format: {@link BlobFileFrame} takes a file with any other compression for damaged. */
+    /** Part of the format: {@link BlobFileFormat} takes a file with any other compression for damaged. */
     static final CompressionType BLOB_COMPRESSION = CompressionType.LZ4_COMPRESSION;
 
     /** Trimming frees a blob file once all its records are gone. Only a rewrite makes files larger than a memtable. */

@@ -4,6 +4,7 @@ import io.cairn.common.DurableFiles;
 import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.rocksdb.Generations;
+import io.cairn.store.snapshot.FileVerifier.Origin;
 import io.cairn.store.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,15 +13,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Receives a snapshot from another peer into a directory outside that of {@link SnapshotStore}. Files are written
- * sequentially, so their sizes show what is missing, even after a crash; checksums are verified at the end. Until then
- * the manifest has a temporary name, so the directory cannot be mistaken for a snapshot. Identical files from an
+ * sequentially, so their sizes show what is missing, even after a crash. Each file is checksummed as it is written,
+ * and then verified and synced on another thread while the next files arrive. Until all are verified, the manifest has a temporary name, so the directory cannot be mistaken for a snapshot. Identical files from an
  * earlier transfer or a local snapshot are reused. Not thread-safe.
  */
 public final class IncomingSnapshot implements AutoCloseable {
@@ -33,17 +41,48 @@ public final class IncomingSnapshot implements AutoCloseable {
     private final Path files;
     private final Manifest manifest;
 
-    /** Bytes received of file {@link #current}; all earlier files are complete. */
-    private long offset;
+    private final FileVerifier verifier;
 
-    private int current;
+    /** The files that are not complete, in the order in which they are fetched. Only the first is being written. */
+    private final Deque<PartialFile> partial = new ArrayDeque<>();
+
+    /** The checksum of what was written to the first of them through {@link #channel}. */
+    private final CRC32C sum = new CRC32C();
+
     private long received;
     private @Nullable FileChannel channel;
 
-    private IncomingSnapshot(Path directory, Manifest manifest) {
+    private IncomingSnapshot(Path directory, Manifest manifest, FileCheck blocks, Executor executor) {
         this.directory = directory;
         this.files = directory.resolve(Snapshot.FILES);
         this.manifest = manifest;
+        this.verifier = new FileVerifier(files, blocks, executor);
+    }
+
+    private static final class PartialFile {
+        private final FileSum expected;
+
+        /** Whether all of the file passes through this object, so that it can be checksummed on the way. */
+        private final boolean streamed;
+
+        private long size;
+
+        PartialFile(FileSum expected, long size) {
+            this.expected = expected;
+            this.streamed = size == 0;
+            this.size = size;
+        }
+
+        long missing() {
+            return expected.size() - size;
+        }
+    }
+
+    /** Verifies the internal checksums of a complete file. Thread-safe. */
+    @FunctionalInterface
+    public interface FileCheck {
+        /** Whatever this throws ends the transfer, and is thrown by the next call to the {@link IncomingSnapshot}. */
+        void verify(Path file) throws IOException;
     }
 
     /** The next chunk to fetch. */
@@ -55,61 +94,92 @@ public final class IncomingSnapshot implements AutoCloseable {
         return earlier == null ? null : earlier.info().lastEntry();
     }
 
+    /** Deletes a partial or finished snapshot. The manifest goes first, so that a crash cannot leave a snapshot without its files. */
+    public static void discard(Path directory) throws IOException {
+        DurableFiles.delete(directory.resolve(Manifest.NAME));
+        DurableFiles.sync(directory);
+        DurableFiles.delete(directory);
+    }
+
     /**
      * Starts or resumes a transfer. If the previous transfer was for another snapshot, the complete or partial files
      * that both share are kept.
      *
      * @param directory created if necessary, along with its parent
+     * @param executor runs the verification of complete files, which blocks
      * @throws IOException also if the directory contains unrelated files
      */
-    public static IncomingSnapshot begin(Path directory, Manifest manifest) throws IOException {
-        IncomingSnapshot incoming = new IncomingSnapshot(directory, manifest);
+    public static IncomingSnapshot begin(Path directory, Manifest manifest, FileCheck blocks, Executor executor)
+            throws IOException {
+        IncomingSnapshot incoming = new IncomingSnapshot(directory, manifest, blocks, executor);
         DurableFiles.createDirectories(directory);
         incoming.requireOnlySnapshotFiles();
         if (!incoming.resumes()) {
             incoming.startOver();
         }
         incoming.removeExtra();
-        incoming.restart();
+        incoming.scan();
         return incoming;
     }
 
     /**
+     * @param requested the missing bytes to skip, because they were already requested
      * @param maxBytes the maximum length of the chunk; at least 1
-     * @return the next chunk to fetch; null if nothing is missing, so that {@link #finish} may be called
+     * @return the next chunk to fetch; null if nothing else is missing
      */
-    public @Nullable Missing nextMissing(int maxBytes) {
+    public @Nullable Missing nextMissing(long requested, int maxBytes) {
         if (maxBytes < 1) {
             throw new IllegalArgumentException("at most " + maxBytes + " bytes");
         }
-        if (current == manifest.files().size()) {
-            return null;
+        long skip = requested;
+        for (PartialFile file : partial) {
+            if (skip < file.missing()) {
+                return new Missing(
+                        file.expected.name(), file.size + skip, (int) Math.min(maxBytes, file.missing() - skip));
+            }
+            skip -= file.missing();
         }
-        FileSum file = manifest.files().get(current);
-        return new Missing(file.name(), offset, (int) Math.min(maxBytes, file.size() - offset));
+        return null;
     }
 
     /**
-     * Writes the next missing chunk, or a prefix of it.
+     * Writes the first missing chunk, or a prefix of it, and consumes the buffer.
      *
      * @throws IllegalArgumentException for any other data; nothing was written
-     * @throws IOException if the write fails; the same chunk is then still missing
+     * @throws IOException if the write fails, in which case the same chunk is still missing, or if an earlier file could not be verified
      */
-    public void write(String file, long at, byte[] data) throws IOException {
-        Missing next = data.length == 0 ? null : nextMissing(data.length);
-        if (next == null || !next.file().equals(file) || next.offset() != at || next.length() != data.length) {
-            throw new IllegalArgumentException(data.length + " bytes at " + at + " are not the next missing chunk");
+    public void write(String file, long at, ByteBuffer data) throws IOException {
+        int length = data.remaining();
+        if (length == 0 || !new Missing(file, at, length).equals(nextMissing(0, length))) {
+            throw new IllegalArgumentException(length + " bytes at " + at + " are not the next missing chunk");
         }
-        ByteBuffer bytes = ByteBuffer.wrap(data);
-        FileChannel out = channel();
-        while (bytes.hasRemaining()) {
-            out.write(bytes, at + bytes.position());
+        verifier.requireNoFailure();
+        if (channel == null) {
+            channel = FileChannel.open(files.resolve(file), StandardOpenOption.WRITE);
         }
-        offset += data.length;
-        received += data.length;
+        for (ByteBuffer rest = data.slice(); rest.hasRemaining(); ) {
+            channel.write(rest, at + rest.position());
+        }
+        sum.update(data);
+        PartialFile written = partial.getFirst();
+        written.size += length;
+        received += length;
         CrashPoint.INSTALL_PART_WRITTEN.reached();
-        if (offset == manifest.files().get(current).size()) {
-            seek(current + 1);
+        if (written.missing() == 0) {
+            complete(partial.removeFirst());
+        }
+    }
+
+    private void complete(PartialFile file) throws IOException {
+        int checksum = (int) sum.getValue();
+        closeFile();
+        try {
+            if (file.streamed) {
+                Verification.compare(file.expected, checksum);
+            }
+            verifier.submit(file.expected, file.streamed ? Origin.STREAMED : Origin.RESUMED);
+        } catch (CorruptSnapshotException mismatch) {
+            verifier.reject(file.expected, mismatch);
         }
     }
 
@@ -122,24 +192,51 @@ public final class IncomingSnapshot implements AutoCloseable {
         return manifest.bytes();
     }
 
+    /** Bytes of the files that are verified and durable. Thread-safe. */
+    public long bytesVerified() {
+        return verifier.verifiedBytes();
+    }
+
     /**
-     * Makes all files durable, reads them again and compares them with the manifest.
+     * Waits until all files are verified and durable. Call once nothing is missing.
      *
-     * @return the directory, which is now a snapshot that can be installed in the store or passed to
-     *     {@link SnapshotStore#adopt}
-     * @throws CorruptSnapshotException if files are corrupt; it names the first, and all corrupt files were deleted and
-     *     must be fetched again
-     * @throws IllegalStateException if a chunk is still missing
+     * @return false if that takes longer than the timeout
+     * @throws CorruptSnapshotException if files do not match the manifest; it names the first, and all of them were deleted and are missing again
+     */
+    public boolean awaitVerified(Duration timeout) throws IOException {
+        if (!partial.isEmpty()) {
+            throw new IllegalStateException(partial.getFirst().expected.name() + " is not complete");
+        }
+        if (!verifier.await(timeout)) {
+            return false;
+        }
+        List<CorruptSnapshotException> corrupt = verifier.takeCorrupt();
+        if (corrupt.isEmpty()) {
+            return true;
+        }
+        for (CorruptSnapshotException file : corrupt) {
+            DurableFiles.delete(files.resolve(file.file()));
+        }
+        scan();
+        corrupt.stream().skip(1).forEach(corrupt.get(0)::addSuppressed);
+        throw corrupt.get(0);
+    }
+
+    /**
+     * Turns the directory into a snapshot that can be installed in the store or passed to {@link SnapshotStore#adopt}, and returns it.
+     *
+     * @throws CorruptSnapshotException as {@link #awaitVerified} does
+     * @throws IllegalStateException if a file is incomplete or not verified yet
      */
     public Path finish() throws IOException {
-        if (current < manifest.files().size()) {
-            throw new IllegalStateException(manifest.files().get(current).name() + " is not complete");
+        if (!awaitVerified(Duration.ZERO)) {
+            throw new IllegalStateException("the files in " + files + " are still being verified");
         }
-        deleteBad();
         DurableFiles.sync(files);
         CrashPoint.INSTALL_VERIFIED.reached();
-        Path verified = directory.resolve(Manifest.NAME);
-        DurableFiles.rename(directory.resolve(UNVERIFIED), verified);
+        // The next snapshot reuses the checksum of a file only if that file is older than its manifest.
+        Files.setLastModifiedTime(directory.resolve(UNVERIFIED), FileTime.from(Instant.now()));
+        DurableFiles.rename(directory.resolve(UNVERIFIED), directory.resolve(Manifest.NAME));
         CrashPoint.INSTALL_RENAMED.reached();
         DurableFiles.sync(directory);
         CrashPoint.INSTALL_FINISHED.reached();
@@ -148,32 +245,16 @@ public final class IncomingSnapshot implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        verifier.cancel();
+        closeFile();
+    }
+
+    private void closeFile() throws IOException {
+        sum.reset();
         FileChannel open = channel;
         channel = null;
         if (open != null) {
             open.close();
-        }
-    }
-
-    private void deleteBad() throws IOException {
-        CorruptSnapshotException bad = null;
-        for (FileSum file : manifest.files()) {
-            try {
-                Verification.size(files, file);
-                DurableFiles.sync(files.resolve(file.name()));
-                Verification.content(files, file);
-            } catch (CorruptSnapshotException e) {
-                DurableFiles.delete(files.resolve(file.name()));
-                if (bad == null) {
-                    bad = e;
-                } else {
-                    bad.addSuppressed(e);
-                }
-            }
-        }
-        if (bad != null) {
-            restart();
-            throw bad;
         }
     }
 
@@ -206,7 +287,7 @@ public final class IncomingSnapshot implements AutoCloseable {
         }
     }
 
-    /** Keeps files, even partial ones, listed with the same name, size and checksum; they are verified at the end. */
+    /** Keeps files, even partial ones, listed with the same name, size and checksum; they are verified again. */
     private void startOver() throws IOException {
         Manifest earlier = earlier(directory);
         // The manifests are deleted first, so that a crash cannot leave a manifest next to another snapshot's files.
@@ -242,10 +323,9 @@ public final class IncomingSnapshot implements AutoCloseable {
 
     /**
      * Hard-links missing files from a snapshot on the same file system, which the caller must keep pinned. Only
-     * RocksDB's immutable files are linked, and only after verification, since a link would share any corruption.
+     * RocksDB's immutable files are linked. A link that turns out to be corrupt is deleted, and the file is fetched.
      */
     void linkFrom(Snapshot local) throws IOException {
-        close();
         try {
             Set<FileSum> offered = new HashSet<>(local.manifest().files());
             for (FileSum file : manifest.files()) {
@@ -254,7 +334,7 @@ public final class IncomingSnapshot implements AutoCloseable {
                 }
             }
         } finally {
-            restart();
+            scan();
         }
     }
 
@@ -264,12 +344,13 @@ public final class IncomingSnapshot implements AutoCloseable {
             return;
         }
         try {
-            Verification.file(from, file);
+            Verification.size(from, file);
         } catch (CorruptSnapshotException e) {
             return; // The local copy is corrupt, so the file must be fetched.
         }
         DurableFiles.delete(target);
         Files.createLink(target, from.resolve(file.name()));
+        verifier.submit(file, Origin.LINKED);
     }
 
     /** Deletes files that are unlisted or longer than the manifest says; {@link #write} cannot have produced them. */
@@ -286,38 +367,23 @@ public final class IncomingSnapshot implements AutoCloseable {
         }
     }
 
-    /** Rescans the directory and resumes at the first incomplete file. */
-    private void restart() throws IOException {
+    /** Finds out from the files' sizes what is missing, and has the complete files verified. */
+    private void scan() throws IOException {
+        closeFile();
+        partial.clear();
         received = 0;
-        for (String name : DurableFiles.names(files)) {
-            received += DurableFiles.attributes(files.resolve(name)).size();
-        }
-        seek(0);
-    }
-
-    /** Advances to the first incomplete file at or after {@code from}, creating empty files on the way. */
-    private void seek(int from) throws IOException {
-        close();
-        for (current = from, offset = 0; current < manifest.files().size(); current++) {
-            FileSum file = manifest.files().get(current);
+        for (FileSum file : manifest.files()) {
             Path path = files.resolve(file.name());
             if (!DurableFiles.exists(path)) {
                 Files.createFile(path);
             }
-            offset = DurableFiles.attributes(path).size();
-            if (offset < file.size()) {
-                return;
+            long size = DurableFiles.attributes(path).size();
+            received += size;
+            if (size < file.size()) {
+                partial.add(new PartialFile(file, size));
+            } else {
+                verifier.submit(file, Origin.RESUMED);
             }
         }
-        offset = 0;
-    }
-
-    private FileChannel channel() throws IOException {
-        FileChannel open = channel;
-        if (open == null) {
-            open = FileChannel.open(files.resolve(manifest.files().get(current).name()), StandardOpenOption.WRITE);
-            channel = open;
-        }
-        return open;
     }
 }

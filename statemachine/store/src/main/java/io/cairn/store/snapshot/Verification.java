@@ -101,11 +101,11 @@ public final class Verification {
         }
     }
 
-    static void content(Path files, FileSum file) throws IOException {
+    private static void content(Path files, FileSum file) throws IOException {
         compare(file, Checksums.crc32c(files.resolve(file.name())));
     }
 
-    private static void compare(FileSum file, int crc32c) throws CorruptSnapshotException {
+    static void compare(FileSum file, int crc32c) throws CorruptSnapshotException {
         if (crc32c != file.crc32c()) {
             throw new CorruptSnapshotException(
                     file.name(), String.format("has CRC32C %08x, the manifest says %08x", crc32c, file.crc32c()));

@@ -170,7 +170,7 @@ class BlobFilesTest {
             peer.store.verify();
             Path file = blobFiles().get(0);
             byte[] good = Files.readAllBytes(file);
-            for (int distance = 0; distance < BlobFileFrame.BYTES; distance++) {
+            for (int distance = 0; distance < BlobFileFormat.FRAME_BYTES; distance++) {
                 for (int at : List.of(distance, good.length - 1 - distance)) {
                     byte[] bad = good.clone();
                     bad[at] ^= 2;
@@ -204,7 +204,7 @@ class BlobFilesTest {
             IntStream.range(0, LOGS).forEach(log -> peer.apply(new Trim("log" + log, 3)));
 
             peer.store.tables().verify(bytes -> {
-                if (bytes == BlobFileFrame.BYTES) {
+                if (bytes == BlobFileFormat.FRAME_BYTES) {
                     peer.store.tables().defragmentUserData();
                 }
             });

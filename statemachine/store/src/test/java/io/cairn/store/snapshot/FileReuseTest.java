@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.cairn.common.DurableFiles;
 import io.cairn.store.snapshot.IncomingSnapshot.Missing;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -54,8 +56,8 @@ final class FileReuseTest {
 
     @Test
     void shouldReplaceAPartialTableWithALink() throws Exception {
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, offered.manifest())) {
-            incoming.write(TABLE, 0, leader.read(offered, TABLE, 0, 5));
+        try (IncomingSnapshot incoming = Samples.incoming(directory, offered.manifest())) {
+            incoming.write(TABLE, 0, ByteBuffer.wrap(leader.read(offered, TABLE, 0, 5)));
         }
         assertEquals(Set.of("000013.sst", "CURRENT", "MANIFEST-000005"), fetched());
         own.verify(lender);
@@ -86,17 +88,28 @@ final class FileReuseTest {
     /** Files that had to be fetched until the snapshot was complete and verified. */
     private Set<String> fetched() throws IOException {
         Set<String> names = new TreeSet<>();
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, offered.manifest())) {
+        try (IncomingSnapshot incoming = Samples.incoming(directory, offered.manifest())) {
             own.linkExistingFiles(incoming);
-            for (Missing next = incoming.nextMissing(100); next != null; next = incoming.nextMissing(100)) {
-                names.add(next.file());
-                incoming.write(
-                        next.file(), next.offset(), leader.read(offered, next.file(), next.offset(), next.length()));
+            fetchMissing(incoming, names);
+            try {
+                incoming.awaitVerified(Duration.ZERO);
+            } catch (CorruptSnapshotException damagedLink) {
+                fetchMissing(incoming, names);
             }
             Verification.everything(incoming.finish(), offered.manifest());
         }
         assertFalse(Files.exists(directory.resolve("manifest.incoming")));
         return names;
+    }
+
+    private void fetchMissing(IncomingSnapshot incoming, Set<String> names) throws IOException {
+        for (Missing next = incoming.nextMissing(0, 100); next != null; next = incoming.nextMissing(0, 100)) {
+            names.add(next.file());
+            incoming.write(
+                    next.file(),
+                    next.offset(),
+                    ByteBuffer.wrap(leader.read(offered, next.file(), next.offset(), next.length())));
+        }
     }
 
     private static Object key(Path file) throws IOException {

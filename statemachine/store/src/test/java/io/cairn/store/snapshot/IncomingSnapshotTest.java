@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.store.model.FaultException;
 import io.cairn.store.snapshot.IncomingSnapshot.Missing;
 import io.cairn.store.snapshot.Manifest.FileSum;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -44,7 +47,7 @@ final class IncomingSnapshotTest {
     @Test
     void shouldReceiveVerifyAndAdopt() throws Exception {
         Path finished;
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, source.manifest())) {
+        try (IncomingSnapshot incoming = Samples.incoming(directory, source.manifest())) {
             assertEquals(0, incoming.bytesReceived());
             assertEquals(source.bytes(), incoming.bytesTotal());
             fetch(incoming, Integer.MAX_VALUE);
@@ -69,11 +72,11 @@ final class IncomingSnapshotTest {
         for (int before = 0; before <= chunks; before++) {
             Path dir = parent.resolve("crash" + before);
             long received;
-            try (IncomingSnapshot incoming = IncomingSnapshot.begin(dir, source.manifest())) {
+            try (IncomingSnapshot incoming = Samples.incoming(dir, source.manifest())) {
                 assertEquals(before, fetch(incoming, before));
                 received = incoming.bytesReceived();
             }
-            try (IncomingSnapshot incoming = IncomingSnapshot.begin(dir, source.manifest())) {
+            try (IncomingSnapshot incoming = Samples.incoming(dir, source.manifest())) {
                 assertEquals(received, incoming.bytesReceived());
                 assertEquals(chunks - before, fetch(incoming, Integer.MAX_VALUE));
                 Verification.everything(incoming.finish(), source.manifest());
@@ -83,13 +86,13 @@ final class IncomingSnapshotTest {
 
     @Test
     void shouldResumeInTheMiddleOfAChunk() throws Exception {
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, source.manifest())) {
+        try (IncomingSnapshot incoming = Samples.incoming(directory, source.manifest())) {
             fetch(incoming, 2);
         }
         Path torn = directory.resolve("files/000012.sst");
         Files.write(torn, Arrays.copyOf(Files.readAllBytes(torn), 2 * CHUNK - 3));
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, source.manifest())) {
-            assertEquals(new Missing("000012.sst", 2 * CHUNK - 3, CHUNK), incoming.nextMissing(CHUNK));
+        try (IncomingSnapshot incoming = Samples.incoming(directory, source.manifest())) {
+            assertEquals(new Missing("000012.sst", 2 * CHUNK - 3, CHUNK), incoming.nextMissing(0, CHUNK));
             fetch(incoming, Integer.MAX_VALUE);
             Verification.everything(incoming.finish(), source.manifest());
         }
@@ -97,8 +100,8 @@ final class IncomingSnapshotTest {
 
     @Test
     void shouldTakeOnlyWhatIsMissingNext() throws Exception {
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, source.manifest())) {
-            incoming.write("000012.sst", 0, new byte[3]);
+        try (IncomingSnapshot incoming = Samples.incoming(directory, source.manifest())) {
+            incoming.write("000012.sst", 0, ByteBuffer.wrap(new byte[3]));
             assertRefused(incoming, "000012.sst", 0, 3);
             assertRefused(incoming, "000012.sst", 2, 3);
             assertRefused(incoming, "000012.sst", 4, 3);
@@ -108,8 +111,8 @@ final class IncomingSnapshotTest {
             assertRefused(incoming, "CURRENT", 0, 3);
             assertRefused(incoming, "../x", 3, 3);
             assertEquals(3, incoming.bytesReceived());
-            assertEquals(new Missing("000012.sst", 3, 2), incoming.nextMissing(2));
-            assertThrows(IllegalArgumentException.class, () -> incoming.nextMissing(0));
+            assertEquals(new Missing("000012.sst", 3, 2), incoming.nextMissing(0, 2));
+            assertThrows(IllegalArgumentException.class, () -> incoming.nextMissing(0, 0));
             assertThrows(IllegalStateException.class, incoming::finish);
         }
         assertEquals(Set.of("files", "manifest.incoming"), Set.copyOf(DurableFiles.names(directory)));
@@ -117,17 +120,20 @@ final class IncomingSnapshotTest {
 
     @Test
     void shouldFetchOnlyTheBadFilesAgain() throws Exception {
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, source.manifest())) {
-            fetch(incoming, Integer.MAX_VALUE);
-            Samples.flip(directory.resolve("files/CURRENT"), 0);
-            Files.write(directory.resolve("files/EMPTY"), new byte[1]);
+        fetchAll(directory);
+        Samples.flip(directory.resolve("files/CURRENT"), 0);
+        Samples.flip(directory.resolve("files/MANIFEST-000005"), 0);
+        long intact = source.bytes()
+                - source.manifest().file("CURRENT").size()
+                - source.manifest().file("MANIFEST-000005").size();
+        try (IncomingSnapshot incoming = Samples.incoming(directory, source.manifest())) {
             CorruptSnapshotException e = assertThrows(CorruptSnapshotException.class, incoming::finish);
             assertEquals("CURRENT", e.file());
             assertEquals(1, e.getSuppressed().length);
             assertFalse(Files.exists(directory.resolve("manifest")));
 
-            assertEquals(source.bytes() - 16, incoming.bytesReceived());
-            assertEquals(Set.of("CURRENT"), fetchNames(incoming));
+            assertEquals(intact, incoming.bytesReceived());
+            assertEquals(Set.of("CURRENT", "MANIFEST-000005"), fetchNames(incoming));
             assertEquals(source.bytes(), incoming.bytesReceived());
             Verification.everything(incoming.finish(), source.manifest());
         }
@@ -141,11 +147,13 @@ final class IncomingSnapshotTest {
                 continue;
             }
             Path dir = parent.resolve("damaged-" + file.name());
-            try (IncomingSnapshot incoming = IncomingSnapshot.begin(dir, source.manifest())) {
-                for (Missing next = incoming.nextMissing(CHUNK); next != null; next = incoming.nextMissing(CHUNK)) {
+            try (IncomingSnapshot incoming = Samples.incoming(dir, source.manifest())) {
+                for (Missing next = incoming.nextMissing(0, CHUNK);
+                        next != null;
+                        next = incoming.nextMissing(0, CHUNK)) {
                     byte[] data = leader.read(source, next.file(), next.offset(), next.length());
                     data[0] ^= (byte) (next.file().equals(file.name()) ? 1 : 0);
-                    incoming.write(next.file(), next.offset(), data);
+                    incoming.write(next.file(), next.offset(), ByteBuffer.wrap(data));
                 }
                 CorruptSnapshotException e = assertThrows(CorruptSnapshotException.class, incoming::finish);
                 assertEquals(file.name(), e.file());
@@ -158,16 +166,16 @@ final class IncomingSnapshotTest {
     /** An SST file is half received when a new leader offers a snapshot containing the same file. */
     @Test
     void shouldKeepFilesSharedWithAnotherSnapshotAndDropTheRest() throws Exception {
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, source.manifest())) {
+        try (IncomingSnapshot incoming = Samples.incoming(directory, source.manifest())) {
             fetch(incoming, 2);
         }
         Files.write(directory.resolve("files/CURRENT"), new byte[3]);
         Map<String, byte[]> changed = new HashMap<>(Samples.FILES);
         changed.put("CURRENT", Samples.bytes("MANIFEST-000006\n"));
         Snapshot other = Samples.create(leader, 3, 200, Samples.source(changed));
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, other.manifest())) {
+        try (IncomingSnapshot incoming = Samples.incoming(directory, other.manifest())) {
             assertEquals(2 * CHUNK, incoming.bytesReceived());
-            assertEquals(new Missing("000012.sst", 2 * CHUNK, CHUNK), incoming.nextMissing(CHUNK));
+            assertEquals(new Missing("000012.sst", 2 * CHUNK, CHUNK), incoming.nextMissing(0, CHUNK));
             source = other;
             fetch(incoming, Integer.MAX_VALUE);
             Verification.everything(incoming.finish(), other.manifest());
@@ -179,7 +187,7 @@ final class IncomingSnapshotTest {
         fetchAll(directory);
         Snapshot other = Samples.create(leader, 3, 200);
         Samples.flip(directory.resolve("manifest"), 30);
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, other.manifest())) {
+        try (IncomingSnapshot incoming = Samples.incoming(directory, other.manifest())) {
             assertEquals(0, incoming.bytesReceived());
             assertFalse(Files.exists(directory.resolve("manifest")));
         }
@@ -189,8 +197,8 @@ final class IncomingSnapshotTest {
     void shouldVerifyAgainWhenBegunAgainAfterFinish() throws Exception {
         fetchAll(directory);
         Samples.flip(directory.resolve("files/000012.sst"), 5);
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, source.manifest())) {
-            assertNull(incoming.nextMissing(CHUNK));
+        try (IncomingSnapshot incoming = Samples.incoming(directory, source.manifest())) {
+            assertNull(incoming.nextMissing(0, CHUNK));
             assertThrows(CorruptSnapshotException.class, incoming::finish);
             assertEquals(Set.of("000012.sst"), fetchNames(incoming));
             Verification.everything(incoming.finish(), source.manifest());
@@ -199,14 +207,15 @@ final class IncomingSnapshotTest {
 
     @Test
     void shouldDropWhatIsNotInTheManifestOrTooLong() throws Exception {
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, source.manifest())) {
+        try (IncomingSnapshot incoming = Samples.incoming(directory, source.manifest())) {
             fetch(incoming, 1);
         }
         Files.write(directory.resolve("files/stray.sst"), new byte[3]);
         Files.write(directory.resolve("files/CURRENT"), new byte[300]);
+        Files.delete(directory.resolve("files/MANIFEST-000005"));
         Files.createSymbolicLink(
                 directory.resolve("files/MANIFEST-000005"), source.files().resolve("CURRENT"));
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, source.manifest())) {
+        try (IncomingSnapshot incoming = Samples.incoming(directory, source.manifest())) {
             assertEquals(CHUNK, incoming.bytesReceived());
             fetch(incoming, Integer.MAX_VALUE);
             Verification.everything(incoming.finish(), source.manifest());
@@ -218,13 +227,13 @@ final class IncomingSnapshotTest {
     void shouldNotEmptyADirectoryThatIsNotItsOwn() throws Exception {
         Files.createDirectories(directory);
         Files.write(directory.resolve("precious"), new byte[1]);
-        assertThrows(IOException.class, () -> IncomingSnapshot.begin(directory, source.manifest()));
+        assertThrows(IOException.class, () -> Samples.incoming(directory, source.manifest()));
         assertTrue(Files.exists(directory.resolve("precious")));
     }
 
     @Test
     void shouldNotAdoptWhatWasNotFinished() throws Exception {
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, source.manifest())) {
+        try (IncomingSnapshot incoming = Samples.incoming(directory, source.manifest())) {
             fetch(incoming, Integer.MAX_VALUE);
         }
         SnapshotStore follower = SnapshotStore.open(parent.resolve("follower/snapshots"), 2);
@@ -263,14 +272,69 @@ final class IncomingSnapshotTest {
     @Test
     void shouldReceiveASnapshotWithoutFiles() throws Exception {
         Snapshot empty = Samples.create(leader, 3, 200, Samples.source(Map.of()));
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, empty.manifest())) {
-            assertNull(incoming.nextMissing(CHUNK));
+        try (IncomingSnapshot incoming = Samples.incoming(directory, empty.manifest())) {
+            assertNull(incoming.nextMissing(0, CHUNK));
             Verification.everything(incoming.finish(), empty.manifest());
         }
     }
 
+    @Test
+    void shouldVerifyEachFileWhileTheNextIsStillMissing() throws Exception {
+        List<Runnable> verifications = new ArrayList<>();
+        long tableBytes = source.manifest().file("000012.sst").size();
+        try (IncomingSnapshot incoming =
+                IncomingSnapshot.begin(directory, source.manifest(), file -> {}, verifications::add)) {
+            while (incoming.bytesReceived() < tableBytes) {
+                fetch(incoming, 1);
+            }
+            verifications.forEach(Runnable::run);
+            verifications.clear();
+            assertEquals(tableBytes, incoming.bytesVerified());
+
+            fetch(incoming, Integer.MAX_VALUE);
+            assertFalse(incoming.awaitVerified(Duration.ZERO));
+            assertThrows(IllegalStateException.class, incoming::finish);
+
+            verifications.forEach(Runnable::run);
+            assertEquals(source.bytes(), incoming.bytesVerified());
+            incoming.finish();
+        }
+    }
+
+    @Test
+    void shouldStopReceivingOnceAFileHasABadBlock() throws Exception {
+        IncomingSnapshot.FileCheck damaged = file -> {
+            if (file.endsWith("000012.sst")) {
+                throw FaultException.damage("a bad block", null);
+            }
+        };
+        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, source.manifest(), damaged, Runnable::run)) {
+            assertThrows(FaultException.class, () -> fetch(incoming, Integer.MAX_VALUE));
+
+            assertEquals(source.manifest().file("000012.sst").size(), incoming.bytesReceived());
+        }
+    }
+
+    /** The beginning of the file was not checksummed by this attempt. */
+    @Test
+    void shouldFindDamageInThePartOfAFileThatAnEarlierAttemptWrote() throws Exception {
+        try (IncomingSnapshot incoming = Samples.incoming(directory, source.manifest())) {
+            fetch(incoming, 2);
+        }
+        Samples.flip(directory.resolve("files/000012.sst"), 5);
+
+        try (IncomingSnapshot incoming = Samples.incoming(directory, source.manifest())) {
+            fetch(incoming, Integer.MAX_VALUE);
+
+            assertEquals(
+                    "000012.sst",
+                    assertThrows(CorruptSnapshotException.class, incoming::finish)
+                            .file());
+        }
+    }
+
     private int fetchAll(Path dir) throws IOException {
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(dir, source.manifest())) {
+        try (IncomingSnapshot incoming = Samples.incoming(dir, source.manifest())) {
             int chunks = fetch(incoming, Integer.MAX_VALUE);
             incoming.finish();
             return chunks;
@@ -279,7 +343,7 @@ final class IncomingSnapshotTest {
 
     private Set<String> fetchNames(IncomingSnapshot incoming) throws IOException {
         Set<String> names = new TreeSet<>();
-        for (Missing next = incoming.nextMissing(CHUNK); next != null; next = incoming.nextMissing(CHUNK)) {
+        for (Missing next = incoming.nextMissing(0, CHUNK); next != null; next = incoming.nextMissing(0, CHUNK)) {
             names.add(next.file());
             fetch(incoming, 1);
         }
@@ -289,18 +353,21 @@ final class IncomingSnapshotTest {
     private int fetch(IncomingSnapshot incoming, int chunks) throws IOException {
         List<Missing> fetched = new ArrayList<>();
         while (fetched.size() < chunks) {
-            Missing next = incoming.nextMissing(CHUNK);
+            Missing next = incoming.nextMissing(0, CHUNK);
             if (next == null) {
                 break;
             }
-            incoming.write(next.file(), next.offset(), leader.read(source, next.file(), next.offset(), next.length()));
+            incoming.write(
+                    next.file(),
+                    next.offset(),
+                    ByteBuffer.wrap(leader.read(source, next.file(), next.offset(), next.length())));
             fetched.add(next);
         }
         return fetched.size();
     }
 
     private static void assertRefused(IncomingSnapshot incoming, String file, long offset, int length) {
-        assertThrows(IllegalArgumentException.class, () -> incoming.write(file, offset, new byte[length]));
-        assertNotNull(incoming.nextMissing(CHUNK));
+        assertThrows(IllegalArgumentException.class, () -> incoming.write(file, offset, ByteBuffer.allocate(length)));
+        assertNotNull(incoming.nextMissing(0, CHUNK));
     }
 }

@@ -9,6 +9,7 @@ import io.cairn.common.DurableFiles;
 import io.cairn.store.snapshot.IncomingSnapshot.Missing;
 import io.cairn.store.snapshot.Manifest.FileSum;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
@@ -37,10 +38,12 @@ final class RocksCheckpointTest {
         }
         leader.verify(sent);
         Path directory = parent.resolve("incoming");
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, sent.manifest())) {
-            for (Missing next = incoming.nextMissing(1000); next != null; next = incoming.nextMissing(1000)) {
+        try (IncomingSnapshot incoming = Samples.incoming(directory, sent.manifest())) {
+            for (Missing next = incoming.nextMissing(0, 1000); next != null; next = incoming.nextMissing(0, 1000)) {
                 incoming.write(
-                        next.file(), next.offset(), leader.read(sent, next.file(), next.offset(), next.length()));
+                        next.file(),
+                        next.offset(),
+                        ByteBuffer.wrap(leader.read(sent, next.file(), next.offset(), next.length())));
             }
             incoming.finish();
         }

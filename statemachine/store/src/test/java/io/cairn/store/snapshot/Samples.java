@@ -60,4 +60,9 @@ final class Samples {
         bytes[at] ^= 0x10;
         Files.write(file, bytes);
     }
+
+    /** Verifies each file on the calling thread. */
+    static IncomingSnapshot incoming(Path directory, Manifest manifest) throws IOException {
+        return IncomingSnapshot.begin(directory, manifest, file -> {}, Runnable::run);
+    }
 }

@@ -37,6 +37,9 @@ public final class ElectionTimer {
 
     private long heardNanos;
 
+    /** Whether this peer has neither known a leader nor supported a candidate since its process started. */
+    private boolean starting;
+
     /** @param term the current term; does not block */
     public ElectionTimer(Duration electionTimeout, LongSupplier term, Clock clock) {
         this.timeoutNanos = electionTimeout.toNanos();
@@ -57,12 +60,16 @@ public final class ElectionTimer {
         return Duration.ofNanos(timeoutNanos / POLLS_PER_TIMEOUT);
     }
 
-    /** Call when the Raft log has been opened. After a process start there is no leader to wait long for. */
+    /**
+     * Call when the Raft log has been opened. After a process start, this peer waits only as long as a leader takes to find it, and then
+     * asks the other peers with a pre-vote. They refuse if they have a leader, so an early campaign does no harm.
+     */
     public synchronized void start() {
         polledNanos = clock.nanoTime();
         if (leaderTerm == NO_TERM) {
             leaderTerm = term.getAsLong();
-            deadlineNanos = polledNanos + random(timeoutNanos / 2, timeoutNanos);
+            starting = true;
+            deadlineNanos = polledNanos + random(timeoutNanos / 10, timeoutNanos / 5);
         } else {
             restart();
         }
@@ -72,6 +79,7 @@ public final class ElectionTimer {
     synchronized void leaderHeard(long requestTerm) {
         if (requestTerm >= term.getAsLong()) {
             leaderTerm = requestTerm;
+            starting = false;
             heard = true;
             heardNanos = clock.nanoTime();
             restart();
@@ -92,8 +100,23 @@ public final class ElectionTimer {
         deadlineNanos = clock.nanoTime() + random(timeoutNanos / POLLS_PER_TIMEOUT, timeoutNanos / 4);
     }
 
-    /** Starts the wait again, for example because this peer has granted a vote. */
-    synchronized void restart() {
+    /** Starts the wait again because this peer has granted a vote or a pre-vote, which gives the candidate time for its election. */
+    synchronized void granted() {
+        starting = false;
+        restart();
+    }
+
+    /**
+     * Call when this peer has refused a pre-vote. If it is starting too, it has the better log, and a peer is now running that may not have
+     * been when it last campaigned. It campaigns at once, unless an election has begun since its start.
+     */
+    synchronized void refused() {
+        if (starting && leaderTerm == term.getAsLong()) {
+            deadlineNanos = clock.nanoTime();
+        }
+    }
+
+    private void restart() {
         deadlineNanos = clock.nanoTime() + randomWait();
     }
 
@@ -127,6 +150,7 @@ public final class ElectionTimer {
         if (role == Role.LEADER) {
             // A leader that steps down has a reason to, so the other peers get the first chance to succeed it.
             leaderTerm = term.getAsLong();
+            starting = false;
             heard = false;
             deadlineNanos = now + 2 * randomWait();
         } else if (role != Role.FOLLOWER || paused) {

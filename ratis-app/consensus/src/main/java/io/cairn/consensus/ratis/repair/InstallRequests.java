@@ -78,8 +78,17 @@ public final class InstallRequests {
 
     /** A new leader may still have the entries, so the fetch for an earlier one is given up. Thread-safe. */
     public void leaderChanged(long term) {
+        abandonUpTo(term - 1);
+    }
+
+    /** A leader that sends entries no longer waits for the snapshot that it asked for. Thread-safe. */
+    void entriesReceived(long term) {
+        abandonUpTo(term);
+    }
+
+    private void abandonUpTo(long term) {
         Fetch fetch = pending.get();
-        if (fetch != null && fetch.term < term) {
+        if (fetch != null && fetch.term <= term) {
             abandon(fetch);
         }
     }

@@ -126,7 +126,9 @@ public final class RaftCallGuard {
                 new VoteDecision(division(), request).preVote(elections.timer().hearsLeader());
         if (reply.getServerReply().getSuccess()) {
             elections.order().rival(request);
-            elections.timer().restart();
+            elections.timer().granted();
+        } else {
+            elections.timer().refused();
         }
         return reply;
     }
@@ -136,7 +138,7 @@ public final class RaftCallGuard {
         if (reply.getServerReply().getSuccess()) {
             durability.ensureVote(reply.getTerm());
             CrashPoint.VOTE_READY.reached();
-            elections.timer().restart();
+            elections.timer().granted();
         } else {
             durability.ensure(reply.getTerm());
         }

@@ -74,6 +74,9 @@ public record RatisFollower(
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         Division current = division();
         endCampaign(current, request.getLeaderTerm());
+        if (request.getEntriesCount() > 0) {
+            installs.entriesReceived(request.getLeaderTerm());
+        }
         CompletableFuture<AppendEntriesReplyProto> reply = request.getEntriesCount() == 0
                 ? ReplyExecutor.replyAtOnce(() -> current.getRaftServer().appendEntriesAsync(request))
                 : VoterRole.append(current, request);

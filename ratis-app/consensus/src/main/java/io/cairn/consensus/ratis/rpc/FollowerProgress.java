@@ -40,12 +40,16 @@ final class FollowerProgress {
     private final RaftLog raftLog;
     private final LongSupplier commitLimit;
     private final LongConsumer unreadable;
+    private final CatchUpChoice choice;
 
     /** The ids and the term, which are the same in every request. */
     private final AppendEntriesRequestProto template;
 
     /** A follower that has begun to fetch a snapshot installs it only when it is asked again. */
     private volatile @Nullable InstallSnapshotRequestProto unfinishedInstall;
+
+    /** Whether the Raft log still has all that the unfinished install would replace. */
+    private boolean installIsOptional;
 
     /** The last entry that could not be read, and how many times in a row. */
     private long failedIndex;
@@ -61,7 +65,8 @@ final class FollowerProgress {
      * @param commitLimit the highest commit index to tell the follower for now; thread-safe
      * @param unreadable is told the index of each entry that stays unreadable, for example because its segment is corrupt
      */
-    FollowerProgress(LogAppender appender, LongSupplier commitLimit, LongConsumer unreadable) {
+    FollowerProgress(LogAppender appender, LongSupplier commitLimit, LongConsumer unreadable, CatchUpChoice choice) {
+        this.choice = choice;
         this.unreadable = unreadable;
         this.appender = appender;
         this.commitLimit = commitLimit;
@@ -90,16 +95,31 @@ final class FollowerProgress {
         offered = Math.max(offered, early.offer(appender.getServer(), template.getLeaderTerm(), follower.getId()));
     }
 
-    /** The request to fetch a snapshot, or null if the log has what the follower needs. */
+    /** The request to fetch a snapshot, or null if the follower is to get the Raft log. */
     @Nullable
     InstallSnapshotRequestProto install() {
         TermIndex first = appender.shouldNotifyToInstallSnapshot();
         if (first != null && !continuesSnapshot()) {
             unfinishedInstall = appender.newInstallSnapshotNotificationRequest(first);
+            installIsOptional = false;
+        } else if (unfinishedInstall == null) {
+            unfinishedInstall = optionalInstall();
+            installIsOptional = true;
+        } else if (installIsOptional && choice.isOverdue()) {
+            unfinishedInstall = null;
         }
         return unfinishedInstall == null
                 ? null
                 : unfinishedInstall.toBuilder().setServerRequest(nextHeader()).build();
+    }
+
+    /** Asks for a snapshot that spares the follower at least half of the entries that it lacks, if that is faster than the Raft log. */
+    private @Nullable InstallSnapshotRequestProto optionalInstall() {
+        long next = follower.getNextIndex();
+        long lacking = raftLog.getLastCommittedIndex() + 1 - next;
+        TermIndex middle =
+                lacking > 1 && choice.choosesSnapshot(lacking) ? raftLog.getTermIndex(next + lacking / 2) : null;
+        return middle == null ? null : appender.newInstallSnapshotNotificationRequest(middle);
     }
 
     /** Whether the follower was asked to fetch a snapshot, and has not installed it yet. Thread-safe. */
@@ -221,6 +241,7 @@ final class FollowerProgress {
         }
         switch (reply.getResult()) {
             case SNAPSHOT_INSTALLED, ALREADY_INSTALLED -> {
+                choice.progressed();
                 follower.setSnapshotIndex(reply.getSnapshotIndex());
                 follower.updateCommitIndex(reply.getSnapshotIndex());
                 follower.setAttemptedToInstallSnapshot();

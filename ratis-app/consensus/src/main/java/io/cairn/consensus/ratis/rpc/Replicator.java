@@ -1,6 +1,7 @@
 package io.cairn.consensus.ratis.rpc;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.raft.Pipelining;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.ratis.convert.RaftIds;
@@ -62,11 +63,13 @@ public final class Replicator extends LogAppenderBase {
             LeavingVoters leaving,
             Hedging hedging,
             AtomicLong unreadable,
+            CatchUpCosts costs,
             Duration electionTimeout,
             Clock clock) {}
 
     private final FollowerLink link;
     private final FollowerProgress progress;
+    private final CatchUpChoice choice;
     private final FollowerLag lag;
     private final Shared shared;
     private final long id;
@@ -102,7 +105,8 @@ public final class Replicator extends LogAppenderBase {
         super(division, leader, follower);
         this.link = link;
         this.timing = new CommitTiming(shared.clock());
-        this.progress = new FollowerProgress(this, timing::limit, shared.unreadable()::set);
+        this.choice = new CatchUpChoice(shared.costs(), shared.clock());
+        this.progress = new FollowerProgress(this, timing::limit, shared.unreadable()::set, choice);
         this.lag = new FollowerLag(
                 shared.clock(), shared.electionTimeout(), getRaftLog().getNextIndex() - 1);
         this.shared = shared;
@@ -346,6 +350,9 @@ public final class Replicator extends LogAppenderBase {
                 .whenComplete((reply, failure) -> window.completed(bytes, failure == null && isAccepted(reply)))
                 .thenApply(reply -> {
                     reported = false;
+                    if (isAccepted(reply)) {
+                        choice.progressed();
+                    }
                     hedgeAfter(request);
                     record(reply, next, commit);
                     return isAccepted(reply) || getFollower().getNextIndex() != next;
@@ -425,6 +432,7 @@ public final class Replicator extends LogAppenderBase {
     }
 
     private void heartbeatFailed(Throwable failure) {
+        choice.unreachable();
         report(failure);
         if (failure instanceof SocketTimeoutException) {
             // After a partition, a new connection works at once; an old one waits for TCP's next retransmission.

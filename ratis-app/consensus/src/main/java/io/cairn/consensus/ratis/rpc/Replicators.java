@@ -1,6 +1,7 @@
 package io.cairn.consensus.ratis.rpc;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.EntryPause;
@@ -21,15 +22,17 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /** The {@link Replicator}s of this peer while it leads, and what they share. Thread-safe. */
 public final class Replicators {
     private final EntryPause pause;
+    private final CatchUpCosts costs;
     private final Duration electionTimeout;
     private final Clock clock;
     private final EarlyCommit earlyCommit = new EarlyCommit();
     private final AtomicLong unreadable = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
     private final Map<Long, Replicator> byFollower = new ConcurrentHashMap<>();
 
-    public Replicators(EntryPause pause, Duration electionTimeout, Clock clock) {
+    public Replicators(EntryPause pause, CatchUpCosts costs, Duration electionTimeout, Clock clock) {
         this.electionTimeout = electionTimeout;
         this.pause = pause;
+        this.costs = costs;
         this.clock = clock;
     }
 
@@ -41,6 +44,7 @@ public final class Replicators {
                 new LeavingVoters(this::matchIndex),
                 new Hedging(this::matchIndex),
                 unreadable,
+                costs,
                 electionTimeout,
                 clock);
         Replicator replicator = new Replicator(division, leader, follower, link, shared);

@@ -48,8 +48,39 @@ class ElectionTimerTest {
     }
 
     @RepeatedTest(10)
-    void shouldCampaignWithinATimeoutOfItsStart() {
-        assertCampaignsBetween(500, 1000);
+    void shouldCampaignOnceALeaderWouldHaveFoundIt() {
+        assertCampaignsBetween(100, 200);
+    }
+
+    @Test
+    void shouldCampaignAgainAtOnceWhenAPeerWithAnOlderLogHasStarted() {
+        millisUntilCampaign();
+
+        timer.refused();
+
+        assertCampaignsBetween(0, 50);
+    }
+
+    @Test
+    void shouldNotCutAnElectionShortForAPeerThatHasJustStarted() {
+        timer.granted();
+        timer.refused();
+        assertCampaignsBetween(1250, 1750);
+    }
+
+    @Test
+    void shouldNotCampaignBecauseItRefusedAPreVoteForItsLeader() {
+        timer.leaderHeard(term);
+        timer.refused();
+        assertCampaignsBetween(1250, 1750);
+    }
+
+    @Test
+    void shouldWaitForAnElectionOfALaterTermAlthoughItGrantedNoVote() {
+        millisUntilCampaign();
+        term++;
+        timer.refused();
+        assertCampaignsBetween(1250, 1750);
     }
 
     @RepeatedTest(10)

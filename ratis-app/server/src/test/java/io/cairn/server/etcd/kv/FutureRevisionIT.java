@@ -122,7 +122,8 @@ class FutureRevisionIT {
 
         read(read, NEXT - 1);
         assertEquals(
-                "UNAVAILABLE cairn: this peer has not applied revision 2 and cannot tell whether it exists; ask another peer",
+                "UNAVAILABLE cairn: this peer has not applied revision 2 and cannot tell whether it exists; ask"
+                        + " another peer",
                 TestServer.error(() -> read(read, NEXT)));
     }
 }

@@ -1,0 +1,163 @@
+package io.cairn.consensus.node;
+
+import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.StartupPhase;
+import io.cairn.consensus.StartupTimer;
+import io.cairn.consensus.bootstrap.Bootstrap;
+import io.cairn.consensus.metrics.MetricName;
+import io.cairn.consensus.ratis.RatisServer;
+import io.cairn.consensus.read.QuorumProbe;
+import io.cairn.consensus.read.ReadIndex;
+import io.cairn.consensus.recovery.StartBarrier;
+import io.cairn.store.command.Command.PublishEntryLimit;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes a node from {@link StartupPhase#RAFT_LOG} to serving clients. The phases that wait for other peers run on a thread of their
+ * own, and a failure in one of them stops the peer.
+ */
+final class StartupSequence implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StartupSequence.class);
+
+    private final Core core;
+    private final RatisServer ratis;
+    private final Bootstrap bootstrap;
+    private final ReadIndex readIndex;
+    private final Proposals proposals;
+    private volatile @Nullable Thread thread;
+    private volatile boolean joined;
+    private volatile boolean closed;
+
+    /** The highest index that this peer knew to be committed when it started. */
+    private volatile long storedCommit;
+
+    StartupSequence(Core core, RatisServer ratis, Bootstrap bootstrap, ReadIndex readIndex, Proposals proposals) {
+        this.core = core;
+        this.ratis = ratis;
+        this.bootstrap = bootstrap;
+        this.readIndex = readIndex;
+        this.proposals = proposals;
+        for (StartupPhase phase : StartupPhase.values()) {
+            core.metrics()
+                    .duration(
+                            MetricName.of("cairn_startup_phase_seconds", "phase", phase.label()),
+                            () -> core.timer().phases().getOrDefault(phase, Duration.ZERO));
+        }
+    }
+
+    /** Opens the peer port and, if this peer has a cluster, the Raft log. Blocks. */
+    void openRaftLog() throws IOException {
+        core.timer().enter(StartupPhase.RAFT_LOG);
+        ratis.start(core.calls().clusterId());
+        storedCommit = core.raft().commit();
+        if (!core.options().address().open()
+                && core.raft().configuration().current().size() > 1) {
+            throw new IOException("the other members of this peer's cluster must reach it; set listen-peer-urls");
+        }
+    }
+
+    /**
+     * Runs the remaining phases in the background.
+     *
+     * @param afterJoin starts the parts of the node that need a cluster
+     */
+    void proceed(Runnable afterJoin, Application application) {
+        Thread started = DaemonThreads.of("startup", () -> runOrStop(afterJoin, application));
+        thread = started;
+        started.start();
+    }
+
+    private void runOrStop(Runnable afterJoin, Application application) {
+        try {
+            run(afterJoin, application);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        } catch (IOException | StartRefusedException | RuntimeException | Error e) {
+            if (!closed) {
+                core.failStop().stop(Objects.requireNonNullElse(e.getMessage(), "joining the cluster"), e);
+            }
+        }
+    }
+
+    private void run(Runnable afterJoin, Application application)
+            throws IOException, StartRefusedException, InterruptedException {
+        StartupTimer timer = core.timer();
+        timer.enter(StartupPhase.JOIN);
+        bootstrap.run();
+        afterJoin.run();
+        joined = true;
+        core.proposerLoop().wake();
+        application.joined();
+
+        timer.enter(StartupPhase.LEADER);
+        boolean caughtUp = catchUp(application);
+
+        timer.enter(StartupPhase.CLIENT_PORT);
+        List<String> clientUrls = application.serve(caughtUp);
+        timer.finish();
+        LOG.info("startup took {}", timer);
+
+        new MemberPublisher(core.options(), clientUrls, core.id(), proposals, core.store()).publish();
+        entryLimit().publish();
+    }
+
+    /** Blocks until this peer has applied everything that was acknowledged before it started. Returns false if it cannot. */
+    private boolean catchUp(Application application) throws InterruptedException {
+        QuorumProbe probe = new QuorumProbe(core.id(), core.raft(), core.calls());
+        StartBarrier barrier = new StartBarrier(
+                this::leaderCommit,
+                probe::reachesMajority,
+                core.raft()::hearsLeader,
+                core.progress().appliedIndex()::get,
+                core.clock());
+        boolean caughtUp = barrier.await(storedCommit, application::awaitsOperator);
+        LOG.info("{}", core.progress().recovered(Duration.ofNanos(core.clock().nanoTime() - core.openedNanos())));
+        if (caughtUp) {
+            // The limit is published before this peer's clients can send a command that the peer has no memory for.
+            entryLimit().tryPublish();
+        }
+        return caughtUp;
+    }
+
+    private CompletableFuture<Long> leaderCommit() {
+        return readIndex.fromLeader().thenApply(index -> {
+            core.timer().enter(StartupPhase.CATCH_UP);
+            return index;
+        });
+    }
+
+    private EntryLimitPublisher entryLimit() {
+        PublishEntryLimit own =
+                new PublishEntryLimit(core.id(), core.options().memory().entryBytes());
+        return new EntryLimitPublisher(own, core.store()::entryLimits, proposals);
+    }
+
+    /** Whether this peer has bootstrapped or joined its cluster. Thread-safe. */
+    boolean hasJoined() {
+        return joined;
+    }
+
+    /** Whether this peer is back at the state that it had before it stopped. Thread-safe. */
+    boolean hasReplayed() {
+        return core.progress().appliedIndex().get() >= storedCommit;
+    }
+
+    /** Interrupts the sequence, without waiting for it. */
+    @Override
+    public void close() {
+        closed = true;
+        Thread started = thread;
+        if (started != null) {
+            started.interrupt();
+        }
+    }
+}

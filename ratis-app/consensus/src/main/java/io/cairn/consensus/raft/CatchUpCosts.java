@@ -1,0 +1,25 @@
+package io.cairn.consensus.raft;
+
+import java.time.Duration;
+
+/** Estimates how long a follower would take to catch up from the Raft log or from a snapshot. Thread-safe; never blocks. */
+public interface CatchUpCosts {
+    /** Estimates for which a snapshot is never worth it. */
+    CatchUpCosts PREFER_LOG = new CatchUpCosts() {
+        @Override
+        public Duration replayTime(long entries) {
+            return Duration.ZERO;
+        }
+
+        @Override
+        public Duration installTime() {
+            return Duration.ZERO;
+        }
+    };
+
+    /** The time to append and apply this many of the most recent entries. */
+    Duration replayTime(long entries);
+
+    /** The time to fetch and install a current snapshot over a fast link. */
+    Duration installTime();
+}

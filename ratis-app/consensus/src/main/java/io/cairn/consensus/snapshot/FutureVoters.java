@@ -1,0 +1,32 @@
+package io.cairn.consensus.snapshot;
+
+import io.cairn.consensus.raft.MemberChanges;
+import io.cairn.consensus.raft.ReplicationState;
+import io.cairn.store.cluster.ClusterState;
+import io.cairn.store.model.Configuration;
+
+/** Tells the members on which the quorum depends, now or once they have caught up, from those that stay learners. */
+final class FutureVoters {
+    private FutureVoters() {}
+
+    /**
+     * Whether a member votes, or is catching up in order to vote. A replacement for a lost voter has no invitation. It is
+     * recognized by not having published its name yet, while that voter is still in the configuration. Call on the leader.
+     */
+    static boolean includes(long member, MemberChanges leader, ClusterState applied) {
+        Configuration configuration = leader.configuration();
+        if (configuration.hasVoter(member)) {
+            return true;
+        }
+        boolean hasJoined = applied.members().stream()
+                .anyMatch(m -> m.id() == member && !m.name().isEmpty());
+        return !hasJoined
+                && applied.invitations().stream()
+                        .filter(invitation -> invitation.id() == member)
+                        .findFirst()
+                        .map(invitation -> !invitation.learner())
+                        .orElseGet(() -> configuration.current().stream()
+                                .anyMatch(
+                                        p -> p.voter() && leader.replication(p.id()) == ReplicationState.UNREACHABLE));
+    }
+}
