@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures speed beside other systems: bench.sh [--short] [--with=COMMIT | --only=COMMIT] [GROUP...]
+# Measures speed beside other systems: bench.sh [--short] [--rounds=N] [--with=COMMIT | --only=COMMIT] [GROUP...]
 # Prints the tables of docs/internals/benchmarks.md on standard output, and every turn on standard error. Each group starts its own clusters.
 #   logs       appends, and the time until a follower has a record, beside Kafka and NATS JetStream
 #   bytes      what a peer writes for each byte in the fifth GiB of 16 logs, and reading a long log
@@ -10,8 +10,14 @@
 #   million    a million keys: bytes on disk, the first key with the count, and a list that exceeds the caches
 #   age        ranges and lists of overwritten keys, and the first key after many were deleted
 #   small      puts, transactions and gets of 1 to 1,000 clients
-#   start      the first 25,000 puts after a start
+#   start      the first 15,000 puts after a start, and the first 10 s of a single writer
+#   restart    recovery after all servers or one follower were killed, also beside ZooKeeper, and after a peer was wiped
 #   api        watches, leases and other calls; runs only if it is named
+# Beside a plain copy of the same files:
+#   transfer   a wiped peer, a backup and a restore, with 1 GiB of records
+#   huge       a wiped peer with 10 GB of records; needs 45 GB of disk, and runs only if it is named
+# Beside another commit:
+#   steady     the rates after five minutes of writes, when the JIT compiler has finished; runs only if it is named
 # --with adds a build of another commit to the systems that take turns, and --only compares with nothing else.
 # Each group takes a few minutes. --short only shows that everything runs. Exits with 1 if a turn or a group failed.
 # Needs curl, Maven and Go, which builds etcd, its load generator, Toxiproxy and NATS. Stop your local cluster first: the peers use its ports.
@@ -36,6 +42,8 @@ source "$BENCH/turns.sh"
 source "$BENCH/loads.sh"
 # shellcheck source=bench/drivers.sh
 source "$BENCH/drivers.sh"
+# shellcheck source=bench/outages.sh
+source "$BENCH/outages.sh"
 
 # A * marks the rows of etcd's own load generator. The number after `generate` is the least number of requests in a turn.
 # The groups with a single client vary most, and have more rounds.
@@ -149,16 +157,107 @@ group_small() {
 }
 
 group_start() {
-  local words="the first 25,000 puts, 64 clients*" round system
+  local words="the first 15,000 puts, 64 clients*" single="appends of 256 B in the first 10 s, one at a time" round system
   for ((round = 1; round <= rounds; round++)); do
     for system in $(in_order "$round"); do
       start_cluster "$system"
-      turn "$words" "$system" "$round" generate_exactly $((25000 / shrink)) put --clients=64
+      turn "$words" "$system" "$round" generate_exactly $((15000 / shrink)) put --clients=64
       drop_clusters
     done
   done
   show "$words" rate
   show "$words" p99 "their p99*"
+  without etcd
+  # The client's own compilers would otherwise take half of the CPU for minutes.
+  driver_flags=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.05)
+  for system in "${systems[@]}"; do
+    start_log_server "$system"
+    append "$system" 256 1 "$warm_seconds" >/dev/null
+    for ((round = 1; round <= rounds; round++)); do
+      # The client stays, so that only the peers are cold.
+      kill_all "$system"
+      rm -rf "${DIR:?}/$system"/n[123]
+      start_cluster "$system"
+      turn "$single" "$system" "$round" append 256 1 10
+    done
+    drop_clusters
+  done
+  show "$single" rate
+}
+
+group_steady() {
+  local system minutes=5 single="append of 256 B, one at a time" many="put, 64 clients*" round
+  # One system at a time: the compilers of the other would catch up while it is idle.
+  for system in "${systems[@]}"; do
+    start_log_server "$system"
+    for ((round = 1; round <= minutes; round++)); do
+      append "$system" 256 1 $((30 / shrink)) >/dev/null
+      warm_seconds=$((30 / shrink)) warm_one "$system" put --clients=64 >/dev/null
+    done
+    for ((round = 1; round <= 5; round++)); do
+      turn "$single" "$system" "$round" append 256 1
+      turn "$many" "$system" "$round" generate_exactly $((15000 / shrink)) put --clients=64
+    done
+    drop_clusters
+  done
+  show "$single" rate
+  show "$many" rate
+}
+
+group_restart() {
+  local all="all three servers killed, until a write succeeds" one="one follower killed, until it serves a linearizable read"
+  local away="the same after $AWAY_SECONDS s away, under $AWAY_PUTS_PER_SECOND puts per second" wiped="one follower wiped, little data"
+  local round system
+  # One system at a time: a start competes for the CPU even with idle servers.
+  for system in "${systems[@]}"; do
+    start_cluster "$system"
+    for ((round = 1; round <= rounds; round++)); do
+      outage "$one" "$system" "$round" follower_killed
+      outage "$all" "$system" "$round" all_killed
+      [[ $system == zookeeper ]] || outage "$away" "$system" "$round" follower_away
+      [[ $system != cairn && $system != base ]] || outage "$wiped" "$system" "$round" follower_wiped_after_puts
+    done
+    drop_clusters
+  done
+  show "$all" ms
+  show "$one" ms
+  show "$one" cpu "its CPU time until then"
+  without zookeeper
+  show "$away" ms
+  without etcd
+  show "$wiped" ms
+}
+
+# transfers MIB OUTAGE...: each outage is named by an element of the array outages.
+transfers() {
+  local round system name
+  export CAIRN_QUOTA_BACKEND_BYTES=32GiB
+  for system in "${systems[@]}"; do
+    start_log_server "$system"
+    spread "$system" $(($1 / shrink))
+    own_cli "$system" snapshot create --timeout="${TURN_SECONDS_MAX}s" >/dev/null
+    for ((round = 1; round <= rounds; round++)); do
+      for name in "${@:2}"; do
+        outage "${outages[$name]}" "$system" "$round" "$name"
+      done
+    done
+    drop_clusters
+  done
+  for name in "${@:2}"; do
+    show "${outages[$name]}" ms
+  done
+}
+
+group_transfer() {
+  local -A outages=([plain_copy]="cp and sync of 1 GiB" [follower_wiped_at_rest]="one follower wiped, 1 GiB of records"
+    [backup_saved]="saving and verifying a backup of them" [backup_restored]="restoring it and starting three peers")
+  transfers 1024 plain_copy follower_wiped_at_rest backup_saved backup_restored
+}
+
+group_huge() {
+  local -A outages=([plain_copy]="cp and sync of 10 GB" [follower_wiped_at_rest]="one follower wiped, 10 GB of records")
+  systems=(cairn)
+  transfers 9537 plain_copy follower_wiped_at_rest
 }
 
 group_embedded() {
@@ -188,7 +287,7 @@ run_group() (
   set -e
   trap drop_clusters EXIT
   trap 'exit 130' INT TERM
-  local -A others=([logs]="kafka nats" [bytes]=" " [embedded]="SOFAJRaft Aeron")
+  local -A others=([logs]="kafka nats" [bytes]=" " [embedded]="SOFAJRaft Aeron" [restart]="etcd zookeeper" [transfer]=" " [steady]=" ")
   read -r -a systems <<<"cairn ${base:+base} $([[ -n $only ]] || say "${others[$1]:-etcd}")"
   begin_table "$1"
   "group_$1"
@@ -198,6 +297,7 @@ groups=() base='' only=''
 for argument; do
   case $argument in
     --short) rounds=1 seconds=1 warm_seconds=3 shrink=20 ;;
+    --rounds=[1-9]) rounds=${argument#*=} ;;
     --with=*) base=${argument#*=} ;;
     --only=*) base=${argument#*=} only=yes ;;
     -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
@@ -207,7 +307,7 @@ for argument; do
       ;;
   esac
 done
-((${#groups[@]} > 0)) || groups=(logs bytes embedded distance size million age small start)
+((${#groups[@]} > 0)) || groups=(logs bytes embedded distance size million age small start restart transfer)
 
 require_clusters
 require_generator
@@ -228,5 +328,6 @@ for group in "${groups[@]}"; do
   warn "$group took $((SECONDS - began)) s"
 done
 plot >"$CAIRN_HOME/data/bench.svg"
-warn "all took $SECONDS s; the ratios of throughput are drawn in data/bench.svg"
+[[ ! -e $DIR/restart.times ]] || awk -f "$BENCH/times.awk" "$DIR/restart.times" >"$CAIRN_HOME/data/recovery.svg"
+warn "all took $SECONDS s; the ratios of throughput are drawn in data/bench.svg, and the times of the group restart in data/recovery.svg"
 [[ ! -e $FAILURES ]] || die "these failed: $(paste -sd ';' "$FAILURES")"

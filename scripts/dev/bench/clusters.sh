@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Three servers of each system, handled alike. SYSTEM is cairn, base, etcd, kafka or nats, and SERVER is 0, 1 or 2. Sourced after common.sh.
+# Three servers of each system, handled alike. SYSTEM is cairn, base, etcd, zookeeper, kafka or nats, and SERVER is 0, 1 or 2.
+# Sourced after common.sh.
 
 # On the disk of the checkout, not in /tmp, which may be memory, where an fsync costs nothing.
 readonly DIR=$CAIRN_HOME/data/bench
@@ -19,9 +20,11 @@ source "$CAIRN_HOME/scripts/dev/bench/base.sh"
 source "$CAIRN_HOME/scripts/dev/bench/kafka.sh"
 # shellcheck source=nats.sh
 source "$CAIRN_HOME/scripts/dev/bench/nats.sh"
+# shellcheck source=ensemble.sh
+source "$CAIRN_HOME/scripts/dev/bench/ensemble.sh"
 
 declare -Ar ENDPOINTS=([cairn]="127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379" [base]="$BASE_ENDPOINTS" [etcd]="$ETCD_ENDPOINTS"
-  [kafka]="$KAFKA_ENDPOINTS" [nats]="$NATS_ENDPOINTS")
+  [kafka]="$KAFKA_ENDPOINTS" [nats]="$NATS_ENDPOINTS" [zookeeper]="$ZOOKEEPER_ENDPOINTS")
 readonly LOG_LIBRARIES=$DIR/log-lib
 # Three servers that need less than this share of a core have finished their compactions and compilations.
 readonly IDLE_PERCENT=20
@@ -61,6 +64,16 @@ start_process() {
   say "$!" >"$1.pid"
 }
 
+# kill_process PID: one that start_process has started.
+kill_process() {
+  local i
+  kill -KILL "$1" 2>/dev/null || true
+  wait "$1" 2>/dev/null || true
+  for i in "${!processes[@]}"; do
+    [[ ${processes[i]} != "$1" ]] || unset 'processes[i]'
+  done
+}
+
 # start_cluster SYSTEM
 start_cluster() {
   local host=127.0.0.1
@@ -68,23 +81,47 @@ start_cluster() {
   "start_$1" "$DIR/$1" "$host"
 }
 
-# start_cairn DIR ADVERTISED_HOST
-start_cairn() {
-  local name deadline=$((SECONDS + READY_SECONDS))
-  mkdir -p "$1"
-  for name in n1 n2 n3; do
-    require_free_port "$(client_port "$name")" "$name"
-    start_peer "$name" --initial-advertise-peer-urls="http://$2:$(peer_port "$name")" \
-      --initial-cluster="n1=http://$2:$(peer_port n1),n2=http://$2:$(peer_port n2),n3=http://$2:$(peer_port n3)"
+# home_of cairn|base
+home_of() { if [[ $1 == base ]]; then say "$BASE_HOME"; else say "$CAIRN_HOME"; fi; }
+
+# client_port_of SYSTEM SERVER: its peer port and its metrics port follow.
+client_port_of() {
+  local ports
+  IFS=, read -r -a ports <<<"${ENDPOINTS[$1]}"
+  say "${ports[$2]#*:}"
+}
+
+# initial_cluster cairn|base [ADVERTISED_HOST]
+initial_cluster() { peer_ports "$1" | awk -v host="${2:-127.0.0.1}" '{ printf "%sn%d=http://%s:%d", (NR > 1 ? "," : ""), NR, host, $1 }'; }
+
+# launch_peer cairn|base SERVER [ADVERTISED_HOST]: does not wait for it.
+launch_peer() {
+  local path=$DIR/$1/n$(($2 + 1)) port own=http://127.0.0.1 host=${3:-127.0.0.1}
+  port=$(client_port_of "$1" "$2")
+  CAIRN_LOG_FILE=$path.log start_process "$path" "$(home_of "$1")/scripts/start-peer.sh" --name="${path##*/}" --data-dir="$path" \
+    --listen-client-urls="$own:$port" --advertise-client-urls="$own:$port" --listen-metrics-urls="$own:$((port + 2))" \
+    --listen-peer-urls="$own:$((port + 1))" --initial-advertise-peer-urls="http://$host:$((port + 1))" \
+    --initial-cluster="$(initial_cluster "$1" "$host")"
+}
+
+# start_peers cairn|base DIR ADVERTISED_HOST
+start_peers() {
+  local server deadline=$((SECONDS + READY_SECONDS))
+  for server in 0 1 2; do
+    require_free_port "$(client_port_of "$1" "$server")" "$1"
+    launch_peer "$1" "$server" "$3"
   done
-  for name in n1 n2 n3; do
-    await_process "$name"
-    until http_ok "$(http_port "$name")" /readyz; do
-      { ((SECONDS < deadline)) && peer_pid "$name" >/dev/null; } || fail_start "$name"
+  for server in 0 1 2; do
+    until http_ok $(($(client_port_of "$1" "$server") + 2)) /readyz; do
+      ((SECONDS < deadline)) || die "the peers of $1 are not ready: $(tail -n 3 "$2"/*.out)"
       sleep 0.1
     done
   done
 }
+
+start_cairn() { start_peers cairn "$@"; }
+
+start_base() { start_peers base "$@"; }
 
 # pids SYSTEM: one a line, in the order of the endpoints.
 pids() { cat "$DIR/$1"/*.pid; }
@@ -92,29 +129,28 @@ pids() { cat "$DIR/$1"/*.pid; }
 # drop_clusters: kills all servers and the proxy, and deletes the data.
 drop_clusters() {
   local name pid
-  for name in "${!starting[@]}"; do
-    ! pid=$(peer_pid "$name") || kill -KILL "$pid" || true
-    wait "${starting[$name]}" 2>/dev/null || true
-  done
-  starting=()
   for name in "${!etcd_pids[@]}"; do
     kill_member "$name"
   done
   for pid in "${processes[@]}"; do
-    kill -KILL "$pid" 2>/dev/null || true
-    wait "$pid" 2>/dev/null || true
+    kill_process "$pid"
   done
-  processes=()
   stop_delay
-  rm -rf "${DIR:?}"/{cairn,base,etcd,kafka,nats,SOFAJRaft,Aeron}{,-client}
+  rm -rf "${DIR:?}"/{cairn,base,etcd,zookeeper,kafka,nats,SOFAJRaft,Aeron}{,-client}
+}
+
+# process_cpu_ms PID...: their CPU time so far.
+process_cpu_ms() {
+  local pid
+  for pid; do
+    sed 's/.*) //' "/proc/$pid/stat" || return
+  done | awk -v hz="$(getconf CLK_TCK)" '{ ticks += $12 + $13 } END { printf "%d", ticks * 1000 / hz }'
 }
 
 # cpu_ms SYSTEM: CPU time of its servers so far.
 cpu_ms() {
-  local pid
-  for pid in $(pids "$1"); do
-    sed 's/.*) //' "/proc/$pid/stat" || die "a server of $1 has ended; its output: $(tail -n 5 "$DIR/$1"/*.out)"
-  done | awk -v hz="$(getconf CLK_TCK)" '{ ticks += $12 + $13 } END { printf "%d", ticks * 1000 / hz }'
+  # shellcheck disable=SC2046 # one word for each pid
+  process_cpu_ms $(pids "$1") || die "a server of $1 has ended; its output: $(tail -n 5 "$DIR/$1"/*.out)"
 }
 
 # memory_mb SYSTEM: of one of its servers, on average; pages that several share count in part.

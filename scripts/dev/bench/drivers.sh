@@ -4,12 +4,11 @@
 # shellcheck disable=SC2154 # seconds and systems are set in turns.sh
 
 readonly LOG_SOURCES=$CAIRN_HOME/scripts/dev/bench/logs EMBEDDED_SOURCES=$CAIRN_HOME/scripts/dev/bench/embedded
+# More flags for the JVM of a load.
+driver_flags=()
 
 # fetch_libraries SOURCES TARGET
 fetch_libraries() { mvn -B -q -f "$1/pom.xml" dependency:copy-dependencies -DoutputDirectory="$2" >&2; }
-
-# home_of cairn|base
-home_of() { if [[ $1 == base ]]; then say "$BASE_HOME"; else say "$CAIRN_HOME"; fi; }
 
 # start_driver NAME CLASS_PATH LOAD_SOURCE MAIN_SOURCE ARGUMENT...: its files are in $DIR/NAME.
 start_driver() {
@@ -18,7 +17,7 @@ start_driver() {
   mkfifo "$dir/orders" "$dir/reports"
   "$JAVA_HOME/bin/javac" -proc:none -cp "$2" -d "$dir" "$3" "$4"
   # Without a configuration, Logback would print every HTTP/2 frame.
-  "$JAVA_HOME/bin/java" -Xmx2g --add-opens=java.base/{java.lang,java.nio,java.util,java.util.zip,jdk.internal.misc}=ALL-UNNAMED -Duser.home="$dir" \
+  "$JAVA_HOME/bin/java" "${driver_flags[@]}" -Xmx2g --add-opens=java.base/{java.lang,java.nio,java.util,java.util.zip,jdk.internal.misc}=ALL-UNNAMED -Duser.home="$dir" \
     -Dlogback.configurationFile="$CAIRN_HOME/conf/logback-cli.xml" \
     -cp "$2:$dir" "${class%.java}" "${@:5}" 0<>"$dir/orders" 1<>"$dir/reports" 2>"$dir/jvm.out" &
   processes+=($!)

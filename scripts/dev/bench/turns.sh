@@ -29,6 +29,9 @@ in_order() {
   say "${systems[*]:first} ${systems[*]:0:first}"
 }
 
+# without SYSTEM...: leaves them out for the rest of the group.
+without() { mapfile -t systems < <(printf '%s\n' "${systems[@]}" | grep -vxFf <(printf '%s\n' "$@")); }
+
 # each LOAD ARGUMENT...: prepares the systems alike, and keeps no figure.
 each() {
   local system
@@ -54,8 +57,13 @@ turn() {
   settle "$system"
   report=$(awk -v ms=$(($(cpu_ms "$system") - before)) -v switches=$(($(thread_switches "$system") - switches)) \
     '{ print } $1 == "requests" { print "cpu", ms / $2; print "switches", switches / $2 }' <<<"$report")
-  awk -v key="$words\t$system\t$round" '{ print key "\t" $1 "\t" $2 }' <<<"$report" >>"$FIGURES"
-  warn "$words: $system, round $round: $(xargs <<<"$report")"
+  record "$words" "$system" "$round" "$report"
+}
+
+# record WORDS SYSTEM ROUND REPORT
+record() {
+  awk -v key="$1\t$2\t$3" '{ print key "\t" $1 "\t" $2 }' <<<"$4" >>"$FIGURES"
+  warn "$1: $2, round $3: $(xargs <<<"$4")"
 }
 
 # row WORDS FIGURE LOAD ARGUMENT...: for the next take_turns. The row's ratio is that of FIGURE. Arguments have no spaces.
@@ -132,14 +140,14 @@ begin_table() {
 
 # name_of SYSTEM
 name_of() {
-  local -A names=([base]="${BASE_HOME##*-}" [kafka]=Kafka [nats]=JetStream)
+  local -A names=([base]="${BASE_HOME##*-}" [kafka]=Kafka [nats]=JetStream [zookeeper]=ZooKeeper)
   say "${names[$1]:-$1}"
 }
 
 # show WORDS FIGURE [LABEL]: a line for each other system, or Cairn's figure alone.
 show() {
   local other
-  ((${#systems[@]} > 1)) || say "| ${3:-$1} | | $(median "$(numbers "$1" cairn "$2")" | awk '{ printf "%.3g", $1 }') | | | | | | |"
+  ((${#systems[@]} > 1)) || say "| ${3:-$1} | | $(median "$(numbers "$1" cairn "$2")" | awk '{ printf ($1 < 100 ? "%.3g" : "%.0f"), $1 }') | | | | | | |"
   for other in "${systems[@]:1}"; do
     show_beside "$@"
   done
@@ -148,7 +156,7 @@ show() {
 show_beside() {
   local label both failed=
   label="${3:-$1} | $(name_of "$other")"
-  local -A units=([rate]="a second" [p50]=ms [p99]=ms [ms]=ms [mb]=MB [written]=bytes [copied]=bytes)
+  local -A units=([rate]="a second" [p50]=ms [p99]=ms [ms]=ms [cpu]=ms [mb]=MB [written]=bytes [copied]=bytes)
   both=$(medians "$1" "$2")
   if [[ -z $both ]]; then
     say "| $label | failed | | | | | | |"
@@ -158,6 +166,7 @@ show_beside() {
   ! grep -qsF -- "$group: $1: " "$FAILURES" || failed+=" and a failed turn"
   say "| $label | $(pair <<<"$both") ${units[$2]} | $(ratio "$1" "$2") | $(medians "$1" p50 | pair) | $(medians "$1" p99 | pair)" \
     "| $(medians "$1" cpu | pair) | $(medians "$1" switches | pair) | $failed |"
+  [[ $2 != ms ]] || printf '%s\t%s\t%s\n' "$1" Cairn "${both% *}" "$1" "$(name_of "$other")" "${both#* }" >>"$DIR/$group.times"
   [[ $2 != rate ]] || printf '%s\t%s\t%s\n' "$group: ${label/ |/,}" "${both% *}" "${both#* }" >>"$PLOTTED"
 }
 

@@ -16,40 +16,18 @@ case ${1:-} in
   *) die "unknown argument $1; usage: bench.sh zookeeper" 2 ;;
 esac
 
-readonly SOURCES=$CAIRN_HOME/scripts/dev/bench/zookeeper DIR=$CAIRN_HOME/data/bench
+# shellcheck source=clusters.sh
+source "$CAIRN_HOME/scripts/dev/bench/clusters.sh"
+
 readonly ROUNDS=3 ROUND_SECONDS=4
 # On two cores, the JVMs of three peers optimize their code for more than a minute.
 readonly WARM_SECONDS=90
 # Words for the table, the workload and the number of clients.
 readonly WORKLOADS=("put, 1 client:put:1" "put, 64 clients:put:64" "linearizable get (sync and get), 64 clients:get:64" "local get, 64 clients:local:64")
-export CAIRN_DATA=$DIR/cairn
 declare -A figures=()
-servers=()
 
-clean_up() {
-  "$CAIRN_HOME/scripts/stop-cluster.sh" --purge >/dev/null || warn "could not stop every peer; see $CAIRN_DATA"
-  ((${#servers[@]} == 0)) || kill "${servers[@]}" 2>/dev/null || true
-  wait
-  rm -rf "$DIR"
-}
-
-start_zookeeper() {
-  local i
-  for i in 4 5 6; do
-    mkdir -p "$DIR/z$i"
-    say "$i" >"$DIR/z$i/myid"
-    printf '%s\n' "dataDir=$DIR/z$i" initLimit=10 syncLimit=5 admin.enableServer=false server.4='127.0.0.1:24380:24381;127.0.0.1:24379' \
-      server.5='127.0.0.1:25380:25381;127.0.0.1:25379' server.6='127.0.0.1:26380:26381;127.0.0.1:26379' >"$DIR/z$i.cfg"
-    "$JAVA_HOME/bin/java" -Xmx1000m -cp "$DIR/lib/*" org.apache.zookeeper.server.quorum.QuorumPeerMain "$DIR/z$i.cfg" >"$DIR/z$i.out" 2>&1 &
-    servers+=($!)
-  done
-}
-
-# zookeeper WORKLOAD CLIENTS SECONDS: prints requests a second. The client's JVM is set up as that of `cairn bench`.
-zookeeper() {
-  "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dslf4j.internal.verbosity=ERROR -cp "$DIR/lib/*:$DIR" ZooKeeperLoad \
-    127.0.0.1:24379,127.0.0.1:25379,127.0.0.1:26379 "$@"
-}
+# zookeeper WORKLOAD CLIENTS SECONDS: prints requests per second.
+zookeeper() { zookeeper_load "$@"; }
 
 # cairn WORKLOAD CLIENTS SECONDS: the same.
 cairn() {
@@ -61,17 +39,11 @@ cairn() {
   field requests_per_second <<<"$report"
 }
 
-[[ ! -e $CAIRN_DATA ]] || die "there is a cluster in $CAIRN_DATA; an earlier run was killed? scripts/stop-cluster.sh --purge with CAIRN_DATA=$CAIRN_DATA"
-command -v mvn >/dev/null || die "Maven is needed to fetch ZooKeeper"
-find_java javac
-mkdir -p "$DIR"
-trap clean_up EXIT
-# Without a logging backend, ZooKeeper logs nothing.
-mvn -B -q -f "$SOURCES/pom.xml" dependency:copy-dependencies -DexcludeGroupIds=ch.qos.logback -DoutputDirectory="$DIR/lib"
-"$JAVA_HOME/bin/javac" -proc:none -cp "$DIR/lib/*" -d "$DIR" "$SOURCES/ZooKeeperLoad.java"
-"$CAIRN_HOME/scripts/start-cluster.sh" 3 >/dev/null
+require_clusters
+trap 'drop_clusters; rm -rf "$DIR"' EXIT
+start_cluster cairn
 cairn put 64 "$WARM_SECONDS" >/dev/null
-start_zookeeper
+start_cluster zookeeper
 zookeeper put 64 "$WARM_SECONDS" >/dev/null
 
 systems=(cairn zookeeper)

@@ -13,6 +13,7 @@ import org.apache.zookeeper.ZooKeeper;
 /**
  * The load of {@code cairn bench} for ZooKeeper: closed-loop clients on 16 connections, 10,000 keys, values of 256 B.
  * Arguments: endpoints, workload (put, get or local), clients and seconds. Prints the requests per second.
+ * With the workload "puts" and a number, makes that many puts instead.
  */
 final class ZooKeeperLoad {
     private static final int CONNECTIONS = 16;
@@ -32,6 +33,10 @@ final class ZooKeeperLoad {
     public static void main(String[] args) throws Exception {
         List<ZooKeeper> connections = connect(args[0].split(","));
         ZooKeeperLoad load = new ZooKeeperLoad(args[1]);
+        if (args[1].equals("puts")) {
+            load.put(connections.get(0), Integer.parseInt(args[2]));
+            System.exit(0);
+        }
         load.fill(connections);
         for (int client = 0; client < Integer.parseInt(args[2]); client++) {
             load.send(connections.get(client % CONNECTIONS));
@@ -67,6 +72,15 @@ final class ZooKeeperLoad {
         for (ZooKeeper connection : connections) {
             connection.sync("/");
         }
+    }
+
+    private void put(ZooKeeper connection, int count) throws InterruptedException {
+        CountDownLatch created = new CountDownLatch(count);
+        for (int i = 0; i < count; i++) {
+            connection.create("/put", value, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL,
+                    (code, path, context, name) -> created.countDown(), null);
+        }
+        await(created, "make the puts");
     }
 
     private void send(ZooKeeper connection) {
