@@ -84,6 +84,36 @@
               </target>
             </configuration>
           </execution>
+          <!-- A JVM cannot archive the classes of a signed jar, and verifies its signature at every start, which takes a fifth of that start. -->
+          <execution>
+            <id>remove-signatures</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="unsigned" location="${project.build.directory}/unsigned"/>
+                <macrodef name="unsign">
+                  <attribute name="jar"/>
+                  <sequential>
+                    <local name="jar.file"/>
+                    <basename property="jar.file" file="@{jar}"/>
+                    <zip destfile="${unsigned}/${jar.file}" level="1" modificationtime="${project.build.outputTimestamp}">
+                      <zipfileset file="${unsigned}/MANIFEST.MF" prefix="META-INF"/>
+                      <zipfileset src="@{jar}" excludes="META-INF/MANIFEST.MF,META-INF/*.SF,META-INF/*.RSA,META-INF/*.DSA,META-INF/*.EC"/>
+                    </zip>
+                  </sequential>
+                </macrodef>
+                <delete dir="${unsigned}"/>
+                <echo file="${unsigned}/MANIFEST.MF" message="Manifest-Version: 1.0&#10;Multi-Release: true&#10;"/>
+                <unsign jar="${org.bouncycastle:bcprov-jdk18on:jar}"/>
+                <unsign jar="${org.bouncycastle:bcpkix-jdk18on:jar}"/>
+                <unsign jar="${org.bouncycastle:bcutil-jdk18on:jar}"/>
+                <unsign jar="${at.favre.lib:bytes:jar}"/>
+              </target>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

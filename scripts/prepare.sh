@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Speeds up peer startup, once per build and Java version; start-cluster.sh runs it automatically: prepare.sh
-# Runs a cluster of two for a few seconds, in a temporary directory and under load, and keeps the JVM's archive of the classes that
-# one of them loaded (from Java 25 on with what it learned about its methods). A start then takes less than half of the CPU time.
+# Runs a temporary cluster with TLS and a state machine. One peer is killed and restarted, so that it replays its Raft log and installs
+# a snapshot, and then serves some load. The JVM's archive of the classes that this peer loaded is kept, from Java 25 on together with
+# the list of methods that it compiled. A start then takes less than half of the CPU time.
 # dev/image.sh calls it with --image ROOT: the same for the image whose root file system is ROOT.
 set -euo pipefail
 # shellcheck source=lib/common.sh
@@ -15,8 +16,8 @@ readonly STOP_SECONDS=180
 readonly LOAD=(--clients=16 --warmup=0s --val-size=256 --key-space=1000)
 # Enough for the JVM to record that it should compile their code.
 readonly APPENDS=150
-# Two, because peer-to-peer calls are part of every start. The first one writes the archive.
-readonly NAMES=(recorded partner)
+# Three, so that the others can go on while the first is down. The first one writes the archive.
+readonly NAMES=(recorded second third)
 # Below the ephemeral ports, above the well-known ones.
 readonly FIRST_PORT=20000 LAST_PORT=30000
 
@@ -24,7 +25,11 @@ dir=
 pids=()
 # Ports, in the order of NAMES.
 clients=()
+secure_clients=()
+peers=()
 https=()
+# The flags that all peers get.
+shared=()
 
 clean_up() {
   local pid
@@ -44,26 +49,50 @@ free_port() {
   say "$port"
 }
 
-# start_peers: without the caller's settings, except for the JVM flags, which must match those of later starts.
-start_peers() {
-  local url=http://127.0.0.1 i name peers=() cluster=() save
+choose_ports() {
+  local name cluster=()
   for name in "${NAMES[@]}"; do
     clients+=("$(free_port)")
+    secure_clients+=("$(free_port)")
     peers+=("$(free_port)")
     https+=("$(free_port)")
-    cluster+=("$name=$url:${peers[-1]}")
+    cluster+=("$name=https://127.0.0.1:${peers[-1]}")
   done
-  for i in "${!NAMES[@]}"; do
-    name=${NAMES[i]}
-    save=
-    ((i > 0)) || save=$dir/archive
-    env -i PATH="$PATH" JAVA_HOME="$JAVA_HOME" ${CAIRN_GC:+CAIRN_GC="$CAIRN_GC"} CAIRN_JAVA_OPTS="${CAIRN_JAVA_OPTS:-}" \
-      CAIRN_SAVE_CLASSES="$save" CAIRN_LOG_FILE="$dir/$name.log" \
-      "$peer" --name="$name" --data-dir="$dir/$name" \
-      --initial-cluster="$(IFS=, && printf '%s' "${cluster[*]}")" --listen-client-urls="$url:${clients[i]}" \
-      --listen-peer-urls="$url:${peers[i]}" --listen-metrics-urls="$url:${https[i]}" >"$dir/$name.out" 2>&1 </dev/null &
-    pids+=($!)
-  done
+  shared+=(--initial-cluster="$(IFS=, && printf '%s' "${cluster[*]}")")
+}
+
+make_certificate() {
+  "${client[@]}" cert ca --dir="$dir" && "${client[@]}" cert peer --dir="$dir" --hosts=127.0.0.1 || return 1
+  shared+=(--{,peer-}cert-file="$dir/peer.pem" --{,peer-}key-file="$dir/peer.key" --peer-trusted-ca-file="$dir/ca.pem")
+}
+
+# make_state_machine: as a jar, because a peer that compiled it would put the whole compiler into the archive. Needs a JDK.
+make_state_machine() {
+  [[ -x $JAVA_HOME/bin/javac && -r $CAIRN_HOME/conf/examples/Bank.java ]] || return 0
+  "$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$CAIRN_DIST/lib/*" -d "$dir/bank" "$CAIRN_HOME/conf/examples/Bank.java" \
+    && "$JAVA_HOME/bin/jar" cf "$dir/bank.jar" -C "$dir/bank" . \
+    && shared+=(--state-machine="$dir/bank.jar")
+}
+
+# start_peer INDEX VARIABLE=VALUE...: without the caller's settings.
+start_peer() {
+  local i=$1 name=${NAMES[$1]}
+  env -i PATH="$PATH" JAVA_HOME="$JAVA_HOME" CAIRN_LOG_FILE="$dir/$name.log" "${@:2}" \
+    "$peer" --name="$name" --data-dir="$dir/$name" "${shared[@]}" \
+    --listen-client-urls="http://127.0.0.1:${clients[i]},https://127.0.0.1:${secure_clients[i]}" \
+    --listen-peer-urls="https://127.0.0.1:${peers[i]}" --listen-metrics-urls="http://127.0.0.1:${https[i]}" >"$dir/$name.out" 2>&1 </dev/null &
+  pids[i]=$!
+}
+
+# start_unrecorded INDEX: it is too short-lived for the optimizing compiler.
+start_unrecorded() { start_peer "$1" CAIRN_JAVA_OPTS=-XX:TieredStopAtLevel=1; }
+
+# start_recorded: with the caller's JVM flags, which must match those of later starts.
+start_recorded() { start_peer 0 ${CAIRN_GC:+CAIRN_GC="$CAIRN_GC"} CAIRN_JAVA_OPTS="${CAIRN_JAVA_OPTS:-}" CAIRN_SAVE_CLASSES="$dir/archive"; }
+
+kill_first() {
+  kill -KILL "${pids[0]}"
+  wait "${pids[0]}" 2>/dev/null || true
 }
 
 await_ready() {
@@ -87,15 +116,6 @@ await_exit() {
   unset 'pids[0]'
 }
 
-# change_leader CAIRN...: the other of the two leads when it returns.
-change_leader() {
-  local leader successor
-  leader=$("$@" leader) || return 1
-  for successor in "${NAMES[@]}"; do
-    [[ $successor == "$leader" ]] || "$@" leader transfer "$successor" >/dev/null || return 1
-  done
-}
-
 # load KIND SECONDS: only to load classes. On a busy machine no request may complete in that time, which is not an error.
 load() {
   "${client[@]}" --endpoints="http://127.0.0.1:${clients[0]},http://127.0.0.1:${clients[1]}" bench "$1" --duration="$2s" "${LOAD[@]}" &>/dev/null || true
@@ -113,19 +133,39 @@ use_logs() {
   kill "$follower" 2>/dev/null
 }
 
-run() {
-  start_peers
+# recover: leaves the first peer with a Raft log to replay, and so far behind that it needs a snapshot.
+recover() {
+  local i others=("${client[@]}" --endpoints="http://127.0.0.1:${clients[1]}")
+  for i in "${!NAMES[@]}"; do
+    start_unrecorded "$i"
+  done
   await_ready || return 1
+  kill_first
+  "${others[@]}" snapshot create "${NAMES[@]:1}" &>/dev/null || true
+  start_recorded
+  await_ready
+}
+
+# serve: first as a follower, then as the leader. An archive that lacks a part of this is better than none.
+serve() {
   local cairn=("${client[@]}" --endpoints="http://127.0.0.1:${clients[0]}")
   load mixed 2
   load watch 1
-  # The archive is for followers and leaders; one of a follower alone is better than none.
-  change_leader "${cairn[@]}" || true
+  "${cairn[@]}" leader transfer "${NAMES[0]}" &>/dev/null || true
   load mixed 2
   load txn 1
   load renew 1
   use_logs "${cairn[@]}" || true
-  "${cairn[@]}" snapshot create >/dev/null
+  "${client[@]}" --endpoints="https://127.0.0.1:${secure_clients[0]}" --cacert="$dir/ca.pem" \
+    submit '{"Deposit": {"account": "prepare", "amount": 1}}' &>/dev/null || true
+  "${cairn[@]}" snapshot create "${NAMES[0]}" &>/dev/null || true
+}
+
+run() {
+  choose_ports
+  { make_certificate && make_state_machine; } &>"$dir/${NAMES[0]}.out" || return 1
+  recover || return 1
+  serve
   kill -TERM "${pids[0]}"
   await_exit || return 1
   [[ -s $dir/archive ]] || return 1
@@ -155,5 +195,5 @@ trap clean_up EXIT
 dir=$(mktemp -d "${PEER_ARCHIVE%/*}/prepare.XXXXXX")
 # The caller's certificates and login are for another cluster.
 client=(env -i PATH="$PATH" JAVA_HOME="$JAVA_HOME" CAIRN_DATA="$dir" "$cli")
-say "creating the class archive for Java $JAVA_MAJOR (once per build, about half a minute) ..."
+say "creating the class archive for Java $JAVA_MAJOR (once per build, about a minute) ..."
 run || die "could not create the class archive, so peers will start more slowly: $(tail -n 3 "$dir/${NAMES[0]}.out" | cut -c 1-200)"

@@ -17,21 +17,26 @@ readonly DEFAULT_GC='-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxTenuringThresho
 readonly SMALL_GC='-XX:+UseSerialGC -XX:MaxNewSize=16m'
 # Shallow inlining cuts the CPU time of the optimizing compiler (C2), which competes with requests after every start.
 readonly INLINING=(-XX:FreqInlineSize=80 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800)
-# With an archive of Java 25: profile a method after 8,000 calls instead of 50,000, and map the archive at its own address, so that its
-# pages stay clean. These are diagnostic flags, which other versions may not have.
-readonly TRAINED=(-XX:+UnlockDiagnosticVMOptions -XX:Tier2ProfileDelayFactor=40 -XX:ArchiveRelocationMode=0)
-# Much of this code runs only once for each entry of the Raft log, and would stay unoptimized for the first 13,000 entries.
-readonly PER_ENTRY=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{org.apache.ratis,io.cairn}'.*::*,0.2')
-# Without one, C2 starts at ten times its usual thresholds.
+# The optimizing compiler starts at ten times its usual thresholds, so that it leaves the code of a start alone.
 readonly LATE_OPTIMIZER=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
   -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000)
+# With an archive of Java 25, the quick compiler (C1) omits the slow profiling code for each method that the archive lists. It compiles
+# such a method after 512 calls instead of 128, which halves its work during a start, and begins to profile it after 65,536 calls.
+# The archive is mapped at its own address, so that its pages stay clean. That flag is diagnostic, and other versions may not have it.
+readonly TRAINED=(-XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier2InvokeNotifyFreqLog=16 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
+# Much of this code runs only once for each request or entry, so its thresholds are a fifth of the others. Otherwise a single writer would
+# run it in the interpreter for seconds, and unoptimized for many minutes.
+readonly PER_REQUEST=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{org.apache.ratis,io.cairn,io.netty,io.grpc}'.*::*,0.2')
 
 # For the run that records the archive, from Java 25 on. A method that was compiled in that run is compiled early in later ones, and
-# spared the slow profiling code until it has become hot. So the run compiles nearly all that it calls, and optimizes nothing:
+# spared the slow profiling code until it has become hot. So the run compiles all that it calls often, and optimizes nothing:
 # later starts would repeat that at once, when they can least afford it.
 readonly NEVER=2000000000
-readonly TRAINING=(-XX:Tier3InvocationThreshold=30 -XX:Tier0InvokeNotifyFreqLog=5 -XX:Tier4InvocationThreshold="$NEVER"
-  -XX:Tier4MinInvocationThreshold="$NEVER" -XX:Tier4CompileThreshold="$NEVER" -XX:Tier4BackEdgeThreshold="$NEVER")
+readonly TRAINING=(-XX:Tier3InvocationThreshold=400 -XX:Tier3MinInvocationThreshold=200 "${PER_REQUEST[@]}"
+  -XX:Tier4{Invocation,MinInvocation,Compile,BackEdge}Threshold="$NEVER")
+
+# A Java agent or remote JMX adds its module, and the JVM drops an archive that was created with other modules.
+readonly AGENT_MODULES=--add-modules=java.instrument,jdk.management.agent
 
 # What a start would otherwise search for in every jar, and load for a profiler that is not there.
 readonly QUICK_START=(-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN
@@ -79,7 +84,10 @@ peer_jvm() {
   ((MEMORY_MIB >= MEMORY_SMALL_MIB)) || gc=$SMALL_GC
   peer_jvm_flags
   class_archive "$3"
-  [[ $JAVA_MAJOR != 25 || ${archive[0]:-} != -XX:AOTCache=* ]] || jit=("${TRAINED[@]}" "${PER_ENTRY[@]}")
+  if ((JAVA_MAJOR >= 25)) && [[ -e $JAVA_HOME/lib/libinstrument.so && -e $JAVA_HOME/lib/libmanagement_agent.so ]]; then
+    archive+=("$AGENT_MODULES")
+  fi
+  [[ $JAVA_MAJOR != 25 || ${archive[0]:-} != -XX:AOTCache=* ]] || jit+=("${TRAINED[@]}" "${PER_REQUEST[@]}")
   # Returns flushed memtables to the operating system.
   ((JAVA_MAJOR < 22)) || trim=(-XX:TrimNativeHeapInterval=10000)
   read -r -a gc <<<"${CAIRN_GC:-$gc}"

@@ -27,6 +27,14 @@
         <include>docs/**</include>
       </includes>
     </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/unsigned</directory>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+      <includes>
+        <include>*.jar</include>
+      </includes>
+    </fileSet>
     <!-- Only the release profile makes these. -->
     <fileSet>
       <directory>${project.build.directory}</directory>
@@ -44,6 +52,8 @@
       <useProjectArtifact>false</useProjectArtifact>
       <excludes>
         <exclude>io.cairn:cairn-client</exclude>
+        <exclude>org.bouncycastle:*</exclude>
+        <exclude>at.favre.lib:bytes</exclude>
         <exclude>software.amazon.awssdk:*</exclude>
         <exclude>org.reactivestreams:*</exclude>
       </excludes>

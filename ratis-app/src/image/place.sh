@@ -3,8 +3,9 @@
 
 ROOT=${BASH_SOURCE[0]%/usr/share/cairn/*}
 CAIRN_HOME=$ROOT/usr/share/cairn
-JAVA=$ROOT/usr/lib/java/bin/java
-[[ $(<"$ROOT/usr/lib/java/release") =~ JAVA_VERSION=\"([0-9]+) ]]
+JAVA_HOME=$ROOT/usr/lib/java
+JAVA=$JAVA_HOME/bin/java
+[[ $(<"$JAVA_HOME/release") =~ JAVA_VERSION=\"([0-9]+) ]]
 JAVA_MAJOR=${BASH_REMATCH[1]}
 
 # By name: a class archive is valid only for the class path that it was created with, and the order of a directory may change.

@@ -2,6 +2,7 @@ package io.cairn.server;
 
 import io.cairn.common.HostPort;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.FailStop.RemovedException;
 import io.cairn.consensus.StartRefusedException;
@@ -54,6 +55,8 @@ public final class PeerMain {
     private PeerMain() {}
 
     public static void main(String[] args) throws InterruptedException {
+        // Ratis registers an MBean when it opens the Raft log, and creating the server for it takes a tenth of a start.
+        DaemonThreads.start("mbean-server", ManagementFactory::getPlatformMBeanServer);
         shortenNameCache();
         routeJavaLogging();
         Optional<String> text = PeerConfigReader.helpOrVersion(args);
@@ -90,10 +93,22 @@ public final class PeerMain {
                             + " and change all data !!!",
                     endpoint.hostPort());
         }
+        warnOfUnusedArchive();
         Runtime.getRuntime().addShutdownHook(new Thread(PeerMain::stop, "stop"));
         // This also keeps the JVM alive: all other threads of an idle peer are daemons.
         new RepairLoop((failStop, isDamaged) -> serve(config, failStop, isDamaged), PeerMain::failStop, Clock.SYSTEM)
                 .run();
+    }
+
+    /** The JVM drops a class archive that was created with other options. */
+    private static void warnOfUnusedArchive() {
+        boolean given = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .anyMatch(argument -> argument.startsWith("-XX:AOTCache="));
+        if (given && !System.getProperty("java.vm.info", "").contains("sharing")) {
+            LOG.warn("the JVM cannot use the class archive with its current options, for example a Java agent or remote"
+                    + " JMX, so this start takes about twice as long; run scripts/prepare.sh with the same"
+                    + " CAIRN_JAVA_OPTS and CAIRN_GC");
+        }
     }
 
     private static RepairLoop.Running serve(PeerConfig config, FailStop failStop, BooleanSupplier isDamaged)
