@@ -199,7 +199,7 @@ wait_until_ready() {
   while true; do
     waiting=()
     for name in "${names[@]}"; do
-      http_ok "$(http_port "$name")" /readyz || waiting+=("$name")
+      http_ok "$(http_port "$name")" '/readyz?exclude=non_learner' || waiting+=("$name")
     done
     ((${#waiting[@]} > 0)) || return 0
     for name in "${waiting[@]}"; do

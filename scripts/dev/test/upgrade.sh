@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# Rolls a cluster from the last release to this build, with each of them leading the other. Then rolls it to a build of the
-# next cluster version, back, and forwards again, and finalizes. A client writes all the time. The next build is a copy of
-# this one with upgrade/ClusterVersion.java. Follows docs/guides/upgrade.md.
+# Rolls a cluster from the last release to this build, with each of them leading the other. Then rolls it back and forwards
+# again, and finalizes. A client writes all the time. Follows docs/guides/upgrade.md.
 # Needs the ports 2379 to 2381 on loopback addresses, a built checkout, and what last-release.sh needs.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
@@ -25,7 +24,7 @@ readonly RELEASE
 
 work=$(realpath "$(mktemp -d)")
 cd "$work"
-declare -A pid home=([release]=$RELEASE [current]=$CAIRN_DIST [next]=$work/next)
+declare -A pid home=([release]=$RELEASE [current]=$CAIRN_DIST)
 
 clean_up() {
   local code=$?
@@ -36,14 +35,7 @@ clean_up() {
 }
 trap clean_up EXIT
 
-cairn() { "${home[${build:-next}]}/scripts/cairn" --command-timeout=30s --dial-timeout=30s "$@"; }
-
-build_next() {
-  mkdir next
-  cp -r "$CAIRN_DIST"/{conf,lib,scripts} next
-  "$JAVA_HOME/bin/javac" -proc:none -d classes -cp "next/lib/*" "$PROGRAMS/ClusterVersion.java"
-  "$JAVA_HOME/bin/jar" --update --file next/lib/cairn-store-*.jar -C classes io
-}
+cairn() { "${home[${build:-current}]}/scripts/cairn" --command-timeout=30s --dial-timeout=30s "$@"; }
 
 # start BUILD NAME
 start() {
@@ -120,13 +112,13 @@ replace() {
   grep -q 'installed the snapshot' n1.log || die "n1 needed no snapshot"
 }
 
-# refused NAME PATTERN: the previous build does not run on that data directory, and says why.
+# refused NAME PATTERN: the release does not run on that data directory, and says why.
 refused() {
-  start current "$1"
+  start release "$1"
   eventually has_ended "$1"
-  ! wait "${pid[$1]}" || die "the previous build ended without an error"
+  ! wait "${pid[$1]}" || die "the release ended without an error"
   unset "pid[$1]"
-  grep -E -- "$2" "$1.log" | tail -n 1 || die "the previous build should print $2"
+  grep -E -- "$2" "$1.log" | tail -n 1 || die "the release should print $2"
 }
 
 has_ended() { ! kill -0 "${pid[$1]}" 2>/dev/null; }
@@ -134,7 +126,6 @@ has_ended() { ! kill -0 "${pid[$1]}" 2>/dev/null; }
 is_healthy() { cairn doctor 2>&1 | grep '^no problems found' >/dev/null; }
 
 step "the last release founds a cluster, and its client begins to write"
-build_next
 root=$work/peers
 found release
 "${JAVA[@]}" -cp "$RELEASE/ratis-app/target/cairn/lib/*" "$PROGRAMS/Load.java" "$CAIRN_ENDPOINTS" stop-load >load.log 2>&1 &
@@ -142,58 +133,48 @@ pid[load]=$!
 sign='filled the log' serving load
 
 step "one peer of this build, which gets a snapshot of the release; each build leads"
-build=current replace current
-build=current leads n1
+replace current
+leads n1
+expect_failure "a plan" "n3 runs a build of cluster version $FROM" cairn --endpoints=127.0.1.1:2379 upgrade finalize --plan
+expect_failure "an early finalize" "nothing was finalized: n2 runs a build" cairn --endpoints=127.0.1.1:2379 upgrade finalize
+expect_failure "a finalize at the release" "nothing was finalized: n2 runs a build" cairn --endpoints=127.0.1.2:2379 upgrade finalize
 build=release leads n2
 
 step "the release's leader crashes and is upgraded; each build leads"
 signal=KILL restart current n2
-build=current leads n3
+leads n3
 build=release leads n2
 
-step "the release joins a leader of this build, and runs on a data directory of this build"
-build=current replace release
-restart current n1 n3
-restart release n2
-build=release expect "the release's comparison" . cairn hash
-restart current n2
-build=current eventually is_healthy
-
-step "forwards to the next build; the first peer gets a snapshot of this one"
-replace next
-cairn leader transfer n1 >/dev/null
-expect_failure "a plan" "n3 runs a build of cluster version $FROM" cairn --endpoints=127.0.1.1:2379 upgrade finalize --plan
-expect_failure "an early finalize" "nothing was finalized: n2 runs a build" cairn --endpoints=127.0.1.1:2379 upgrade finalize
-expect_failure "a finalize at the previous build" "nothing was finalized: n2 runs a build" cairn --endpoints=127.0.1.2:2379 upgrade finalize
-restart next n2 n3
+step "all peers run this build, at the release's cluster version"
+restart current n3
 expect_failure "doctor" 'the upgrade is not finalized' cairn doctor
 expect "a plan" "^All members are ready" cairn upgrade finalize --plan
-expect_failure "a newer command" 'cairn upgrade finalize' cairn log append orders early
+expect_failure "a newer command" 'cairn upgrade finalize' cairn member maintenance n1
 cairn backup save backups >/dev/null
 
-step "back; the first peer gets a snapshot of the next build, and the second crashes"
-replace current
-signal=KILL restart current n2
-restart current n3
-build=current expect "the previous build's comparison" . cairn hash
+step "back; the release joins a leader of this build, and runs on data directories of this build"
+replace release
+signal=KILL restart release n2
+restart release n3
+build=release expect "the release's comparison" . cairn hash
 
 step "forwards again, and finalize"
-restart next n1 n2 n3
+restart current n1 n2 n3
 expect "finalize" "^Finalized the upgrade from cluster version $FROM to cluster version $TO" cairn upgrade finalize
 expect "a second finalize" '^Nothing to finalize' cairn upgrade finalize
-cairn log append orders first >/dev/null
-expect "the log" 'first' cairn log read orders
+cairn member maintenance n1 >/dev/null
+expect "the mark" 'maintenance' cairn member list
 
-step "the previous build is refused: after a crash, on its own data, and as a new member"
+step "the release is refused: after a crash, on its own data, and as a new member"
 signal=KILL stop n1
 refused n1 "this build knows (up to )?$FROM"
-start next n1
+start current n1
 serving n1
 stop n1
 refused n1 "has format $TO, this build knows up to $FROM"
 rm -r "$root/n1"
 refused n1 "cannot join: the cluster is at version $TO"
-start next n1
+start current n1
 serving n1
 
 touch stop-load
@@ -203,15 +184,15 @@ cat load.log
 eventually is_healthy
 stop n1 n2 n3
 
-step "a backup from before the finalize stays at version $FROM, so the previous build can run it"
+step "a backup from before the finalize stays at version $FROM, so the release can run it"
 root=$work/restored
 members=${MEMBERS%%,*}
 cairn backup restore backups --name=n1 --data-dir="$root/n1" --initial-cluster="$members" >/dev/null
-start next n1
+start current n1
 serving n1
 expect "status" " $FROM -> $TO " cairn status --wide
-restart current n1
+restart release n1
 stop n1
 unset members
 
-say "passed: rolling upgrades from the last release, and from cluster version $FROM to $TO"
+say "passed: a rolling upgrade from the last release, and from cluster version $FROM to $TO"

@@ -80,8 +80,10 @@ public interface FailStop {
     final class RemovedException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        public RemovedException() {
-            super("this peer was removed from its cluster; to add it again, run `cairn member reset` on its data"
+        /** @param replaced whether a spare has taken this peer's place */
+        public RemovedException(boolean replaced) {
+            super("this peer was " + (replaced ? "replaced by a spare while it was down, and " : "")
+                    + "removed from its cluster; to add it again, run `cairn member reset` on its data"
                     + " directory, then `cairn member add`");
         }
     }

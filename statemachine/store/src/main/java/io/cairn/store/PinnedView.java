@@ -43,6 +43,7 @@ import io.cairn.store.model.Member;
 import io.cairn.store.model.PageRequest;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.Restore;
+import io.cairn.store.model.SpareTable;
 import io.cairn.store.offline.UserDataExport;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -228,6 +229,11 @@ public final class PinnedView implements View {
     @Override
     public List<Invitation> invitations() {
         return metadata.clusterMetadata().invitations();
+    }
+
+    @Override
+    public SpareTable spareTable() {
+        return metadata.spareTable();
     }
 
     @Override

@@ -502,7 +502,7 @@ public final class Store implements ReplicatedState {
         }
         Path next = generations.next();
         DurableFiles.delete(next);
-        Generations.copyFiles(files, Files.createDirectory(next), true);
+        Generations.copyFiles(files, Files.createDirectory(next));
         CrashPoint.INSTALL_CLONED.reached();
         DurableFiles.sync(DurableFiles.parent(next));
         Database replacement = Database.open(next, options, false);

@@ -29,6 +29,7 @@ import io.cairn.store.model.Member;
 import io.cairn.store.model.PageRequest;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.Restore;
+import io.cairn.store.model.SpareTable;
 import io.cairn.store.model.Standstill;
 import io.cairn.store.offline.UserDataExport;
 import java.util.ArrayList;
@@ -191,6 +192,9 @@ public interface View extends AutoCloseable {
 
     /** The invitations of members that an operator added, whether or not they have joined. */
     List<Invitation> invitations();
+
+    /** The spares, and the members that they must not replace. */
+    SpareTable spareTable();
 
     /** The active alarms, in the order they were raised. */
     List<Alarm> alarms();

@@ -5,17 +5,21 @@ import static io.cairn.cli.members.MemberOutput.json;
 import static io.cairn.cli.members.MemberOutput.padded;
 import static io.cairn.cli.text.CliException.badArguments;
 
+import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.GoQuoted;
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Members.MemberAdded;
 import io.cairn.client.admin.PlannedChange;
+import io.cairn.common.GoDuration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -23,7 +27,7 @@ import picocli.CommandLine.Option;
         description = {
             "Adds a member into the cluster",
             "Start its peer afterwards. It catches up as a learner and is then promoted automatically, unless"
-                    + " --learner is given."
+                    + " --learner or --spare is given."
         })
 final class MemberAddCommand extends MembershipChange {
     @Option(
@@ -35,6 +39,12 @@ final class MemberAddCommand extends MembershipChange {
 
     @Option(names = "--learner", description = "keep it a learner until cairn member promote")
     private boolean learner;
+
+    @Option(names = "--spare", description = "keep it a learner until it replaces a voter that is down")
+    private boolean spare;
+
+    @Mixin
+    private SpareDelay delay = new SpareDelay();
 
     @Option(names = "--wait", description = "show progress until it has caught up")
     private boolean wait;
@@ -53,6 +63,10 @@ final class MemberAddCommand extends MembershipChange {
         if (peerUrls.isEmpty()) {
             throw badArguments("member peer urls not provided");
         }
+        delay.problem(spare).ifPresent(problem -> {
+            throw badArguments(problem);
+        });
+        learner |= spare;
     }
 
     @Override
@@ -66,11 +80,25 @@ final class MemberAddCommand extends MembershipChange {
     void change(CairnClient client) {
         MemberAdded added = client.members().add(name(), peerUrls, learner);
         output(() -> json(added), () -> show(added));
+        if (spare) {
+            markAsSpare(client, added.member().id());
+        }
         if (wait) {
             console().flush();
             long id = added.member().id();
             new CatchUpProgress(client, console(), timeout).await(id, name(), joined(client, id));
         }
+    }
+
+    private void markAsSpare(CairnClient client, long id) {
+        try {
+            client.members().setSpare(id, delay.value());
+        } catch (CairnException e) {
+            throw new CliException(name() + " was added as a learner, but may not be a spare: " + e.getMessage()
+                    + ". To finish, run: cairn member spare " + name() + " --after="
+                    + GoDuration.format(delay.value()));
+        }
+        console().error(delay.describe(name()));
     }
 
     private BooleanSupplier joined(CairnClient client, long id) {

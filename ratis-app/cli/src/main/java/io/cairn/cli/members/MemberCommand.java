@@ -13,6 +13,8 @@ import picocli.CommandLine.Command;
             MemberPromoteCommand.class,
             MemberUpdateCommand.class,
             MemberReplaceCommand.class,
+            MemberSpareCommand.class,
+            MemberMaintenanceCommand.class,
             ResetCommand.class
         })
 public final class MemberCommand extends CommandGroup {}

@@ -12,6 +12,7 @@ import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Members.MemberList;
+import io.cairn.common.GoDuration;
 import picocli.CommandLine.Command;
 
 @Command(name = "list", description = "Lists all members in the cluster")
@@ -45,10 +46,17 @@ final class MemberListCommand extends ClientCommand {
     private static void addRow(Table table, Member member) {
         table.row(
                 Long.toHexString(member.id()),
-                member.name().isEmpty() ? "unstarted" : "started",
+                status(member),
                 member.label(),
                 String.join(",", member.peerUrls()),
                 String.join(",", member.clientUrls()),
                 member.learner());
+    }
+
+    /** The same as etcdctl's for a member without marks. */
+    private static String status(Member member) {
+        return (member.name().isEmpty() ? "unstarted" : "started")
+                + (member.spareAfter().isZero() ? "" : " (spare after " + GoDuration.format(member.spareAfter()) + ")")
+                + (member.maintenance() ? " (maintenance)" : "");
     }
 }

@@ -32,7 +32,9 @@ final class MemberOutput {
                 .putUnlessEmpty("name", member.name())
                 .putUnlessEmpty("peerURLs", member.peerUrls())
                 .putUnlessEmpty("clientURLs", member.clientUrls())
-                .putUnlessEmpty("isLearner", member.learner());
+                .putUnlessEmpty("isLearner", member.learner())
+                .putUnlessEmpty("spareAfterMs", member.spareAfter().toMillis())
+                .putUnlessEmpty("maintenance", member.maintenance());
     }
 
     /** Right-aligned in 16 columns, like etcdctl. */

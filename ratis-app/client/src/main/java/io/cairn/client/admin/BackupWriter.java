@@ -5,6 +5,7 @@ import io.cairn.api.admin.BackupFile;
 import io.cairn.api.admin.BackupHead;
 import io.cairn.api.admin.SaveBackupResponse;
 import io.cairn.client.admin.Backups.BackupSaved;
+import io.cairn.common.BackgroundSync;
 import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,6 +34,7 @@ final class BackupWriter implements AutoCloseable {
     private final BackupRoot.Partial partial;
     private final Path partialDir;
     private final Deque<BackupFile> missing = new ArrayDeque<>();
+    private final BackgroundSync syncs = new BackgroundSync();
     private final CRC32C sum = new CRC32C();
     private @Nullable BackupHead head;
     private @Nullable ByteString stateFile;
@@ -111,8 +113,8 @@ final class BackupWriter implements AutoCloseable {
         if (file == null || channel == null || channel.position() + data.size() > file.getSize()) {
             throw new BrokenStreamException("the peer sent more data than it announced");
         }
-        sum.update(data.asReadOnlyByteBuffer());
-        ByteBuffer bytes = data.asReadOnlyByteBuffer();
+        ByteBuffer bytes = ByteBuffer.wrap(data.toByteArray());
+        sum.update(bytes.array());
         while (bytes.hasRemaining()) {
             channel.write(bytes);
         }
@@ -127,11 +129,12 @@ final class BackupWriter implements AutoCloseable {
     private void complete(BackupFile file) throws IOException {
         FileChannel channel = open;
         if (channel != null) {
-            channel.force(true);
+
             channel.close();
         }
         open = null;
         missing.remove();
+        syncs.sync(path(file));
         if ((int) sum.getValue() != file.getCrc32C()) {
             throw new BrokenStreamException(file.getName() + " was corrupted in transit (checksum mismatch)");
         }
@@ -146,6 +149,7 @@ final class BackupWriter implements AutoCloseable {
         ReusableFiles.check(
                 partialDir.resolve(FILES),
                 begun.getFilesList().stream().filter(earlier::has).toList());
+        syncs.await();
         DurableFiles.sync(partialDir.resolve(FILES));
         write(STATE, state);
         write(MANIFEST, begun.getManifest());
@@ -171,6 +175,7 @@ final class BackupWriter implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        syncs.close();
         FileChannel channel = open;
         if (channel != null) {
             channel.close();

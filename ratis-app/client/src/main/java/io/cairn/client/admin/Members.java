@@ -4,6 +4,8 @@ import io.cairn.api.admin.AdminGrpc;
 import io.cairn.api.admin.ListStandingsRequest;
 import io.cairn.api.admin.ListStandingsResponse;
 import io.cairn.api.admin.ReplaceMemberRequest;
+import io.cairn.api.admin.SetMaintenanceRequest;
+import io.cairn.api.admin.SetSpareRequest;
 import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.MaintenanceGrpc;
 import io.cairn.api.etcd.MemberAddRequest;
@@ -16,6 +18,7 @@ import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.client.Header;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Wire;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,9 +39,18 @@ public final class Members {
      * @param clientUrls the URLs at which clients reach this member; empty until its peer has started once
      * @param learner whether the member is a learner, which has no vote
      * @param label the name, or until there is one, the name with which the member was added; may be empty
+     * @param spareAfter for a spare, how long a voter must be down before this member replaces it; otherwise zero
+     * @param maintenance whether the member is under maintenance, so that no spare replaces it
      */
     public record Member(
-            long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner, String label) {
+            long id,
+            String name,
+            List<String> peerUrls,
+            List<String> clientUrls,
+            boolean learner,
+            String label,
+            Duration spareAfter,
+            boolean maintenance) {
         public Member {
             peerUrls = List.copyOf(peerUrls);
             clientUrls = List.copyOf(clientUrls);
@@ -51,7 +63,9 @@ public final class Members {
                     wire.getPeerURLsList(),
                     wire.getClientURLsList(),
                     wire.getIsLearner(),
-                    wire.getName().isEmpty() ? wire.getAddedName() : wire.getName());
+                    wire.getName().isEmpty() ? wire.getAddedName() : wire.getName(),
+                    Duration.ofMillis(wire.getSpareAfterMs()),
+                    wire.getMaintenance());
         }
     }
 
@@ -186,6 +200,25 @@ public final class Members {
     }
 
     /**
+     * Makes a learner a spare. Once a voter has been down for the given time, the leader removes that voter and promotes the spare,
+     * provided that the spare and a majority of the voters are in sync. Fails with FAILED_PRECONDITION for a voter, and until an
+     * upgrade from 1.0 has been finalized. Fails with UNIMPLEMENTED against etcd.
+     *
+     * @param after at least a millisecond, or zero to make the member an ordinary learner again
+     */
+    public MemberList setSpare(long id, Duration after) {
+        return Calls.await(async.setSpare(id, after));
+    }
+
+    /**
+     * Marks a member as under maintenance, or removes the mark. No spare replaces a marked voter, and a marked spare replaces no
+     * voter. Fails like {@link #setSpare}, and with FAILED_PRECONDITION if a spare has already begun to replace the member.
+     */
+    public MemberList setMaintenance(long id, boolean active) {
+        return Calls.await(async.setMaintenance(id, active));
+    }
+
+    /**
      * Returns each member's replication progress. Fails with UNIMPLEMENTED against etcd.
      *
      * @param endpoint the leader's endpoint; only the leader tracks progress
@@ -303,6 +336,26 @@ public final class Members {
             ReplaceMemberRequest request =
                     ReplaceMemberRequest.newBuilder().setId(id).setBy(learnerId).build();
             return calls.write(AdminGrpc.getReplaceMemberMethod(), request, done -> done)
+                    .thenCompose(done -> list());
+        }
+
+        /** See {@link Members#setSpare(long, Duration)}. */
+        public CompletableFuture<MemberList> setSpare(long id, Duration after) {
+            SetSpareRequest request = SetSpareRequest.newBuilder()
+                    .setId(id)
+                    .setAfterMs(after.toMillis())
+                    .build();
+            return calls.write(AdminGrpc.getSetSpareMethod(), request, done -> done)
+                    .thenCompose(done -> list());
+        }
+
+        /** See {@link Members#setMaintenance(long, boolean)}. */
+        public CompletableFuture<MemberList> setMaintenance(long id, boolean active) {
+            SetMaintenanceRequest request = SetMaintenanceRequest.newBuilder()
+                    .setId(id)
+                    .setActive(active)
+                    .build();
+            return calls.write(AdminGrpc.getSetMaintenanceMethod(), request, done -> done)
                     .thenCompose(done -> list());
         }
 

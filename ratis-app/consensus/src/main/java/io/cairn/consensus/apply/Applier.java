@@ -45,6 +45,7 @@ public final class Applier implements CommitListener {
             Listeners listeners,
             FailStop failStop) {
         this.store = store;
+
         this.identity = identity;
         this.progress = progress;
         this.meter = progress.meter();
@@ -121,7 +122,7 @@ public final class Applier implements CommitListener {
         listeners.entries().leadershipChanged();
         // Ids are never reused, so a removed member cannot reappear later in the Raft log.
         if (wasMember && store.cluster().dedupEntry(identity.id()) == null) {
-            removed();
+            removed(new RemovedException(store.cluster().spareTable().replaced().contains(identity.id())));
         }
     }
 
@@ -191,9 +192,9 @@ public final class Applier implements CommitListener {
     }
 
     /** Stops the process because this peer was removed from the cluster. May be called on any thread. */
-    public void removed() {
+    public void removed(RemovedException cause) {
         if (!stopping) {
-            RemovedException cause = new RemovedException();
+
             failStop.stop(String.valueOf(cause.getMessage()), cause);
         }
     }

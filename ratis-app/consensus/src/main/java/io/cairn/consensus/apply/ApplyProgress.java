@@ -112,6 +112,18 @@ public final class ApplyProgress {
         return reportedPurgeLimit;
     }
 
+    /**
+     * Makes the Raft log resume after the store's last entry, which a flush may have put far beyond the snapshot. Ratis spends more on
+     * delivering an entry than the store does on applying it. Call before the Raft log is opened.
+     *
+     * <p>Ratis takes that entry for a snapshot. It still purges only on request, and each request names a real snapshot that was taken later.
+     */
+    public synchronized void skipStoredEntries() {
+        if (store.lastEntry().index() > delivered.index()) {
+            continueAfter(store.lastEntry());
+        }
+    }
+
     /** Starts from a snapshot instead of the empty store. Call before the Raft log exists. */
     public void startFrom(EntryId snapshot) {
         installed(snapshot);
@@ -120,13 +132,17 @@ public final class ApplyProgress {
 
     /** Records a snapshot install. The Raft log is closed, and will next deliver the entries after the snapshot. */
     public synchronized void installed(EntryId snapshot) {
-        // This is set first, so that no reader of the Raft log mistakes the skipped entries for delivered entries.
-        reportedPurgeLimit = snapshot;
-        delivered = snapshot;
-        lastIncluded = snapshot;
-        purgeLimit = snapshot;
+        continueAfter(snapshot);
         lastChange = store.lastEntry().index();
         origin = new Origin(snapshot.index(), lastChange);
+    }
+
+    private void continueAfter(EntryId entryId) {
+        // This is set first, so that no reader of the Raft log mistakes the skipped entries for delivered entries.
+        reportedPurgeLimit = entryId;
+        delivered = entryId;
+        lastIncluded = entryId;
+        purgeLimit = entryId;
     }
 
     /** @param changes false for an entry that leaves the state as it is */

@@ -77,6 +77,11 @@ public final class Bootstrap {
         return waitingFor;
     }
 
+    /** Whether this process has founded its cluster, without any data. Thread-safe. */
+    public boolean hasFounded() {
+        return !adopted.isEmpty();
+    }
+
     /** Blocks until this peer has joined a cluster. */
     public void run() throws IOException, StartRefusedException, InterruptedException {
         Identity identity = directory.identity();

@@ -62,7 +62,8 @@ record HelloService(
             hello.addAllMembers(members(applied))
                     .addAllInvited(invited(applied))
                     .setAppliedIndex(applied.lastEntry().index())
-                    .addAllAppliedMembers(appliedMembers(applied.configuration()));
+                    .addAllAppliedMembers(appliedMembers(applied.configuration()))
+                    .addAllReplaced(applied.spareTable().replaced());
         }
         return CompletableFuture.completedFuture(PeerResponse.newBuilder().setHello(hello));
     }

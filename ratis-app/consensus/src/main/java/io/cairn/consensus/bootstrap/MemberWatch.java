@@ -1,6 +1,7 @@
 package io.cairn.consensus.bootstrap;
 
 import io.cairn.common.concurrent.Scheduler;
+import io.cairn.consensus.FailStop.RemovedException;
 import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.peer.HelloClient;
 import io.cairn.consensus.ratis.RatisLog;
@@ -12,6 +13,7 @@ import io.cairn.store.model.Member;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +29,7 @@ public final class MemberWatch implements AutoCloseable {
     private final RatisLog raft;
     private final ReplicatedState store;
     private final Duration electionTimeout;
-    private final Runnable removed;
+    private final Consumer<RemovedException> removed;
     private final Scheduler scheduler;
 
     /** The members with a call in flight. */
@@ -39,7 +41,7 @@ public final class MemberWatch implements AutoCloseable {
             RatisLog raft,
             ReplicatedState store,
             Duration electionTimeout,
-            Runnable removed,
+            Consumer<RemovedException> removed,
             Scheduler scheduler) {
         this.hello = hello;
         this.raft = raft;
@@ -88,7 +90,8 @@ public final class MemberWatch implements AutoCloseable {
                 check.withApplied(applied.configuration(), applied.lastEntry().index());
         if (response != null && current.provesRemoval(response)) {
             close();
-            removed.run();
+            removed.accept(new RemovedException(
+                    response.getReplacedList().contains(hello.self().getId())));
         }
     }
 

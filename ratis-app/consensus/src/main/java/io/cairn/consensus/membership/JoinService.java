@@ -14,11 +14,15 @@ import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
 import io.cairn.store.ReplicatedState;
+import io.cairn.store.command.ClusterCommand;
 import io.cairn.store.command.ClusterCommand.ClaimMember;
+import io.cairn.store.command.ClusterCommand.SetMaintenance;
+import io.cairn.store.command.ClusterCommand.SetSpare;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Invitation;
+import io.cairn.store.model.SpareTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -114,7 +118,25 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
         PeerRequest rest = request.toBuilder()
                 .setJoin(request.getJoin().toBuilder().setReplacesVoter(predecessor.votes()))
                 .build();
-        return reconfigure(now, without(now.current(), predecessor.id())).thenCompose(done -> handle(rest));
+        return inheritMarks(predecessor.id(), request.getSender())
+                .thenCompose(marked -> reconfigure(now, without(now.current(), predecessor.id())))
+                .thenCompose(done -> handle(rest));
+    }
+
+    /** A spare remains a spare when it loses its disk, and a member under maintenance remains under maintenance. */
+    private CompletableFuture<?> inheritMarks(long predecessor, long joiner) {
+        SpareTable table = store.cluster().spareTable();
+        List<ClusterCommand> marks = new ArrayList<>();
+        table.spare(predecessor).ifPresent(spare -> marks.add(new SetSpare(joiner, spare.afterMillis())));
+        if (table.maintenance().contains(predecessor)) {
+            marks.add(new SetMaintenance(joiner, true));
+        }
+        return CompletableFuture.allOf(marks.stream()
+                        .map(mark -> proposals.propose(mark, Requester.CLUSTER))
+                        .toArray(CompletableFuture[]::new))
+                .exceptionally(failure -> {
+                    throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, String.valueOf(failure));
+                });
     }
 
     /**

@@ -195,7 +195,7 @@ record LeaderMembers(
         return ALIVE_ELECTION_TIMEOUTS * electionTimeout.toMillis();
     }
 
-    private MemberTable table() {
+    MemberTable table() {
         return new MemberTable(store.cluster());
     }
 
@@ -232,7 +232,7 @@ record LeaderMembers(
         await(raft.reconfigure(now, next));
     }
 
-    private void propose(ClusterCommand command) {
+    void propose(ClusterCommand command) {
         Outcome outcome = await(proposals.propose(command, Requester.CLUSTER));
         if (outcome instanceof Outcome.Rejected rejected) {
             throw refusal(command, rejected.reason());
@@ -256,6 +256,8 @@ record LeaderMembers(
             case MEMBER_NOT_FOUND -> new MemberChangeException(Reason.NOT_FOUND);
             // The member joined while the request was in flight; retry.
             case MEMBER_JOINED -> throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "the member has just joined");
+            case TAKEOVER_CONFLICT ->
+                throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "the member is now under maintenance");
             default -> throw new IllegalStateException("rejected: " + rejection);
         };
     }
@@ -315,7 +317,9 @@ record LeaderMembers(
      * the leader and calls the other members.
      */
     private void notifyRemoved(Participant removed) {
-        PeerRequest.Builder request = PeerRequest.newBuilder().setRemoved(RemovedRequest.getDefaultInstance());
+        boolean replaced = store.cluster().spareTable().vacancy() == removed.id();
+        PeerRequest.Builder request =
+                PeerRequest.newBuilder().setRemoved(RemovedRequest.newBuilder().setReplaced(replaced));
         calls.callAt(removed.address(), removed.id(), request, NOTIFY_TIMEOUT).whenComplete((response, failure) -> {
             if (failure != null) {
                 LOG.info("could not notify {} that it was removed: {}", hex(removed.id()), failure.toString());

@@ -3,10 +3,12 @@ package io.cairn.consensus.membership;
 import io.cairn.common.WarningThrottle;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.MemberControl.MemberChange;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.MemberControl.MemberProgress;
 import io.cairn.consensus.Proposals;
+import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.peer.PeerService;
@@ -34,6 +36,9 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
 
     /** The maximum number of queued changes. It is small, because membership changes are manual. */
     private static final int WAITING_MAX = 16;
+
+    /** Short beside the time that a voter must be down before a spare replaces it. */
+    private static final Duration TAKEOVER_POLL_INTERVAL = Duration.ofMillis(500);
 
     private final LeaderMembers leader;
     private final ThreadPoolExecutor thread;
@@ -81,6 +86,26 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
             // etcd's clients show only etcd's fixed error texts. A caller that waits for a learner asks every second.
             refusals.log(LOG::info, "refused " + change + " with " + refusal.reason() + ": " + refusal.detail());
             throw refusal;
+        }
+    }
+
+    /** Lets spares take over whenever this peer is the leader, until the scheduler is closed. */
+    public void watchVoters(Scheduler scheduler) {
+        SpareTakeover takeover = new SpareTakeover(leader);
+        scheduler.every(TAKEOVER_POLL_INTERVAL, () -> {
+            if (takeover.isEnabled()
+                    && thread.getActiveCount() == 0
+                    && thread.getQueue().isEmpty()) {
+                thread.execute(() -> poll(takeover));
+            }
+        });
+    }
+
+    private void poll(SpareTakeover takeover) {
+        try {
+            takeover.poll();
+        } catch (MemberChangeException | PeerRefusalException | UnavailableException e) {
+            refusals.log(LOG::info, "a spare could not take over yet: " + e.getMessage());
         }
     }
 

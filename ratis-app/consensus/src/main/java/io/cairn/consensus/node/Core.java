@@ -65,6 +65,8 @@ record Core(
         LongSupplier clusterId = () -> directory.identity().clusterId();
         PeerCalls calls = new PeerCalls(transport::call, identity.id(), clusterId, raft::address);
         ConsensusMetrics metrics = new ConsensusMetrics(host.metrics());
+        ApplyProgress progress = new ApplyProgress(state.store(), state.from(), new ApplyMeter(metrics, clock));
+        progress.skipStoredEntries();
         return new Core(
                 options,
                 clock,
@@ -73,7 +75,7 @@ record Core(
                 directory,
                 new OwnIdentity(identity.id(), identity.incarnation(), new SecureRandom().nextLong()),
                 state,
-                new ApplyProgress(state.store(), state.from(), new ApplyMeter(metrics, clock)),
+                progress,
                 raft,
                 new PeerNetwork(identity.id(), raft::configuration, calls, new PeerService(identity.id(), clusterId)),
                 transport.newStepLoop(),

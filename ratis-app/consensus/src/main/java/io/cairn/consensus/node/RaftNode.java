@@ -11,6 +11,7 @@ import io.cairn.consensus.AppliedRaftLog;
 import io.cairn.consensus.Consensus;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.FailStop;
+import io.cairn.consensus.FailStop.RemovedException;
 import io.cairn.consensus.LeaderTransfer;
 import io.cairn.consensus.LocalMachine;
 import io.cairn.consensus.MemberControl;
@@ -164,7 +165,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
 
         members = memberCalls();
         Bootstrap bootstrap = bootstrap();
-        startup = new StartupSequence(core, ratis, bootstrap, readIndex, proposer);
+        startup = new StartupSequence(core, ratis, bootstrap, readIndex, proposer, features);
         memberWatch = resources.push(memberWatch());
         watchdog = resources.push(watchdog(new NodeProgress(core, storage, groupCommit, forwarder)));
         replica = new LocalReplica(
@@ -285,6 +286,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 silenceMax,
                 applier::isStopping,
                 core.clock()));
+        service.watchVoters(resources.push(SharedScheduler.newScheduler()));
         core.serve(CallCase.MEMBER_CHANGE, service);
         core.serve(CallCase.JOIN, new JoinService(core.raft(), core.store(), proposer, silenceMax));
         core.serve(CallCase.REMOVED, new Removal(this::removed, SharedScheduler.newScheduler()));
@@ -300,8 +302,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
     }
 
     /** Stops this peer on a new thread, because stopping involves a disk write that the callers must not wait for. */
-    private void removed() {
-        DaemonThreads.start("removed", applier::removed);
+    private void removed(RemovedException cause) {
+        DaemonThreads.start("removed", () -> applier.removed(cause));
     }
 
     private MemberWatch memberWatch() {

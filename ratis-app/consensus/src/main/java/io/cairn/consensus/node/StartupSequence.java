@@ -7,10 +7,12 @@ import io.cairn.consensus.StartupPhase;
 import io.cairn.consensus.StartupTimer;
 import io.cairn.consensus.bootstrap.Bootstrap;
 import io.cairn.consensus.metrics.MetricName;
+import io.cairn.consensus.peer.MemberFeatures;
 import io.cairn.consensus.ratis.RatisServer;
 import io.cairn.consensus.read.QuorumProbe;
 import io.cairn.consensus.read.ReadIndex;
 import io.cairn.consensus.recovery.StartBarrier;
+import io.cairn.consensus.version.InitialVersion;
 import io.cairn.store.command.Command.PublishEntryLimit;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,6 +35,7 @@ final class StartupSequence implements AutoCloseable {
     private final Bootstrap bootstrap;
     private final ReadIndex readIndex;
     private final Proposals proposals;
+    private final MemberFeatures features;
     private volatile @Nullable Thread thread;
     private volatile boolean joined;
     private volatile boolean closed;
@@ -40,12 +43,19 @@ final class StartupSequence implements AutoCloseable {
     /** The highest index that this peer knew to be committed when it started. */
     private volatile long storedCommit;
 
-    StartupSequence(Core core, RatisServer ratis, Bootstrap bootstrap, ReadIndex readIndex, Proposals proposals) {
+    StartupSequence(
+            Core core,
+            RatisServer ratis,
+            Bootstrap bootstrap,
+            ReadIndex readIndex,
+            Proposals proposals,
+            MemberFeatures features) {
         this.core = core;
         this.ratis = ratis;
         this.bootstrap = bootstrap;
         this.readIndex = readIndex;
         this.proposals = proposals;
+        this.features = features;
         for (StartupPhase phase : StartupPhase.values()) {
             core.metrics()
                     .duration(
@@ -124,6 +134,9 @@ final class StartupSequence implements AutoCloseable {
         if (caughtUp) {
             // The limit is published before this peer's clients can send a command that the peer has no memory for.
             entryLimit().tryPublish();
+        }
+        if (caughtUp && bootstrap.hasFounded()) {
+            new InitialVersion(() -> core.store().cluster().versions(), features::query, proposals).raise();
         }
         return caughtUp;
     }

@@ -11,12 +11,12 @@ import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.ApplySignal;
 import io.cairn.consensus.ratis.repair.CacheEviction;
 import io.cairn.consensus.ratis.repair.DeadLeader;
+import io.cairn.consensus.ratis.repair.DivisionThreads;
 import io.cairn.consensus.ratis.repair.ElectionState;
 import io.cairn.consensus.ratis.repair.ElectionTimer;
 import io.cairn.consensus.ratis.repair.EntryPause;
 import io.cairn.consensus.ratis.repair.FailedApplyThread;
 import io.cairn.consensus.ratis.repair.InstallRequests;
-import io.cairn.consensus.ratis.repair.LeaderThread;
 import io.cairn.consensus.ratis.repair.RaftCallGuard;
 import io.cairn.consensus.ratis.repair.RatisFollower;
 import io.cairn.consensus.ratis.repair.ReplyExecutor;
@@ -291,10 +291,11 @@ public final class RatisServer implements AutoCloseable {
         last.running().closed().complete(null);
         CacheEviction.stop(last.running().division());
         Scheduler watch = FailedApplyThread.watch(last.running().division());
+        DivisionThreads.stopLogWriter(last.running().division(), watch);
         try (watch) {
             ratis.close();
         } finally {
-            LeaderThread.stop(last.running().division());
+            DivisionThreads.stopLeader(last.running().division());
         }
     }
 

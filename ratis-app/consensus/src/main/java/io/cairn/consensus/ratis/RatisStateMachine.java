@@ -51,7 +51,12 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Turns Ratis' callbacks into calls to a {@link CommitListener} and to Cairn's workarounds for Ratis. */
+/**
+ * Cairn's Ratis state machine. Turns Ratis' callbacks into calls to a {@link CommitListener} and to Cairn's workarounds for Ratis.
+ *
+ * <p>Snapshots are not taken here, because Ratis calls {@link #takeSnapshot} on the apply thread, which would stop all writes meanwhile.
+ * The {@code consensus.snapshot} package takes them on a thread of its own, and this class only reports them to Ratis.
+ */
 final class RatisStateMachine extends BaseStateMachine {
     private static final CompletableFuture<Message> DONE = CompletableFuture.completedFuture(Message.EMPTY);
 
@@ -234,6 +239,7 @@ final class RatisStateMachine extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         try {
+
             ByteString data = entry.getStateMachineLogEntry().getLogData();
             Entry contents = transaction.getStateMachineContext() instanceof Proposal proposal
                     ? proposal.entry()

@@ -8,6 +8,7 @@ import io.cairn.consensus.directory.Identity.Phase;
 import io.cairn.consensus.directory.IdentityFile;
 import io.cairn.consensus.disk.OwnerOnly;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -88,9 +89,12 @@ public final class RestoreTarget implements AutoCloseable {
         return restored.store();
     }
 
-    /** Turns the directory into a founder's data directory. The result is durable on return. */
-    public void finish(String name, String token, RestoredData data) throws IOException {
-        restored.describe(data);
+    /** Turns the directory into a founder's data directory. The result is durable on return.
+     *
+     * @param copied the checksums of the files that were copied into the store, which spare the first start from reading them
+     */
+    public void finish(String name, String token, RestoredData data, List<FileSum> copied) throws IOException {
+        restored.describe(data, copied);
         DurableFiles.sync(path);
         long id = Identity.randomId();
         Participant local = new Participant(

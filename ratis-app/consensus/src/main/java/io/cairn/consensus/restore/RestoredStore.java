@@ -6,12 +6,16 @@ import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.protocol.InitialMember;
 import io.cairn.protocol.RestoredCluster;
 import io.cairn.store.model.Configuration;
+import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Member;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.StoredState;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.offline.Seed;
 import io.cairn.store.snapshot.CheckedText;
+import io.cairn.store.snapshot.CorruptSnapshotException;
+import io.cairn.store.snapshot.Manifest;
+import io.cairn.store.snapshot.Manifest.FileSum;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore;
@@ -25,6 +29,9 @@ import java.util.Objects;
  * is interrupted begins again.
  */
 final class RestoredStore {
+
+    /** The checksums of the copied files, in the format of a manifest. */
+    private static final String CHECKSUMS = "checksums";
 
     private final Path path;
 
@@ -40,7 +47,9 @@ final class RestoredStore {
         return path.resolve("store");
     }
 
-    void describe(RestoredData data) throws IOException {
+    void describe(RestoredData data, List<FileSum> copied) throws IOException {
+        DurableFiles.writeNew(
+                path.resolve(CHECKSUMS), new Manifest(new SnapshotInfo(EntryId.START, 0, 0, 0), copied).encode());
         DurableFiles.writeNew(path.resolve(RestoredData.FILE), data.encode());
         DurableFiles.sync(store());
         DurableFiles.sync(path);
@@ -61,7 +70,17 @@ final class RestoredStore {
         StoredState state = Seed.initialize(copy, newCluster(cluster));
         SnapshotInfo info =
                 new SnapshotInfo(state.lastEntry(), state.revision(), System.currentTimeMillis(), clusterId);
-        return Objects.requireNonNull(snapshots.create(info, files -> Seed.writeCheckpoint(copy, files), () -> false));
+        return Objects.requireNonNull(
+                snapshots.create(info, files -> Seed.writeCheckpoint(copy, files), checksums(), () -> false));
+    }
+
+    /** Empty after a restore by version 1.0.0, or if the file is damaged. The snapshot then reads the files. */
+    private List<FileSum> checksums() throws IOException {
+        try {
+            return Manifest.read(path.resolve(CHECKSUMS)).files();
+        } catch (CorruptSnapshotException e) {
+            return List.of();
+        }
     }
 
     private Seed.NewCluster newCluster(RestoredCluster cluster) throws IOException {

@@ -43,7 +43,7 @@ final class Snapshotter implements SnapshotService.Listener {
     private static final Duration FAILURE_LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** About the time that a new snapshot takes, so a receiver is better off replaying anything less. */
-    private static final Duration REPLAY_AFTER_TRANSFER_MAX = Duration.ofMillis(200);
+    private static final Duration REPLAY_AFTER_TRANSFER_MAX = Duration.ofMillis(50);
 
     /** @param gaps how long work waited for the apply thread while the snapshot was written */
     record Taken(Snapshot snapshot, long tookMicros, ApplyGaps gaps) {}

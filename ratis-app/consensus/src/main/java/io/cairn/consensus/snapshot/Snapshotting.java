@@ -19,6 +19,8 @@ import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.store.command.Command;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.snapshot.Snapshot;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -65,7 +67,9 @@ public final class Snapshotting implements AutoCloseable {
         Peers peers = new Peers(network.ownId(), raft, proposals, options.electionTimeoutMax());
         TurnService turns = new TurnService(network.ownId(), peers, network.calls(), clock);
         ArchiveHolds holds = new ArchiveHolds(outgoing, clock);
-        schedule = new SnapshotSchedule(policy(options), state.progress().lastIncluded(), turns, holds, clock);
+        Snapshot newest = state.snapshots().newest();
+        schedule = new SnapshotSchedule(
+                policy(options), newest == null ? EntryId.START : newest.lastIncluded(), turns, holds, clock);
         snapshotter = new Snapshotter(state, raft, schedule, metrics::snapshotTaken, failStop, clock, snapshotThread);
         control = new SnapshotAdmin(state, raft, schedule, snapshotter, holds, peers, clock);
 

@@ -105,7 +105,11 @@ public final class AppliedEntries implements OwnBatches, Installs, Consensus.Lis
     }
 
     public void put(String key) {
-        List<Command> commands = List.of(Put.of(Bytes.utf8(key), Bytes.utf8("v")));
+        put(key, "v");
+    }
+
+    public void put(String key, String value) {
+        List<Command> commands = List.of(Put.of(Bytes.utf8(key), Bytes.utf8(value)));
         applier.apply(next(), new Entry(0, List.of(new Batch(2, 1, 1, ++sequence, commands))), BATCH_BYTES);
     }
 

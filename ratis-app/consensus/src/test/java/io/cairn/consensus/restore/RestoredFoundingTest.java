@@ -18,6 +18,7 @@ import io.cairn.store.snapshot.SnapshotStore;
 import io.cairn.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -75,7 +76,7 @@ class RestoredFoundingTest {
             }
             var options = new RestoredData.Options(
                     new TreeMap<>(Map.of("n1", ADDRESS.hostPort())), OptionalLong.of(0), false);
-            target.finish("n1", "token", new RestoredData(contents, options, 0));
+            target.finish("n1", "token", new RestoredData(contents, options, 0), List.of());
             target.keep();
         }
     }

@@ -324,10 +324,7 @@ class SnapshotTransferTest {
                     for (FileSum file : before.manifest().files()) {
                         Files.copy(before.files().resolve(file.name()), dir.resolve(file.name()));
                     }
-                    Files.copy(
-                            before.files()
-                                    .resolve(before.manifest().files().get(0).name()),
-                            dir.resolve("999999.sst"));
+                    Files.write(dir.resolve("new-file"), new byte[3000]);
                 },
                 () -> false);
     }

@@ -37,6 +37,10 @@ import io.cairn.api.admin.ReplaceMemberRequest;
 import io.cairn.api.admin.ReplaceMemberResponse;
 import io.cairn.api.admin.SaveBackupRequest;
 import io.cairn.api.admin.SaveBackupResponse;
+import io.cairn.api.admin.SetMaintenanceRequest;
+import io.cairn.api.admin.SetMaintenanceResponse;
+import io.cairn.api.admin.SetSpareRequest;
+import io.cairn.api.admin.SetSpareResponse;
 import io.cairn.common.Version;
 import io.cairn.consensus.MemberControl;
 import io.cairn.consensus.MemberControl.MemberChange;
@@ -57,6 +61,9 @@ import io.cairn.server.rpc.Workers;
 import io.cairn.server.space.StoreSize;
 import io.cairn.store.View;
 import io.cairn.store.command.ClusterCommand.RecordBackup;
+import io.cairn.store.command.ClusterCommand.SetMaintenance;
+import io.cairn.store.command.ClusterCommand.SetSpare;
+import io.cairn.store.command.ClusterCommand.SpareCommand;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.model.BackupStatus;
@@ -154,6 +161,30 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     public void replaceMember(ReplaceMemberRequest request, StreamObserver<ReplaceMemberResponse> call) {
         MemberChange.Replace replace = new MemberChange.Replace(request.getId(), request.getBy());
         replies.later(members.change(replace), call, cluster -> ReplaceMemberResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void setSpare(SetSpareRequest request, StreamObserver<SetSpareResponse> call) {
+        mark(
+                new SetSpare(request.getId(), Math.max(0, request.getAfterMs())),
+                call,
+                SetSpareResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void setMaintenance(SetMaintenanceRequest request, StreamObserver<SetMaintenanceResponse> call) {
+        mark(
+                new SetMaintenance(request.getId(), request.getActive()),
+                call,
+                SetMaintenanceResponse.getDefaultInstance());
+    }
+
+    private <R> void mark(SpareCommand command, StreamObserver<R> call, R response) {
+        Audit audit = Audit.ofCall();
+        replies.write(context.proposals().propose(command, Caller.ofCall().requester()), call, outcome -> {
+            audit.changed(command);
+            return response;
+        });
     }
 
     @Override

@@ -197,6 +197,8 @@ final class MethodRules {
                 entry(AdminGrpc.getProbePeersMethod(), USER),
                 entry(AdminGrpc.getCreateSnapshotMethod(), ADMIN),
                 entry(AdminGrpc.getReplaceMemberMethod(), ADMIN),
+                entry(AdminGrpc.getSetSpareMethod(), ADMIN),
+                entry(AdminGrpc.getSetMaintenanceMethod(), ADMIN),
                 entry(AdminGrpc.getFinalizeUpgradeMethod(), ADMIN),
                 entry(AdminGrpc.getBeginCheckMethod(), ADMIN),
                 entry(AdminGrpc.getDescribeCheckMethod(), ADMIN),

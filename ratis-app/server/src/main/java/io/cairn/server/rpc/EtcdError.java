@@ -61,6 +61,9 @@ public enum EtcdError {
     LEARNER_NOT_IN_SYNC(Code.FAILED_PRECONDITION, "can only promote a learner member which is in sync with leader"),
     /** etcd intends FAILED_PRECONDITION but sends UNKNOWN; Cairn sends what etcd sends. */
     NOT_ENOUGH_STARTED(Code.UNKNOWN, "re-configuration failed due to not enough started members"),
+    MEMBER_VOTES(
+            "cairn: only a learner can be a spare; add one with `cairn member add --spare`", Code.FAILED_PRECONDITION),
+    TAKEOVER_BEGUN("cairn: a spare has already begun to replace this member", Code.FAILED_PRECONDITION),
     UNHEALTHY(Code.UNAVAILABLE, "unhealthy cluster"),
     NOT_LEADER(Code.FAILED_PRECONDITION, "not leader"),
     BAD_TRANSFEREE(Code.FAILED_PRECONDITION, "bad leader transferee"),
@@ -105,7 +108,8 @@ public enum EtcdError {
             Code.FAILED_PRECONDITION),
     NO_STATE_MACHINE("cairn: the cluster has no state machine", Code.FAILED_PRECONDITION),
     MACHINE_SUSPENDED(
-            "cairn: the state machine is suspended, and this request needs it or data that it wrote; see `cairn machine status`",
+            "cairn: the state machine is suspended, and this request needs it or data that it wrote; see `cairn"
+                    + " machine status`",
             Code.FAILED_PRECONDITION),
     MACHINE_CHANGED(
             "cairn: another request has changed the state machine meanwhile; see `cairn machine status`",
@@ -206,6 +210,8 @@ public enum EtcdError {
             case MACHINE_SUSPENDED -> MACHINE_SUSPENDED;
             case MACHINE_CHANGED -> MACHINE_CHANGED;
             case ENTRY_FULL -> TOO_MANY_REQUESTS;
+            case MEMBER_VOTES -> MEMBER_VOTES;
+            case TAKEOVER_CONFLICT -> TAKEOVER_BEGUN;
             case INTERNAL, MEMBER_JOINED -> INTERNAL;
         };
     }

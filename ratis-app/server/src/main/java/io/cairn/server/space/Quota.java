@@ -213,7 +213,8 @@ final class Quota implements Proposals, AutoCloseable {
     private void reclaimSpace() throws InterruptedException {
         if (rule.isClear(used) && inputs.disk().isSufficient()) {
             LOG.warn(
-                    "the store has {} bytes of its quota of {}, and the disk has free space: clearing the NOSPACE alarm",
+                    "the store has {} bytes of its quota of {}, and the disk has free space: clearing the NOSPACE"
+                            + " alarm",
                     used,
                     rule.bytes());
             logged = false;

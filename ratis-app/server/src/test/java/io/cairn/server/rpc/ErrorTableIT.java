@@ -139,7 +139,8 @@ class ErrorTableIT {
     private static List<Row> logs() {
         return List.of(
                 row(
-                        "INVALID_ARGUMENT cairn: the name of a log or a cursor must have 1 to 255 bytes and no control characters",
+                        "INVALID_ARGUMENT cairn: the name of a log or a cursor must have 1 to 255 bytes and no control"
+                                + " characters",
                         t -> t.run.server.logs().append(AppendRequest.getDefaultInstance())),
                 row(
                         "INVALID_ARGUMENT cairn: an append needs at least one record",
@@ -339,7 +340,8 @@ class ErrorTableIT {
                         "UNAVAILABLE etcdserver: request timed out, waiting for the applied index took too long",
                         UnavailableException.Reason.NOT_READY),
                 row(
-                        "INVALID_ARGUMENT etcdserver: request deletes or returns too much for one revision; split it, or raise --memory-limit on all peers",
+                        "INVALID_ARGUMENT etcdserver: request deletes or returns too much for one revision; split it,"
+                                + " or raise --memory-limit on all peers",
                         t -> {
                             t.run.server.peer.respondWith(new Outcome.Rejected(3, Outcome.Reason.TOO_LARGE));
                             t.put(key());
@@ -361,7 +363,8 @@ class ErrorTableIT {
                 memberChange("NOT_FOUND etcdserver: member not found", Reason.NOT_FOUND),
                 memberChange("FAILED_PRECONDITION etcdserver: can only promote a learner member", Reason.NOT_A_LEARNER),
                 memberChange(
-                        "FAILED_PRECONDITION etcdserver: can only promote a learner member which is in sync with leader",
+                        "FAILED_PRECONDITION etcdserver: can only promote a learner member which is in sync with"
+                                + " leader",
                         Reason.NOT_IN_SYNC),
                 memberChange(
                         "UNKNOWN etcdserver: re-configuration failed due to not enough started members",

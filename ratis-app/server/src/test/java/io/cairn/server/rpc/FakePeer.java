@@ -61,6 +61,7 @@ import io.cairn.store.model.Member;
 import io.cairn.store.model.PageRequest;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.Restore;
+import io.cairn.store.model.SpareTable;
 import io.cairn.store.model.Standstill;
 import io.cairn.store.model.TokenKey;
 import io.cairn.store.offline.UserDataExport;
@@ -206,7 +207,8 @@ public final class FakePeer
                     List.of(),
                     List.of(),
                     none.backups(),
-                    none.checks());
+                    none.checks(),
+                    none.spareTable());
             return StoreMetadata.EMPTY.with(members, DedupTable.NONE).with(view.versions());
         }
     }
@@ -570,6 +572,11 @@ public final class FakePeer
         @Override
         public List<Invitation> invitations() {
             return List.of();
+        }
+
+        @Override
+        public SpareTable spareTable() {
+            return SpareTable.NONE;
         }
 
         @Override

@@ -216,7 +216,8 @@ class LargeResponsesIT {
         start(TestBudgets.withDisk(RESPONSE_BYTES, 0));
 
         assertEquals(
-                "RESOURCE_EXHAUSTED cairn: the response fits neither in memory nor on this peer's disk; request fewer keys",
+                "RESOURCE_EXHAUSTED cairn: the response fits neither in memory nor on this peer's disk; request fewer"
+                        + " keys",
                 error(() -> run.server.kv().range(ALL)));
         assertEquals(
                 15, run.server.kv().range(ALL.toBuilder().setLimit(15).build()).getKvsCount());

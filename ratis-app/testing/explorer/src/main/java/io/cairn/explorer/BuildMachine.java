@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
@@ -18,6 +19,10 @@ import java.util.jar.JarOutputStream;
  * seen.
  */
 public final class BuildMachine implements StateMachine {
+    /** A command with this prefix takes long to apply, so that a few of them make the Raft log costlier than a snapshot. */
+    static final String SLOW = "slow";
+
+    private static final long SLOW_NANOS = 20_000_000;
     private static final String BUILD = "build";
 
     private final Bytes build;
@@ -45,6 +50,9 @@ public final class BuildMachine implements StateMachine {
 
     @Override
     public Bytes apply(Bytes key, Transaction transaction) {
+        if (key.text().startsWith(SLOW)) {
+            LockSupport.parkNanos(SLOW_NANOS);
+        }
         transaction.shared().put(key, build);
         return build;
     }

@@ -28,7 +28,11 @@ final class ClientRequests {
         if (writes % 2 == 0 || replicated.store().machine().active() == null) {
             return put(peer, replicated, "");
         }
-        String key = "k" + ++writes;
+        return submit(peer, replicated, "k");
+    }
+
+    CompletableFuture<?> submit(String peer, ReplicatedStore replicated, String keyPrefix) {
+        String key = keyPrefix + ++writes;
         long before = history.latest();
         return propose(replicated, new Operation.Submit(Bytes.utf8(key)), key)
                 .thenAccept(outcome -> history.written(

@@ -181,10 +181,18 @@ final class Draft {
     }
 
     void replace(String voter, String learner) {
+        swap(Verb.REPLACE, voter, learner);
+    }
+
+    void takeOver(String voter, String spare) {
+        swap(Verb.TAKE_OVER, voter, spare);
+    }
+
+    private void swap(Verb verb, String voter, String learner) {
         require(voters.remove(voter));
         learners.remove(learner);
         voters.add(learner);
-        step(Verb.REPLACE, voter, learner).requireMajority();
+        step(verb, voter, learner).requireMajority();
     }
 
     /**

@@ -215,7 +215,7 @@ final class ExploredCluster implements AutoCloseable {
         }
     }
 
-    /** Crashes peers in parallel, because Ratis takes up to a second to close. */
+    /** Crashes peers in parallel, as a power loss would. */
     void crash(List<ExploredPeer> crashing) {
         crashing.stream()
                 .map(peer -> CompletableFuture.runAsync(peer::crash, task -> DaemonThreads.start("crash", task)))

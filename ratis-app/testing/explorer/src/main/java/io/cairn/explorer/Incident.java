@@ -17,6 +17,12 @@ enum Incident {
     REPLACE,
     REMOVE_ABSENT,
     REPLACE_ABSENT,
+    /** A spare replaces an absent voter. */
+    TAKEOVER,
+    /** The leader crashes when only one other voter knows that the absent voter was removed, before it has promoted the spare. */
+    TAKEOVER_INTERRUPTED,
+    /** The Raft log comes to cost more than a snapshot, which an absent peer is then sent although nothing was purged. */
+    LONG_REPLAY,
     /** The leader crashes when only the new member has the joint configuration. */
     JOINT_AT_NEW,
     /** The leader crashes when only the member that leaves has the joint configuration. */
@@ -48,6 +54,9 @@ enum Incident {
             case REMOVE_ABSENT -> draft.remove(draft.absentMember());
             case REPLACE_ABSENT -> draft.replace(draft.absentMember(), draft.learner());
             case JOINT_AT_NEW, JOINT_AT_OLD, JOINT_AT_OTHER, JOINT_SPLIT, FINAL_AT_NEW -> interruptReplacement(draft);
+            case TAKEOVER -> draft.takeOver(draft.absentMember(), draft.learner());
+            case TAKEOVER_INTERRUPTED -> interruptTakeover(draft);
+            case LONG_REPLAY -> draft.step(Verb.WRITE_SLOWLY).absentMember();
             case CHANGE_CODE -> draft.step(Verb.CHANGE_CODE);
             case OUTAGE -> outage(draft);
             case POWER_LOSS -> {
@@ -85,6 +94,14 @@ enum Incident {
             case JOINT_SPLIT -> draft.step(Verb.WAIT).step(Verb.HEAL, learner).absent(leader, Verb.HEAL);
             default -> draft.crashWhileCut(leader);
         }
+    }
+
+    private static void interruptTakeover(Draft draft) {
+        String spare = draft.learner();
+        String leader = draft.presentVoter();
+        draft.step(Verb.LEAD, leader).step(Verb.INTERRUPT_FINAL, draft.presentVoterBut(leader));
+        draft.takeOver(draft.absentMember(), spare);
+        draft.crashWhileCut(leader);
     }
 
     private static void outage(Draft draft) {

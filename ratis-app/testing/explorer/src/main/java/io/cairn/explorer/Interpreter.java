@@ -24,6 +24,9 @@ final class Interpreter {
     /** The number of writes in a {@code write} step: ten times what a few other steps add to the Raft log. */
     private static final int WRITES = 60;
 
+    /** The number of commands in a {@code write-slowly} step. A leader estimates their replay at more than two installs. */
+    private static final int SLOW_WRITES = 180;
+
     /** The length of a {@code wait} step, in which peers that are not guaranteed a leader must not elect two. */
     private static final Duration WAIT = Duration.ofSeconds(3);
 
@@ -128,6 +131,7 @@ final class Interpreter {
             case LEAD -> lead(up(step));
             case ELECT -> lead(successor());
             case WRITE -> IntStream.range(0, WRITES).forEach(i -> commit());
+            case WRITE_SLOWLY -> IntStream.range(0, SLOW_WRITES).forEach(i -> commitSlowly());
             case SNAPSHOT -> cluster.peers().stream().filter(cluster::isHealthy).forEach(this::snapshot);
             case CHANGE_CODE -> changeCode();
             case ADD -> members.add(step.peers().get(0), false);
@@ -135,6 +139,7 @@ final class Interpreter {
             case PROMOTE -> members.promote(peer(step, 0));
             case REMOVE -> members.remove(peer(step, 0));
             case REPLACE -> members.replace(peer(step, 0), peer(step, 1));
+            case TAKE_OVER -> members.takeOver(peer(step, 0), peer(step, 1));
             case INTERRUPT_JOINT -> links.interrupt(true, up(step).name());
             case INTERRUPT_FINAL -> links.interrupt(false, up(step).name());
             case SPLIT_WHEN_ELECTED ->
@@ -163,6 +168,13 @@ final class Interpreter {
         return monitor.awaitSuccess(
                 "a live majority elects a leader and commits",
                 () -> cluster.leader().map(this::write));
+    }
+
+    private void commitSlowly() {
+        monitor.awaitSuccess(
+                "a live majority commits a slow command",
+                () -> cluster.leader()
+                        .map(leader -> clients.submit(leader.name(), leader.replicated(), BuildMachine.SLOW)));
     }
 
     private ExploredPeer leader() {
@@ -322,6 +334,7 @@ final class Interpreter {
         for (ExploredPeer peer : cluster.peers()) {
             monitor.await(peer.name() + " catches up, or stops if it was removed", () -> hasSettled(peer));
         }
+        members.awaitTakeoverEnd();
         for (ExploredPeer peer : cluster.running()) {
             monitor.awaitSuccess(
                     peer.name() + " serves a linearizable read",

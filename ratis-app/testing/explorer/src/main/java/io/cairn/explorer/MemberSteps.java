@@ -2,6 +2,12 @@ package io.cairn.explorer;
 
 import io.cairn.consensus.MemberControl.MemberChange;
 import io.cairn.consensus.MemberControl.MemberChangeException.Reason;
+import io.cairn.consensus.Requester;
+import io.cairn.store.command.ClusterCommand.SetMaintenance;
+import io.cairn.store.command.ClusterCommand.SetSpare;
+import io.cairn.store.command.Command;
+import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.SpareTable;
 import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,11 +30,24 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
      */
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(3);
 
+    /** Long enough that a busy machine does not count as an outage. */
+    private static final Duration SPARE_AFTER = Duration.ofSeconds(1);
+
+    /** How long a takeover that Cairn must not make, or need not make, is given to happen. */
+    private static final Duration TAKEOVER_WAIT = Duration.ofSeconds(6);
+
     void add(String name, boolean learner) throws IOException {
         Refused.unless(cluster.peer(name).isEmpty(), "it exists");
         long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         change(new MemberChange.Add(id, "", List.of(cluster.url(name)), learner));
         ExploredPeer peer = cluster.create(name);
+        if (cluster.leader()
+                .map(MemberSteps::spareTable)
+                .filter(table -> !table.spares().isEmpty())
+                .isPresent()) {
+            // A spare that is still waiting may replace this peer, which is not under maintenance.
+            cluster.markLeaving(peer);
+        }
         cluster.start(peer);
         monitor.await(name + " joins", () -> hasJoined(peer) || !cluster.hasLiveMajority());
     }
@@ -53,6 +72,69 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
         requireMajorityAfter(peer.id(), learner.id());
         cluster.markLeaving(peer);
         change(new MemberChange.Replace(peer.id(), learner.id()));
+    }
+
+    /**
+     * Makes the learner a spare, and puts every other member but the voter under maintenance. So a spare that replaces any other
+     * member makes a peer stop that was never marked as leaving, which is a violation.
+     */
+    void takeOver(ExploredPeer voter, ExploredPeer spare) {
+        requireMajorityAfter(voter.id(), spare.id());
+        Refused.unless(!cluster.isPresent(voter), "it is not down");
+        Refused.unless(cluster.member(spare).filter(member -> !member.voter()).isPresent(), "no learner");
+        boolean planned = cluster.links().awaitsInterruption();
+        cluster.markLeaving(voter);
+        for (Participant member : cluster.members()) {
+            mark(new SetMaintenance(member.id(), !isAt(member, voter) && member.id() != spare.id()));
+        }
+        mark(new SetSpare(spare.id(), SPARE_AFTER.toMillis()));
+        awaitTakeover(voter, spare, () -> planned && !cluster.links().awaitsInterruption());
+        cluster.links().cancelInterruption();
+    }
+
+    private boolean isAt(Participant member, ExploredPeer peer) {
+        return cluster.url(peer.name()).endsWith("//" + member.address());
+    }
+
+    private void mark(Command command) {
+        Refused.unless(
+                monitor.awaitSuccess(
+                        "a live majority marks a member",
+                        () -> cluster.leader().map(leader -> leader.consensus().propose(command, Requester.CLUSTER))),
+                "no majority");
+    }
+
+    /** A takeover is owed only while the spare is healthy, and no lasting fault is in its way. */
+    private void awaitTakeover(ExploredPeer voter, ExploredPeer spare, BooleanSupplier interrupted) {
+        long giveUp = System.nanoTime() + TAKEOVER_WAIT.toNanos();
+        boolean isVoter = cluster.members().stream().anyMatch(member -> member.voter() && isAt(member, voter));
+        BooleanSupplier done = () -> cluster.isStable()
+                && cluster.member(spare).filter(Participant::voter).isPresent();
+        BooleanSupplier owed =
+                () -> isVoter && cluster.hasLiveMajority() && cluster.isHealthy(spare) && !cluster.hasLastingFault();
+        monitor.await(
+                spare.name() + " takes over from " + voter.name(),
+                () -> done.getAsBoolean()
+                        || interrupted.getAsBoolean()
+                        || (!owed.getAsBoolean() && System.nanoTime() - giveUp > 0));
+        observations.count(
+                done.getAsBoolean()
+                        ? "takeovers"
+                        : interrupted.getAsBoolean() ? "takeovers interrupted" : "takeovers withheld");
+    }
+
+    /** Once all peers are healthy, a takeover that was interrupted must be finished or abandoned. */
+    void awaitTakeoverEnd() {
+        monitor.await(
+                "a takeover that has begun ends",
+                () -> cluster.leader()
+                        .map(MemberSteps::spareTable)
+                        .filter(table -> table.vacancy() == 0 || table.spares().isEmpty())
+                        .isPresent());
+    }
+
+    private static SpareTable spareTable(ExploredPeer peer) {
+        return peer.replicated().store().cluster().spareTable();
     }
 
     /** Refuses the step unless a majority is live after the change. Either id may be 0, for no peer. */

@@ -43,9 +43,12 @@ final class Scenarios {
                                     Incident.REMOVE,
                                     Incident.REPLACE,
                                     Incident.REMOVE_ABSENT,
-                                    Incident.REPLACE_ABSENT)
+                                    Incident.REPLACE_ABSENT,
+                                    Incident.TAKEOVER)
                             .map(incident -> INCIDENTS.get(incident.ordinal())),
-                    Stream.of(new Part("lead-absent", Scenarios::leadAbsent)))
+                    Stream.of(
+                            new Part("lead-absent", Scenarios::leadAbsent),
+                            new Part("crash-absent", Scenarios::crashAbsent)))
             .toList();
 
     private Scenarios() {}
@@ -63,6 +66,11 @@ final class Scenarios {
         String peer = draft.absentMember();
         draft.require(draft.isVoter(peer));
         draft.step(Verb.LEAD, peer);
+    }
+
+    /** A crash ends a lasting fault, for example in the middle of a transfer. */
+    private static void crashAbsent(Draft draft) {
+        draft.leave(draft.absentMember(), Verb.CRASH, Verb.START);
     }
 
     private static List<Part> absences(String prefix, Function<Draft, String> peer) {

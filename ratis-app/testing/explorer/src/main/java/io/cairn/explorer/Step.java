@@ -35,6 +35,7 @@ record Step(Verb verb, List<String> peers) {
         LEAD(1),
         ELECT(0),
         WRITE(0),
+        WRITE_SLOWLY(0),
         SNAPSHOT(0),
         CHANGE_CODE(0),
         ADD(1),
@@ -42,6 +43,7 @@ record Step(Verb verb, List<String> peers) {
         PROMOTE(1),
         REMOVE(1),
         REPLACE(2),
+        TAKE_OVER(2),
         INTERRUPT_JOINT(1),
         INTERRUPT_FINAL(1),
         SPLIT_WHEN_ELECTED(2),
@@ -55,7 +57,7 @@ record Step(Verb verb, List<String> peers) {
         }
 
         boolean changesVoters() {
-            return this == ADD || this == PROMOTE || this == REMOVE || this == REPLACE;
+            return this == ADD || this == PROMOTE || this == REMOVE || this == REPLACE || this == TAKE_OVER;
         }
 
         @Override

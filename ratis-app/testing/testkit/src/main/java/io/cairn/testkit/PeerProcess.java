@@ -270,4 +270,11 @@ public final class PeerProcess implements AutoCloseable {
         client.close();
         process.close();
     }
+
+    /** The bytes that the running process has read from files and the page cache; see {@code rchar} in proc_pid_io(5). */
+    public long bytesRead() throws IOException {
+        return Long.parseLong(Files.readAllLines(Path.of("/proc/" + process.pid() + "/io"))
+                .get(0)
+                .replace("rchar: ", ""));
+    }
 }

@@ -6,11 +6,13 @@ import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.kv.HashResult;
 import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.snapshot.Manifest.FileSum;
 import io.cairn.tools.ToolListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * An {@code etcdctl snapshot save} file from Cairn or etcd, imported into a temporary store that is deleted on close.
@@ -45,9 +47,9 @@ record ImportedSnapshot(Path file, Path files, HashResult.Hash hash, ScratchDire
     }
 
     @Override
-    public void verifyCopy(Path copies, Path store) throws IOException {
+    public void verifyCopy(List<FileSum> copied, Path store) throws IOException {
         if (!hashOf(store).equals(hash)) {
-            throw new IOException("the copy in " + copies + " is not what " + file + " holds; is the disk damaged?");
+            throw new IOException("the copy in " + store + " is not what " + file + " holds; is the disk damaged?");
         }
     }
 

@@ -11,8 +11,10 @@ import io.cairn.store.View;
 import io.cairn.store.logs.Overdue;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.MachineCode;
+import io.cairn.store.offline.FormatConverter;
 import io.cairn.store.offline.Seed;
 import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.snapshot.Manifest.FileSum;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
 import java.io.IOException;
@@ -77,22 +79,14 @@ final class NewDataDirectories implements AutoCloseable {
      * @param runsKeptCode see {@link ReplayMachine#runsKeptCode}
      */
     List<RestoredMember> fill(StoreFiles source, long highestRevision, boolean runsKeptCode) throws IOException {
-        long each = DurableFiles.totalSize(source.files());
-        long done = 0;
-        for (Map.Entry<String, RestoreTarget> member : targets.entrySet()) {
-            listener.progress("restoring the directory of " + member.getKey(), done, each * targets.size());
-            Path store = member.getValue().store();
-            source.verifyCopy(Seed.copy(source.files(), store), store);
-            Seed.restoreMachine(store, runsKeptCode);
-            done += each;
-        }
+        List<FileSum> copied = copy(source, runsKeptCode);
         RestoredData data = new RestoredData(
                 contents(source),
                 new RestoredData.Options(
                         new TreeMap<>(cluster.addresses()), cluster.bumpRevision(), cluster.markCompacted()),
                 highestRevision);
         for (Map.Entry<String, RestoreTarget> member : targets.entrySet()) {
-            member.getValue().finish(member.getKey(), cluster.token(), data);
+            member.getValue().finish(member.getKey(), cluster.token(), data, copied);
         }
         targets.values().forEach(RestoreTarget::keep);
         return cluster.directories().entrySet().stream()
@@ -102,6 +96,21 @@ final class NewDataDirectories implements AutoCloseable {
                         data.contents().revision(),
                         data.contents().hash()))
                 .toList();
+    }
+
+    /** All copies are written from the same bytes, so only the first is read back and verified. */
+    private List<FileSum> copy(StoreFiles source, boolean runsKeptCode) throws IOException {
+        long total = DurableFiles.totalSize(source.files());
+        List<Path> stores = targets.values().stream().map(RestoreTarget::store).toList();
+        String step = "restoring the directory of " + String.join(", ", targets.keySet());
+        List<FileSum> copied = Seed.copy(source.files(), stores, done -> listener.progress(step, done, total));
+        listener.progress("verifying the copy", 0, 1);
+        source.verifyCopy(copied, workspace());
+        for (Path store : stores) {
+            FormatConverter.convert(store);
+            Seed.restoreMachine(store, runsKeptCode);
+        }
+        return copied;
     }
 
     private Contents contents(StoreFiles source) throws IOException {

@@ -12,6 +12,7 @@ import io.cairn.store.offline.FormatConverter;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.offline.Seed;
 import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.snapshot.Manifest.FileSum;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore;
@@ -22,6 +23,7 @@ import io.cairn.tools.restore.Survivor.Base;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -134,7 +136,7 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
     }
 
     @Override
-    public void verifyCopy(Path copies, Path store) throws IOException {
-        Verification.contents(copies, snapshot.manifest());
+    public void verifyCopy(List<FileSum> copied, Path store) throws IOException {
+        Verification.copied(copied, snapshot.manifest());
     }
 }

@@ -3,6 +3,7 @@ package io.cairn.tools.restore;
 import io.cairn.store.backup.Backup;
 import io.cairn.store.offline.Seed;
 import io.cairn.store.snapshot.Manifest;
+import io.cairn.store.snapshot.Manifest.FileSum;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.Verification;
 import io.cairn.tools.ToolException;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 
 /** A backup from {@code cairn backup save}, verified against its file checksums and the source peer's state hash. */
 record SavedBackup(Backup backup, ScratchDirectory scratch) implements RestoreInput {
@@ -31,8 +33,8 @@ record SavedBackup(Backup backup, ScratchDirectory scratch) implements RestoreIn
     }
 
     @Override
-    public void verifyCopy(Path copies, Path store) throws IOException {
-        Verification.contents(copies, backup.manifest());
+    public void verifyCopy(List<FileSum> copied, Path store) throws IOException {
+        Verification.copied(copied, backup.manifest());
         backup.checkState(store);
     }
 

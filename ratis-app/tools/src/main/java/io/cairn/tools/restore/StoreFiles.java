@@ -1,7 +1,9 @@
 package io.cairn.tools.restore;
 
+import io.cairn.store.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The files of a closed store, from which every member of a new cluster can start. */
 interface StoreFiles {
@@ -14,9 +16,9 @@ interface StoreFiles {
     /**
      * Verifies that a copy of the files holds the expected state.
      *
-     * @param copies the copied files
+     * @param copied the size and the checksum of each file as it was copied
      * @param store the store directory that contains them
      * @throws IOException if verification fails
      */
-    void verifyCopy(Path copies, Path store) throws IOException;
+    void verifyCopy(List<FileSum> copied, Path store) throws IOException;
 }

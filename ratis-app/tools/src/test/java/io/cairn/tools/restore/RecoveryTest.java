@@ -123,7 +123,7 @@ class RecoveryTest {
         }
         try (Stream<Path> left = Files.list(made.resolve("cairn-restore"))) {
             assertEquals(
-                    List.of("description", "store"),
+                    List.of("checksums", "description", "store"),
                     left.map(p -> p.getFileName().toString()).sorted().toList(),
                     "no scratch is left");
         }

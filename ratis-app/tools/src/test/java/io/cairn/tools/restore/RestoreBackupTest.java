@@ -10,16 +10,20 @@ import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.directory.PersistedSettings;
+import io.cairn.store.Store;
 import io.cairn.store.backup.BackupState;
 import io.cairn.store.snapshot.CorruptSnapshotException;
+import io.cairn.store.snapshot.Manifest;
 import io.cairn.testkit.Directories;
 import io.cairn.tools.ToolException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,6 +61,34 @@ class RestoreBackupTest {
             assertEquals(Identity.Phase.SEEDED, directory.identity().phase());
             assertEquals(0, directory.identity().clusterId());
         }
+    }
+
+    /** One pass copies the files to all members, one checks the blocks, and two compute hashes. Version 1.0.0 made 13 passes for three members. */
+    @Test
+    void shouldNotReadTheDataAgainForEachMember() throws Exception {
+        Path large = SampleBackup.make(
+                Files.createDirectory(folder.resolve("large")),
+                2000,
+                RestoreBackupTest::randomValue,
+                Store::writeCheckpoint);
+        String three = MEMBERS + ",n3=127.0.0.1:3";
+        restore(); // This loads the classes.
+        long before = bytesRead();
+        SampleBackup.restore(large, NewCluster.of(three, folder.resolve("all")));
+        double passes = (bytesRead() - before)
+                / (double) Manifest.read(large.resolve("manifest")).bytes();
+        assertTrue(passes > 0.9 && passes < 4.5, () -> passes + " passes");
+    }
+
+    private static String randomValue(int seed) {
+        byte[] bytes = new byte[1500];
+        new Random(seed).nextBytes(bytes);
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+
+    private static long bytesRead() throws IOException {
+        return Long.parseLong(
+                Files.readAllLines(Path.of("/proc/self/io")).get(0).replace("rchar: ", ""));
     }
 
     /** A mount point can be neither replaced nor renamed, and its parent may be read-only. */

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntFunction;
 
 /** A backup of a store with a few keys, as a peer and a client would produce it. */
 public final class SampleBackup {
@@ -36,10 +37,14 @@ public final class SampleBackup {
     }
 
     static Path make(Path folder, int keys, Checkpointer checkpointer) throws IOException {
+        return make(folder, keys, i -> "v", checkpointer);
+    }
+
+    static Path make(Path folder, int keys, IntFunction<String> value, Checkpointer checkpointer) throws IOException {
         try (AppliedEntries entries = new AppliedEntries(Files.createDirectory(folder.resolve("source")))) {
             entries.configuration(List.of(new Participant(1, "h:1", true), new Participant(2, "h:2", true)));
             for (int i = 0; i < keys; i++) {
-                entries.put("key" + i);
+                entries.put("key" + i, value.apply(i));
             }
             Snapshot snapshot = Objects.requireNonNull(SnapshotStore.open(folder.resolve("snapshots"), 1)
                     .create(

@@ -8,6 +8,7 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Invitation;
 import io.cairn.store.model.Member;
+import io.cairn.store.model.SpareTable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -17,7 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cluster metadata: members, invitations, active alarms, and the status of backups and checks. Immutable.
+ * Cluster metadata: members, invitations, active alarms, spares, and the status of backups and checks. Immutable.
  *
  * @param members one row per participant, possibly more during a configuration change; sorted by unsigned id
  * @param invitations the invitations of members that were announced before they joined, in the order of announcement
@@ -29,9 +30,10 @@ public record ClusterMetadata(
         List<Invitation> invitations,
         List<Alarm> alarms,
         List<BackupStatus> backups,
-        CheckStatus checks) {
-    public static final ClusterMetadata NONE =
-            new ClusterMetadata(Configuration.EMPTY, List.of(), List.of(), List.of(), List.of(), CheckStatus.NONE);
+        CheckStatus checks,
+        SpareTable spareTable) {
+    public static final ClusterMetadata NONE = new ClusterMetadata(
+            Configuration.EMPTY, List.of(), List.of(), List.of(), List.of(), CheckStatus.NONE, SpareTable.NONE);
 
     private static final Comparator<Member> BY_ID = (a, b) -> Long.compareUnsigned(a.id(), b.id());
 
@@ -58,13 +60,15 @@ public record ClusterMetadata(
         }
         rows.sort(BY_ID);
         Predicate<Long> left = id -> next.isStable() && member(id) != null && !next.includes(id);
-        return new ClusterMetadata(
+        ClusterMetadata changed = new ClusterMetadata(
                 next,
                 rows,
                 invitations.stream().filter(i -> !left.test(i.id())).toList(),
                 alarms.stream().filter(a -> !left.test(a.member())).toList(),
                 backups,
-                checks);
+                checks,
+                spareTable);
+        return changed.with(spareTable.after(configuration, next));
     }
 
     private Member row(Participant participant) {
@@ -92,23 +96,30 @@ public record ClusterMetadata(
     }
 
     ClusterMetadata withMembers(List<Member> rows) {
-        return new ClusterMetadata(configuration, rows, invitations, alarms, backups, checks);
+        return new ClusterMetadata(configuration, rows, invitations, alarms, backups, checks, spareTable);
     }
 
     ClusterMetadata withInvitations(List<Invitation> rows) {
-        return new ClusterMetadata(configuration, members, rows, alarms, backups, checks);
+        return new ClusterMetadata(configuration, members, rows, alarms, backups, checks, spareTable);
     }
 
     ClusterMetadata withAlarms(List<Alarm> rows) {
-        return new ClusterMetadata(configuration, members, invitations, rows, backups, checks);
+        return new ClusterMetadata(configuration, members, invitations, rows, backups, checks, spareTable);
     }
 
     ClusterMetadata with(BackupStatus status) {
-        return new ClusterMetadata(configuration, members, invitations, alarms, status.applyTo(backups), checks);
+        return new ClusterMetadata(
+                configuration, members, invitations, alarms, status.applyTo(backups), checks, spareTable);
     }
 
     ClusterMetadata with(CheckStatus status) {
-        return new ClusterMetadata(configuration, members, invitations, alarms, backups, status);
+        return new ClusterMetadata(configuration, members, invitations, alarms, backups, status, spareTable);
+    }
+
+    /** Keeps only the marks that apply to the members. */
+    ClusterMetadata with(SpareTable next) {
+        return new ClusterMetadata(
+                configuration, members, invitations, alarms, backups, checks, next.among(allMembers()));
     }
 
     /** Current and invited members, sorted by unsigned id. */

@@ -9,6 +9,7 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Invitation;
 import io.cairn.store.model.Member;
+import io.cairn.store.model.SpareTable;
 import java.util.List;
 
 /** Encodes the cluster metadata for the store's "membership" row. */
@@ -45,6 +46,10 @@ public final class ClusterMetadataCodec {
         out.writeVarint(clusterMetadata.backups().size());
         clusterMetadata.backups().forEach(schedule -> schedule.write(out));
         write(out, clusterMetadata.checks());
+        // Cluster version 6 has no such section, and members of both builds must write the same row at that version.
+        if (!clusterMetadata.spareTable().equals(SpareTable.NONE)) {
+            clusterMetadata.spareTable().write(out);
+        }
         return out.toArray();
     }
 
@@ -69,7 +74,9 @@ public final class ClusterMetadataCodec {
         List<Alarm> alarms =
                 in.readList(() -> new Alarm(in.readFixed64(), alarmType(in.readByte()), in.readByte() == 1));
         List<BackupStatus> backups = in.readList(() -> BackupStatus.read(in));
-        return new ClusterMetadata(configuration, members, invitations, alarms, backups, readChecks(in));
+        CheckStatus checks = readChecks(in);
+        SpareTable spareTable = in.remaining() > 0 ? SpareTable.read(in) : SpareTable.NONE;
+        return new ClusterMetadata(configuration, members, invitations, alarms, backups, checks, spareTable);
     }
 
     private static void write(ByteWriter out, Invitation invitation) {

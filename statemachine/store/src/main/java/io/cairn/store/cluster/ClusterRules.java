@@ -8,6 +8,7 @@ import io.cairn.store.command.ClusterCommand.RecordBackup;
 import io.cairn.store.command.ClusterCommand.RemoveMember;
 import io.cairn.store.command.ClusterCommand.ReportCheck;
 import io.cairn.store.command.ClusterCommand.SetAlarm;
+import io.cairn.store.command.ClusterCommand.SpareCommand;
 import io.cairn.store.command.ClusterCommand.UpdateMember;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Outcome.Reason;
@@ -73,6 +74,9 @@ public record ClusterRules(ClusterMetadata clusterMetadata, Outcome outcome) {
 
     /** See {@link ClusterState#rejection}. */
     public static @Nullable Reason rejection(ClusterMetadata before, ClusterCommand command) {
+        if (command instanceof SpareCommand spare) {
+            return SpareRules.rejection(before, spare);
+        }
         if (command instanceof AddMember add) {
             return rejection(before, add);
         }
@@ -124,6 +128,9 @@ public record ClusterRules(ClusterMetadata clusterMetadata, Outcome outcome) {
     }
 
     private static ClusterMetadata change(ClusterMetadata before, ClusterCommand command) {
+        if (command instanceof SpareCommand spare) {
+            return before.with(SpareRules.change(before.spareTable(), spare));
+        }
         List<Invitation> invitations = new ArrayList<>(before.invitations());
         if (command instanceof AddMember add) {
             invitations.add(new Invitation(add.id(), add.name(), add.peerUrls(), add.learner(), 0));
@@ -137,7 +144,7 @@ public record ClusterRules(ClusterMetadata clusterMetadata, Outcome outcome) {
         } else {
             throw new FaultException("unsupported command or operation: " + command.getClass());
         }
-        return before.withInvitations(invitations);
+        return before.withInvitations(invitations).with(before.spareTable());
     }
 
     private static List<Member> moved(List<Member> members, UpdateMember update) {

@@ -9,6 +9,7 @@ import io.cairn.store.model.DedupEntry;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Invitation;
 import io.cairn.store.model.Member;
+import io.cairn.store.model.SpareTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,8 @@ public interface ClusterState {
     Outcome.@Nullable Reason rejection(ClusterCommand command);
 
     List<Alarm> alarms();
+
+    SpareTable spareTable();
 
     /** The deduplication state of a member, which identifies its last executed batch; null if it is not a member. */
     @Nullable

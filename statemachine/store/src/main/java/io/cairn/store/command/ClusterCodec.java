@@ -8,6 +8,9 @@ import io.cairn.store.command.ClusterCommand.RecordBackup;
 import io.cairn.store.command.ClusterCommand.RemoveMember;
 import io.cairn.store.command.ClusterCommand.ReportCheck;
 import io.cairn.store.command.ClusterCommand.SetAlarm;
+import io.cairn.store.command.ClusterCommand.SetMaintenance;
+import io.cairn.store.command.ClusterCommand.SetSpare;
+import io.cairn.store.command.ClusterCommand.SetVacancy;
 import io.cairn.store.command.ClusterCommand.UpdateMember;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.BackupStatus;
@@ -29,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * backup  = 35 schedule:fixed64 good:varint every:varint continuous:byte  milliseconds
  * check   = 37
  * report  = 38 index:varint member:fixed64 damaged:byte hash:varint note
+ * spare   = 90 id:fixed64 after:varint                                    milliseconds
+ * maintenance = 91 id:fixed64 flags:byte                                  flags: 1 active
+ * vacancy = 92 voter:fixed64
  * </pre>
  */
 final class ClusterCodec {
@@ -57,6 +63,12 @@ final class ClusterCodec {
             out.writeByte(Tag.BEGIN_CHECK);
         } else if (command instanceof ReportCheck check) {
             check.report().write(out.writeByte(Tag.REPORT_CHECK).writeVarint(check.index()));
+        } else if (command instanceof SetSpare spare) {
+            out.writeByte(Tag.SET_SPARE).writeFixed64(spare.id()).writeVarint(spare.afterMillis());
+        } else if (command instanceof SetMaintenance mark) {
+            out.writeByte(Tag.SET_MAINTENANCE).writeFixed64(mark.id()).writeByte(mark.active() ? Tag.ACTIVE : 0);
+        } else if (command instanceof SetVacancy vacancy) {
+            out.writeByte(Tag.SET_VACANCY).writeFixed64(vacancy.voter());
         }
     }
 
@@ -71,6 +83,9 @@ final class ClusterCodec {
             case Tag.RECORD_BACKUP -> new RecordBackup(BackupStatus.read(in));
             case Tag.BEGIN_CHECK -> new BeginCheck();
             case Tag.REPORT_CHECK -> new ReportCheck(in.readVarint(), CheckStatus.Report.read(in));
+            case Tag.SET_SPARE -> new SetSpare(in.readFixed64(), in.readVarint());
+            case Tag.SET_MAINTENANCE -> new SetMaintenance(in.readFixed64(), Tag.readFlags(in, Tag.ACTIVE) != 0);
+            case Tag.SET_VACANCY -> new SetVacancy(in.readFixed64());
             default -> null;
         };
     }

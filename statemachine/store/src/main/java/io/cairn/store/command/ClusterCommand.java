@@ -58,4 +58,24 @@ public sealed interface ClusterCommand extends Command {
      * @param index the index of the entry that began the check
      */
     record ReportCheck(long index, CheckStatus.Report report) implements ClusterCommand {}
+
+    /** Changes which learners are spares, and which voters they may replace. Idempotent. */
+    sealed interface SpareCommand extends ClusterCommand {}
+
+    /**
+     * Makes a learner a spare. Rejected for a voter.
+     *
+     * @param afterMillis how long a voter must be down before the spare replaces it; 0 makes it an ordinary learner again
+     */
+    record SetSpare(long id, long afterMillis) implements SpareCommand {}
+
+    /** Protects a member from spares, or ends that. Rejected if a spare has already begun to replace the member. */
+    record SetMaintenance(long id, boolean active) implements SpareCommand {}
+
+    /**
+     * Begins a takeover. Rejected if the voter is under maintenance, or another takeover is in progress.
+     *
+     * @param voter the voter that a spare is to replace; 0 abandons the takeover in progress
+     */
+    record SetVacancy(long voter) implements SpareCommand {}
 }

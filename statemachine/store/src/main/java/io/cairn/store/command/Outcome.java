@@ -156,6 +156,10 @@ public sealed interface Outcome {
         /** The state machine is not in the state that a {@link MachineControl} was made for. */
         MACHINE_CHANGED,
         /** A bug that every peer hits identically. The command was rolled back; later commands still run. */
-        INTERNAL
+        INTERNAL,
+        /** Only a learner can be a spare. */
+        MEMBER_VOTES,
+        /** A takeover and a maintenance mark for the same member, or two takeovers, exclude each other. */
+        TAKEOVER_CONFLICT
     }
 }

@@ -54,6 +54,10 @@ final class Tag {
     static final int BEGIN_CHECK = 37;
     static final int REPORT_CHECK = 38;
 
+    static final int SET_SPARE = 90;
+    static final int SET_MAINTENANCE = 91;
+    static final int SET_VACANCY = 92;
+
     static final int ADD_USER = 20;
     static final int DELETE_USER = 21;
     static final int CHANGE_PASSWORD = 22;

@@ -1,5 +1,6 @@
 package io.cairn.store.engine;
 
+import io.cairn.store.model.CrashPoint;
 import io.cairn.store.rocksdb.BlobFiles;
 import io.cairn.store.rocksdb.LiveFiles;
 import io.cairn.store.rocksdb.NativeLibrary;
@@ -157,6 +158,7 @@ public final class Database {
             return false;
         }
         requestFlush(false);
+        CrashPoint.FLUSH_BEGUN.reached();
         return true;
     }
 

@@ -13,6 +13,7 @@ import io.cairn.store.model.DedupEntry;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Invitation;
 import io.cairn.store.model.Member;
+import io.cairn.store.model.SpareTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +97,11 @@ public record StoreMetadata(
     @Override
     public List<Alarm> alarms() {
         return clusterMetadata.alarms();
+    }
+
+    @Override
+    public SpareTable spareTable() {
+        return clusterMetadata.spareTable();
     }
 
     @Override

@@ -46,6 +46,8 @@ public enum CrashPoint {
     ENTRY_ANSWERED,
     CONFIGURATION_APPLIED,
 
+    /** The store is writing its memtables to new tables. */
+    FLUSH_BEGUN,
     SNAPSHOT_BEGUN,
     /** All snapshot files exist; none is fsynced. */
     SNAPSHOT_LINKED,

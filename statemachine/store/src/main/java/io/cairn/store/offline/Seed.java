@@ -20,13 +20,18 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Member;
 import io.cairn.store.model.Restore;
+import io.cairn.store.model.SpareTable;
 import io.cairn.store.model.StoredState;
 import io.cairn.store.rocksdb.Generations;
 import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.snapshot.FileCopy;
+import io.cairn.store.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 
@@ -44,19 +49,27 @@ public final class Seed {
      * @param directory the new store's directory; must not exist, but its parent must
      */
     public static void link(Path files, Path directory) throws IOException {
-        Generations.copyFiles(files, empty(directory), true);
+        Generations.copyFiles(files, empty(directory));
     }
 
     /**
-     * Creates a store by copying and fsyncing a database's files.
+     * Creates stores by copying and fsyncing a database's files, which are read only once.
      *
-     * @param directory the new store's directory; must not exist, but its parent must
-     * @return the directory that holds the copied files
+     * @param directories the new stores' directories; they must not exist, but their parents must
+     * @param progress a callback that receives the number of bytes that were read so far
+     * @return the size and the checksum of each copied file
      */
-    public static Path copy(Path files, Path directory) throws IOException {
-        Path live = empty(directory);
-        Generations.copyFiles(files, live, false);
-        return live;
+    public static List<FileSum> copy(Path files, List<Path> directories, LongConsumer progress) throws IOException {
+        List<Path> databases = new ArrayList<>();
+        for (Path directory : directories) {
+            databases.add(empty(directory));
+        }
+        return FileCopy.copy(files, databases, progress);
+    }
+
+    /** Creates one store in this way. */
+    public static List<FileSum> copy(Path files, Path directory) throws IOException {
+        return copy(files, List.of(directory), bytes -> {});
     }
 
     private static Path empty(Path directory) throws IOException {
@@ -154,7 +167,13 @@ public final class Seed {
         // Keep the schedules, so that missing backups of the new cluster get reported.
         List<BackupStatus> backups = before.clusterMetadata().backups();
         ClusterMetadata clusterMetadata = new ClusterMetadata(
-                cluster.configuration(), cluster.members(), List.of(), List.of(), backups, CheckStatus.NONE);
+                cluster.configuration(),
+                cluster.members(),
+                List.of(),
+                List.of(),
+                backups,
+                CheckStatus.NONE,
+                SpareTable.NONE);
         long revision = cluster.restore().firstRevision();
         return before.at(new EntryId(FIRST_TERM, Math.max(1, before.lastEntry().index())))
                 .withRevisions(revision, cluster.compact() ? revision : before.compactedRevision())

@@ -4,6 +4,8 @@ import io.cairn.common.Bytes;
 import io.cairn.store.auth.AuthTable;
 import io.cairn.store.auth.RoleRow;
 import io.cairn.store.auth.UserRow;
+import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.LeaseKeys;
 import io.cairn.store.engine.MetaRows;
@@ -60,7 +62,9 @@ public final class StoreImport implements AutoCloseable {
     private final Rows rows;
     private final TableOverlay auth;
     private final Set<Long> leases = new HashSet<>();
-    private StoreMetadata metadata = StoreMetadata.EMPTY;
+    /** No older build of Cairn has run on data from etcd, so there is none to stay compatible with. */
+    private StoreMetadata metadata = StoreMetadata.EMPTY.with(new Versions(ClusterVersion.latest(), null));
+
     private boolean hasApplicationHeader;
     private long revision = StoreMetadata.EMPTY.revision();
 

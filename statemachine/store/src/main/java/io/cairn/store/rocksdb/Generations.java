@@ -130,13 +130,13 @@ public final class Generations {
     }
 
     /**
-     * Copies a database's files. Tables and blob files never change, so they can be hard-linked; the few small files that RocksDB
+     * Copies a database's files. Tables and blob files never change, so they are hard-linked; the few small files that RocksDB
      * rewrites are always copied.
      */
-    public static void copyFiles(Path from, Path to, boolean linkTables) throws IOException {
+    public static void copyFiles(Path from, Path to) throws IOException {
         for (Path file : DurableFiles.list(from)) {
             Path target = to.resolve(file.getFileName());
-            if (linkTables && isImmutable(file.toString())) {
+            if (isImmutable(file.toString())) {
                 Files.createLink(target, file);
             } else {
                 Files.copy(file, target);

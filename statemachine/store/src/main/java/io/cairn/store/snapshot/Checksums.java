@@ -1,6 +1,7 @@
 package io.cairn.store.snapshot;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.store.rocksdb.Generations;
 import io.cairn.store.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,11 +27,17 @@ final class Checksums {
     /** Keyed by device and inode. Both links still exist, so the inode cannot have been reused. */
     private final Map<Object, FileSum> known = new HashMap<>();
 
+    /** The immutable files of the database that is being snapshotted, if their checksums are known, by name. */
+    private final Map<String, FileSum> copied = new HashMap<>();
+
     private Checksums() {}
 
-    /** Collects the reusable checksums of earlier snapshots. */
-    static Checksums of(List<Snapshot> earlier) throws IOException {
+    /** Collects the reusable checksums of earlier snapshots, and of the copy that the database began as. */
+    static Checksums of(List<Snapshot> earlier, List<FileSum> copied) throws IOException {
         Checksums sums = new Checksums();
+        copied.stream()
+                .filter(file -> Generations.isImmutable(file.name()))
+                .forEach(file -> sums.copied.put(file.name(), file));
         for (Snapshot snapshot : earlier) {
             sums.learn(snapshot);
         }
@@ -66,7 +73,7 @@ final class Checksums {
             if (!attributes.isRegularFile()) {
                 throw new IOException(path + " is not a plain file");
             }
-            FileSum same = known.get(attributes.fileKey());
+            FileSum same = known.getOrDefault(attributes.fileKey(), copied.get(name));
             if (same == null) {
                 DurableFiles.sync(path);
                 files.add(new FileSum(name, attributes.size(), crc32c(path)));

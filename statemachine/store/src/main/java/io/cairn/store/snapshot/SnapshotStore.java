@@ -88,11 +88,21 @@ public final class SnapshotStore {
      */
     public @Nullable Snapshot create(SnapshotInfo info, SnapshotSource source, BooleanSupplier abort)
             throws IOException {
+        return create(info, source, List.of(), abort);
+    }
+
+    /**
+     * Like {@link #create(SnapshotInfo, SnapshotSource, BooleanSupplier)}, for a database that was copied and has since only been opened.
+     *
+     * @param copied the checksums of that copy. Its tables and blob files cannot have changed, so they are not read
+     */
+    public @Nullable Snapshot create(
+            SnapshotInfo info, SnapshotSource source, List<FileSum> copied, BooleanSupplier abort) throws IOException {
         Snapshot newest = notBelow(info.lastEntry());
         if (newest != null) {
             return newest;
         }
-        Snapshot made = directory.create(info, source, Checksums.of(list()), abort);
+        Snapshot made = directory.create(info, source, Checksums.of(list(), copied), abort);
         if (made != null) {
             snapshotIndex.add(made);
         }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
@@ -80,6 +81,23 @@ public final class Verification {
         }
     }
 
+    /**
+     * Compares the files that a {@link FileCopy} has read with a manifest; files that are not in the manifest are ignored.
+     *
+     * @throws CorruptSnapshotException names the first file that is missing or differs
+     */
+    public static void copied(List<FileSum> copied, Manifest manifest) throws CorruptSnapshotException {
+        Map<String, FileSum> byName = copied.stream().collect(Collectors.toMap(FileSum::name, file -> file));
+        for (FileSum expected : manifest.files()) {
+            FileSum found = byName.get(expected.name());
+            if (found == null) {
+                throw new CorruptSnapshotException(expected.name(), "is missing");
+            }
+            compareSize(expected, found.size());
+            compare(expected, found.crc32c());
+        }
+    }
+
     static void file(Path files, FileSum file) throws IOException {
         size(files, file);
         content(files, file);
@@ -95,9 +113,12 @@ public final class Verification {
         if (!attributes.isRegularFile()) {
             throw new CorruptSnapshotException(file.name(), "is not a plain file");
         }
-        if (attributes.size() != file.size()) {
-            throw new CorruptSnapshotException(
-                    file.name(), "has " + attributes.size() + " bytes, the manifest says " + file.size());
+        compareSize(file, attributes.size());
+    }
+
+    private static void compareSize(FileSum file, long size) throws CorruptSnapshotException {
+        if (size != file.size()) {
+            throw new CorruptSnapshotException(file.name(), "has " + size + " bytes, the manifest says " + file.size());
         }
     }
 

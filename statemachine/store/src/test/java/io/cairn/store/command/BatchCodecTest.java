@@ -330,6 +330,24 @@ class BatchCodecTest {
     }
 
     @Test
+    void shouldKeepTheBytesOfSpareCommandsForever() throws Exception {
+        String bytes = "01" + "0000000000000001" + "02" + "0000000000000003" + "04" + "03" + "5a" + "000000000000000a"
+                + "8001" + "5b" + "000000000000000b" + "01" + "5c" + "000000000000000c";
+        Batch batch = new Batch(
+                1,
+                2,
+                3,
+                4,
+                List.of(
+                        new ClusterCommand.SetSpare(10, 128),
+                        new ClusterCommand.SetMaintenance(11, true),
+                        new ClusterCommand.SetVacancy(12)));
+        assertEquals(batch, BatchCodec.decode(HexFormat.of().parseHex(bytes)));
+        assertEquals(bytes, HexFormat.of().formatHex(BatchCodec.encode(batch)));
+        batch.commands().forEach(command -> assertEquals(7, ClusterVersion.requiredBy(command)));
+    }
+
+    @Test
     void shouldKeepTheBytesOfChecksForever() throws Exception {
         String bytes = "01" + "0000000000000001" + "02" + "0000000000000003" + "04" + "02" + "25" + "26" + "8001"
                 + "0000000000000009" + "01" + "ffffffff0f" + "0161";

@@ -80,7 +80,11 @@ final class RaftLogReader {
                         : at == file.length && next > extent.firstIndex() && wasBeingTruncated(next);
                 return new RaftLogDamage(path, at, next, defect == null ? "there is no entry" : defect, torn);
             }
-            deliver(frame.entry(file), new EntryId(frame.term(), next));
+            EntryId entryId = new EntryId(frame.term(), next);
+            record(entryId);
+            if (consumer != null) {
+                deliver(frame.entry(file), entryId, consumer);
+            }
             at = frame.end();
             next++;
         }
@@ -113,7 +117,7 @@ final class RaftLogReader {
         return same < 0 ? HEADER.length : same;
     }
 
-    private void deliver(LogEntryProto entry, EntryId entryId) {
+    private void record(EntryId entryId) {
         if (first == 0) {
             first = entryId.index();
         }
@@ -121,9 +125,6 @@ final class RaftLogReader {
             terms.put(entryId.index(), entryId.term());
         }
         last = entryId;
-        if (consumer != null) {
-            deliver(entry, entryId, consumer);
-        }
     }
 
     private static void deliver(LogEntryProto entry, EntryId entryId, EntryConsumer consumer) {

@@ -19,7 +19,9 @@ import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.store.View;
+import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.model.Invitation;
+import io.cairn.store.model.SpareTable;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.stream.Stream;
@@ -62,8 +64,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                                 .setAddedName(add.name())
                                 .addAllPeerURLs(add.peerUrls())
                                 .setIsLearner(add.learner()))
-                        .addAllMembers(
-                                all(cluster.members(), cluster.invitations()).toList())
+                        .addAllMembers(all(cluster).toList())
                         .build());
     }
 
@@ -81,9 +82,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 call,
                 cluster -> MemberRemoveResponse.newBuilder()
                         .setHeader(context.header(0))
-                        .addAllMembers(all(cluster.members(), cluster.invitations())
-                                .filter(m -> m.getID() != id)
-                                .toList())
+                        .addAllMembers(all(cluster).filter(m -> m.getID() != id).toList())
                         .build());
     }
 
@@ -98,8 +97,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 call,
                 cluster -> MemberUpdateResponse.newBuilder()
                         .setHeader(context.header(0))
-                        .addAllMembers(
-                                all(cluster.members(), cluster.invitations()).toList())
+                        .addAllMembers(all(cluster).toList())
                         .build());
     }
 
@@ -111,24 +109,29 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 call,
                 cluster -> MemberPromoteResponse.newBuilder()
                         .setHeader(context.header(0))
-                        .addAllMembers(
-                                all(cluster.members(), cluster.invitations()).toList())
+                        .addAllMembers(all(cluster).toList())
                         .build());
     }
 
     private MemberListResponse list(View view) {
         return MemberListResponse.newBuilder()
                 .setHeader(context.header(0))
-                .addAllMembers(all(view.members(), view.invitations()).toList())
+                .addAllMembers(all(view.members(), view.invitations(), view.spareTable())
+                        .toList())
                 .build();
     }
 
-    private static Stream<Member> all(List<io.cairn.store.model.Member> members, List<Invitation> invitations) {
-        return members.stream().map(member -> member(member, invitations));
+    private static Stream<Member> all(ClusterState cluster) {
+        return all(cluster.members(), cluster.invitations(), cluster.spareTable());
+    }
+
+    private static Stream<Member> all(
+            List<io.cairn.store.model.Member> members, List<Invitation> invitations, SpareTable spares) {
+        return members.stream().map(member -> member(member, invitations, spares));
     }
 
     /** etcd's clients take an empty name to mean that the peer has never started. */
-    private static Member member(io.cairn.store.model.Member member, List<Invitation> invitations) {
+    private static Member member(io.cairn.store.model.Member member, List<Invitation> invitations, SpareTable spares) {
         String addedName = invitations.stream()
                 .filter(invitation ->
                         invitation.id() == member.id() && member.name().isEmpty())
@@ -142,6 +145,10 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .addAllPeerURLs(member.peerUrls())
                 .addAllClientURLs(member.clientUrls())
                 .setIsLearner(!member.voter())
+                .setSpareAfterMs(spares.spare(member.id())
+                        .map(SpareTable.Spare::afterMillis)
+                        .orElse(0L))
+                .setMaintenance(spares.maintenance().contains(member.id()))
                 .build();
     }
 }

@@ -48,7 +48,8 @@ class KvErrorsIT {
                     "UNAVAILABLE etcdserver: request timed out, waiting for the applied index took too long"),
             Map.entry(
                     UnavailableException.Reason.NOT_FINALIZED,
-                    "FAILED_PRECONDITION cairn: this needs a higher cluster version; upgrade all members, then run `cairn upgrade finalize`"));
+                    "FAILED_PRECONDITION cairn: this needs a higher cluster version; upgrade all members, then run"
+                            + " `cairn upgrade finalize`"));
     private static final String INTERNAL =
             "UNKNOWN etcdserver: internal error, the request changed nothing; see the log of the server";
     private static final Map<Reason, String> REJECTED = Map.ofEntries(
@@ -68,6 +69,13 @@ class KvErrorsIT {
             Map.entry(Reason.TOO_MANY_LEARNERS, "FAILED_PRECONDITION etcdserver: too many learner members in cluster"),
             Map.entry(Reason.MEMBER_NOT_FOUND, "NOT_FOUND etcdserver: member not found"),
             Map.entry(Reason.MEMBER_JOINED, INTERNAL),
+            Map.entry(
+                    Reason.MEMBER_VOTES,
+                    "FAILED_PRECONDITION cairn: only a learner can be a spare; add one with `cairn member add"
+                            + " --spare`"),
+            Map.entry(
+                    Reason.TAKEOVER_CONFLICT,
+                    "FAILED_PRECONDITION cairn: a spare has already begun to replace this member"),
             Map.entry(Reason.USER_EXISTS, "FAILED_PRECONDITION etcdserver: user name already exists"),
             Map.entry(Reason.USER_NOT_FOUND, "FAILED_PRECONDITION etcdserver: user name not found"),
             Map.entry(Reason.ROLE_EXISTS, "FAILED_PRECONDITION etcdserver: role name already exists"),
@@ -84,7 +92,8 @@ class KvErrorsIT {
             Map.entry(Reason.PERMISSION_DENIED, "PERMISSION_DENIED etcdserver: permission denied"),
             Map.entry(
                     Reason.TOO_LARGE,
-                    "INVALID_ARGUMENT etcdserver: request deletes or returns too much for one revision; split it, or raise --memory-limit on all peers"),
+                    "INVALID_ARGUMENT etcdserver: request deletes or returns too much for one revision; split it, or"
+                            + " raise --memory-limit on all peers"),
             Map.entry(Reason.ENTRY_FULL, "UNKNOWN etcdserver: too many requests"),
             Map.entry(Reason.INTERNAL, INTERNAL));
 

@@ -41,7 +41,8 @@ public enum CrashTrigger {
                     ENTRY_DELIVERED,
                     ENTRY_WRITTEN,
                     ENTRY_PUBLISHED,
-                    ENTRY_ANSWERED -> NONE;
+                    ENTRY_ANSWERED,
+                    FLUSH_BEGUN -> NONE;
             case SNAPSHOT_BEGUN,
                     SNAPSHOT_LINKED,
                     SNAPSHOT_SYNCED,

@@ -1,0 +1,33 @@
+package io.cairn.cli.members;
+
+import io.cairn.cli.command.ClientCommand;
+import io.cairn.cli.command.Peers;
+import io.cairn.cli.text.ExitCode;
+import io.cairn.client.CairnClient;
+import io.cairn.client.admin.Members.MemberList;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "maintenance",
+        description = {
+            "Marks a member as under maintenance, so that no spare replaces it",
+            "The mark stays until you remove it with --off. A spare that is under maintenance replaces no voter."
+        })
+final class MemberMaintenanceCommand extends ClientCommand {
+    @Parameters(paramLabel = "MEMBER", description = "member name or ID")
+    private String member = "";
+
+    @Option(names = "--off", description = "remove the mark")
+    private boolean off;
+
+    @Override
+    protected int run(CairnClient client) {
+        MemberList list = client.members().setMaintenance(Peers.memberId(client, member), !off);
+        output(
+                MemberOutput.json(list),
+                member + (off ? " is not under maintenance" : " is under maintenance, and no spare replaces it"));
+        return ExitCode.OK;
+    }
+}

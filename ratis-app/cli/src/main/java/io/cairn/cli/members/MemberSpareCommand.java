@@ -1,0 +1,47 @@
+package io.cairn.cli.members;
+
+import static io.cairn.cli.text.CliException.badArguments;
+
+import io.cairn.cli.command.ClientCommand;
+import io.cairn.cli.command.Peers;
+import io.cairn.cli.text.ExitCode;
+import io.cairn.client.CairnClient;
+import io.cairn.client.admin.Members.MemberList;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "spare",
+        description = {
+            "Makes a learner a spare, which replaces a voter that is down",
+            "The leader removes the voter and promotes the spare, if the spare and a majority of the voters are in"
+                    + " sync."
+        })
+final class MemberSpareCommand extends ClientCommand {
+    @Parameters(paramLabel = "MEMBER", description = "name or ID of a learner")
+    private String member = "";
+
+    @Mixin
+    private SpareDelay delay = new SpareDelay();
+
+    @Option(names = "--off", description = "make it an ordinary learner again")
+    private boolean off;
+
+    @Override
+    protected void check() {
+        delay.problem(!off).ifPresent(problem -> {
+            throw badArguments(problem);
+        });
+    }
+
+    @Override
+    protected int run(CairnClient client) {
+        MemberList list =
+                client.members().setSpare(Peers.memberId(client, member), off ? Duration.ZERO : delay.value());
+        output(MemberOutput.json(list), off ? member + " is not a spare" : delay.describe(member));
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,48 @@
+package io.cairn.consensus.version;
+
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Requester;
+import io.cairn.consensus.peer.MemberFeatures.Responses;
+import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Versions;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Raises a cluster that has just been founded to the latest version of its founders. An empty store has the oldest version, because
+ * the founders may run different builds. A new cluster has no earlier build to go back to, so it needs no operator to finalize.
+ */
+public record InitialVersion(
+        Supplier<Versions> active, Supplier<CompletableFuture<Responses>> features, Proposals proposals) {
+    private static final Logger LOG = LoggerFactory.getLogger(InitialVersion.class);
+
+    /** Every founder tries, so one that gives up leaves it to the others. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** Blocks, with a timeout. Does nothing if a member is down or runs an older build. */
+    public void raise() throws InterruptedException {
+        int latest = ClusterVersion.latest();
+        if (active.get().cluster() == latest) {
+            return;
+        }
+        try {
+            if (await(features.get()).allHave(member -> member.getClusterVersion() >= latest)) {
+                await(proposals.propose(new Command.Upgrade(latest, null), Requester.CLUSTER));
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.info("could not raise the new cluster to version {}: {}", latest, e.toString());
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> future)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return future.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+}

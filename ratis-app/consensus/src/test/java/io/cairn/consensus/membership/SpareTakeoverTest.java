@@ -1,0 +1,177 @@
+package io.cairn.consensus.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.consensus.apply.AppliedEntries;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.raft.ReplicationState;
+import io.cairn.consensus.raft.ScriptedRaft;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.store.command.Batch;
+import io.cairn.store.command.BatchResult;
+import io.cairn.store.command.ClusterCommand.SetMaintenance;
+import io.cairn.store.command.ClusterCommand.SetSpare;
+import io.cairn.store.command.ClusterCommand.SetVacancy;
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Command.PublishMember;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Peer 1 is the leader, and 4 is a spare. */
+class SpareTakeoverTest {
+    private static final Participant N1 = new Participant(1, "h:1", true);
+    private static final Participant N2 = new Participant(2, "h:2", true);
+    private static final Participant N3 = new Participant(3, "h:3", true);
+    private static final Participant SPARE = new Participant(4, "h:4", false);
+    private static final Participant PROMOTED = new Participant(4, "h:4", true);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+    private static final long AFTER_MILLIS = 60_000;
+    private static final long LONG_ENOUGH = AFTER_MILLIS + 2 * ELECTION_TIMEOUT.toMillis();
+
+    @TempDir
+    Path directory;
+
+    private final ScriptedRaft raft = new ScriptedRaft();
+    private AppliedEntries entries;
+    private SpareTakeover takeover;
+    private long sequence;
+
+    @BeforeEach
+    void lead() throws IOException {
+        entries = new AppliedEntries(directory);
+        raft.ready = true;
+        raft.leader = 1;
+        raft.reconfigures = true;
+        have(N1, N2, N3, SPARE);
+        for (long id = 1; id <= 4; id++) {
+            raft.silentMillis.put(id, 0L);
+            apply(new PublishMember(id, "n" + id, List.of("http://h:" + id), List.of()));
+        }
+        apply(new SetSpare(4, AFTER_MILLIS));
+        PeerCalls calls = new PeerCalls((address, request, timeout, quick) -> respond(address), 1, () -> 0, id -> null);
+        takeover = new SpareTakeover(new LeaderMembers(
+                raft,
+                entries.store(),
+                (command, requester) -> apply(command),
+                calls,
+                1,
+                ELECTION_TIMEOUT,
+                () -> false,
+                new SimulatedTime()));
+    }
+
+    @AfterEach
+    void close() {
+        entries.close();
+    }
+
+    private static CompletableFuture<byte[]> respond(String address) {
+        PeerResponse.Builder response = PeerResponse.newBuilder().setResponder(Long.parseLong(address.substring(2)));
+        response.getTermBuilder();
+        return CompletableFuture.completedFuture(response.build().toByteArray());
+    }
+
+    private void have(Participant... participants) {
+        raft.configuration = new Configuration(List.of(participants), List.of());
+        entries.store().applyConfiguration(entries.next(), raft.configuration);
+    }
+
+    private CompletableFuture<Outcome> apply(Command command) {
+        Batch batch = new Batch(1, 1, 1, ++sequence, List.of(command));
+        BatchResult.Executed applied = (BatchResult.Executed) entries.store().apply(entries.next(), batch);
+        return CompletableFuture.completedFuture(applied.outcomes().get(0));
+    }
+
+    private void down(long id, long silentMillis) {
+        raft.replication.put(id, ReplicationState.UNREACHABLE);
+        raft.silentMillis.put(id, silentMillis);
+    }
+
+    private void assertNoTakeover() {
+        takeover.poll();
+        assertEquals(List.of(), raft.reconfigured);
+        assertEquals(0, entries.store().cluster().spareTable().vacancy());
+    }
+
+    @Test
+    void shouldRemoveTheVoterAndThenPromoteTheSpare() {
+        down(3, LONG_ENOUGH - 1);
+        assertNoTakeover();
+        down(3, LONG_ENOUGH);
+        takeover.poll();
+        assertEquals(List.of(List.of(N1, N2, SPARE), List.of(N1, N2, PROMOTED)), raft.reconfigured);
+    }
+
+    @Test
+    void shouldLeaveAVoterUnderMaintenanceAlone() {
+        apply(new SetMaintenance(3, true));
+        down(3, LONG_ENOUGH);
+        assertNoTakeover();
+    }
+
+    @Test
+    void shouldNotUseASpareUnderMaintenance() {
+        apply(new SetMaintenance(4, true));
+        down(3, LONG_ENOUGH);
+        assertNoTakeover();
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = ReplicationState.class, names = "IN_SYNC", mode = EnumSource.Mode.EXCLUDE)
+    void shouldRequireAHealthyMajorityAndAHealthySpare(ReplicationState state) {
+        down(3, LONG_ENOUGH);
+        raft.replication.put(2L, state);
+        assertNoTakeover();
+        raft.replication.remove(2L);
+        raft.replication.put(4L, state);
+        assertNoTakeover();
+    }
+
+    @Test
+    void shouldWaitForAVoterThatRejoinsWithANewDisk() {
+        have(N1, N2, N3, SPARE, new Participant(33, "h:3", false));
+        raft.replication.put(33L, ReplicationState.NEEDS_SNAPSHOT);
+        down(3, LONG_ENOUGH);
+        assertNoTakeover();
+    }
+
+    @Test
+    void shouldFinishTheTakeoverOfAnEarlierLeader() {
+        apply(new SetVacancy(3));
+        have(N1, N2, SPARE);
+        takeover.poll();
+        assertEquals(List.of(List.of(N1, N2, PROMOTED)), raft.reconfigured);
+    }
+
+    @Test
+    void shouldAbandonATakeoverIfTheVoterReturnsBeforeItsRemoval() {
+        apply(new SetVacancy(3));
+        assertNoTakeover();
+    }
+
+    @Test
+    void shouldFillAVacancyOnceAlthoughThePromotionIsNotAppliedYet() {
+        Participant second = new Participant(5, "h:5", false);
+        apply(new SetVacancy(3));
+        have(N1, N2, SPARE, second);
+        raft.silentMillis.put(5L, 0L);
+        apply(new PublishMember(5, "n5", List.of("http://h:5"), List.of()));
+        apply(new SetSpare(5, AFTER_MILLIS));
+        takeover.poll();
+        takeover.poll();
+        assertEquals(List.of(List.of(N1, N2, PROMOTED, second)), raft.reconfigured);
+    }
+}

@@ -1,0 +1,51 @@
+package io.cairn.consensus.ratis.rpc;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.consensus.raft.CatchUpCosts;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class CatchUpChoiceTest {
+    /** An entry takes a millisecond, and an install a second. */
+    private static final class Costs implements CatchUpCosts {
+        @Override
+        public Duration replayTime(long entries) {
+            return Duration.ofMillis(entries);
+        }
+
+        @Override
+        public Duration installTime() {
+            return Duration.ofSeconds(1);
+        }
+    }
+
+    private final SimulatedTime time = new SimulatedTime();
+    private final CatchUpChoice choice = new CatchUpChoice(new Costs(), time);
+
+    @Test
+    void shouldChooseASnapshotOnlyIfItIsClearlyCheaper() {
+        assertFalse(choice.choosesSnapshot(2000));
+        assertTrue(choice.choosesSnapshot(2001));
+    }
+
+    @Test
+    void shouldLeaveAFollowerThatIsMerelySlowOnTheRaftLog() {
+        choice.progressed();
+        assertFalse(choice.choosesSnapshot(1_000_000));
+        choice.unreachable();
+        assertTrue(choice.choosesSnapshot(1_000_000));
+    }
+
+    @Test
+    void shouldFallBackToTheRaftLogIfTheSnapshotTakesTooLong() {
+        assertTrue(choice.choosesSnapshot(5000));
+        time.advance(Duration.ofSeconds(9));
+        assertFalse(choice.isOverdue());
+        time.advance(Duration.ofSeconds(1));
+        assertTrue(choice.isOverdue());
+        assertFalse(choice.choosesSnapshot(5000));
+    }
+}

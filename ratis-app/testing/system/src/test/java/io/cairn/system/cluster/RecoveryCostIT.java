@@ -1,0 +1,98 @@
+package io.cairn.system.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.cairn.api.admin.CreateSnapshotRequest;
+import io.cairn.api.admin.Startup;
+import io.cairn.consensus.StartupPhase;
+import io.cairn.store.offline.Inspection;
+import io.cairn.testkit.Await;
+import io.cairn.testkit.Cluster;
+import io.cairn.testkit.Clusters;
+import io.cairn.testkit.PeerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Guards the speed of recovery with counts, which unlike times do not depend on the machine. */
+class RecoveryCostIT {
+    private static final int PUTS = 1000;
+
+    /** An entry counts for at least 0.1 ms of replay, and an idle peer leaves at most 50 ms. */
+    private static final int REPLAYED_MAX = 500;
+
+    private static final int VALUE_BYTES = 512 << 10;
+    private static final int VALUES = 48;
+
+    @RegisterExtension
+    final Clusters clusters = new Clusters();
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    @Test
+    void shouldReplayLittleAfterAnIdleKillAndReadEachByteOfATransferAboutOnce() throws IOException {
+        Cluster cluster = clusters.of(3, directory).start();
+        PeerProcess leader = cluster.awaitLeader();
+        PeerProcess follower = cluster.others(leader).get(0);
+
+        IntStream.range(0, PUTS).forEach(i -> leader.client().put("small/" + i, "value"));
+        Await.until("the idle peer has flushed", () -> unflushedEntries(follower) <= REPLAYED_MAX);
+        follower.kill();
+        follower.start();
+        follower.awaitReady();
+        Startup startup = follower.status().getStartup();
+        assertTrue(startup.getReplayedEntries() <= REPLAYED_MAX, startup::toString);
+        assertEquals(
+                Stream.of(StartupPhase.values()).map(StartupPhase::label).toList(),
+                startup.getPhasesList().stream().map(Startup.Phase::getName).toList());
+
+        assertTransferCost(cluster, leader, follower, follower.bytesRead());
+    }
+
+    /** Reads the store's files, as the next start would. */
+    private long unflushedEntries(PeerProcess peer) throws IOException {
+        return peer.status().getApplied()
+                - Inspection.of(Inspection.live(peer.data().resolve("store")))
+                        .state()
+                        .lastEntry()
+                        .index();
+    }
+
+    /** @param readByAStart what a start reads without a transfer, most of which is classes */
+    private static void assertTransferCost(Cluster cluster, PeerProcess leader, PeerProcess wiped, long readByAStart)
+            throws IOException {
+        wiped.kill();
+        wiped.wipe();
+        IntStream.range(0, VALUES)
+                .forEach(i -> leader.client().put("large/" + i, Overwriters.incompressible(i, VALUE_BYTES)));
+        List<PeerProcess> senders = cluster.others(wiped);
+        long moved = 0;
+        for (PeerProcess sender : senders) {
+            moved = sender.client()
+                    .admin()
+                    .createSnapshot(CreateSnapshotRequest.getDefaultInstance())
+                    .getSnapshot()
+                    .getBytes();
+        }
+        long before = senders.get(0).bytesRead() + senders.get(1).bytesRead();
+        wiped.start();
+        wiped.awaitReady();
+
+        double bySenders = (senders.get(0).bytesRead() + senders.get(1).bytesRead() - before) / (double) moved;
+        double byReceiver = (wiped.bytesRead() - readByAStart) / (double) moved;
+        System.out.printf(
+                "of %d bytes, the senders read each %.2f times and the receiver %.2f times%n",
+                moved, bySenders, byReceiver);
+        assertTrue(wiped.logged().contains("installed the snapshot"), wiped::tail);
+        assertTrue(bySenders < 1.5, () -> "the senders read each byte " + bySenders + " times");
+        assertTrue(byReceiver < 1.5, () -> "the receiver read each byte " + byReceiver + " times");
+    }
+}

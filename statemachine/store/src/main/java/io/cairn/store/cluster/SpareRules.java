@@ -1,0 +1,53 @@
+package io.cairn.store.cluster;
+
+import io.cairn.store.command.ClusterCommand.SetMaintenance;
+import io.cairn.store.command.ClusterCommand.SetSpare;
+import io.cairn.store.command.ClusterCommand.SetVacancy;
+import io.cairn.store.command.ClusterCommand.SpareCommand;
+import io.cairn.store.command.Outcome.Reason;
+import io.cairn.store.model.Member;
+import io.cairn.store.model.SpareTable;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the commands about spares. Their order in the Raft log decides a race between an operator and a takeover. */
+final class SpareRules {
+    private SpareRules() {}
+
+    static @Nullable Reason rejection(ClusterMetadata before, SpareCommand command) {
+        SpareTable table = before.spareTable();
+        if (command instanceof SetSpare spare) {
+            return check(before, spare.id(), member -> member.voter() && spare.afterMillis() > 0, Reason.MEMBER_VOTES);
+        }
+        if (command instanceof SetMaintenance mark) {
+            return check(
+                    before,
+                    mark.id(),
+                    member -> mark.active() && member.id() == table.vacancy(),
+                    Reason.TAKEOVER_CONFLICT);
+        }
+        long voter = ((SetVacancy) command).voter();
+        boolean conflicts = table.maintenance().contains(voter) || (table.vacancy() != 0 && table.vacancy() != voter);
+        return voter == 0 ? null : check(before, voter, member -> conflicts, Reason.TAKEOVER_CONFLICT);
+    }
+
+    private static @Nullable Reason check(
+            ClusterMetadata before, long id, Predicate<Member> isRejected, Reason reason) {
+        Optional<Member> member =
+                before.allMembers().stream().filter(m -> m.id() == id).findFirst();
+        if (member.isEmpty()) {
+            return Reason.MEMBER_NOT_FOUND;
+        }
+        return isRejected.test(member.get()) ? reason : null;
+    }
+
+    static SpareTable change(SpareTable before, SpareCommand command) {
+        if (command instanceof SetSpare spare) {
+            return before.withSpare(spare.id(), spare.afterMillis());
+        }
+        return command instanceof SetMaintenance mark
+                ? before.withMaintenance(mark.id(), mark.active())
+                : before.withVacancy(((SetVacancy) command).voter());
+    }
+}

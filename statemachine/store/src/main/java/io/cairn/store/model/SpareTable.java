@@ -1,0 +1,117 @@
+package io.cairn.store.model;
+
+import io.cairn.store.model.Configuration.Participant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Which learners are spares, and which voters they may replace. A spare takes over in two configuration changes: the voter is removed,
+ * and then the spare is promoted. The {@link #vacancy} is recorded before the first, so that any leader can finish the second. Immutable.
+ *
+ * @param spares the spares, in the order in which they were marked
+ * @param maintenance the ids of the members that no spare may replace
+ * @param vacancy the id of the voter that a spare is replacing; 0 if there is none
+ * @param replaced the ids of the voters that were replaced most recently, oldest first
+ */
+public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacancy, List<Long> replaced) {
+    public static final SpareTable NONE = new SpareTable(List.of(), List.of(), 0, List.of());
+
+    /** A voter that returns after this many later takeovers is told only that it was removed. */
+    private static final int REPLACED_MAX = 16;
+
+    /** @param afterMillis how long a voter must be down before this spare replaces it; positive */
+    public record Spare(long id, long afterMillis) {}
+
+    public SpareTable {
+        spares = List.copyOf(spares);
+        maintenance = List.copyOf(maintenance);
+        replaced = List.copyOf(replaced);
+    }
+
+    public Optional<Spare> spare(long id) {
+        return spares.stream().filter(spare -> spare.id() == id).findFirst();
+    }
+
+    /** @param afterMillis 0 to make the member an ordinary learner */
+    public SpareTable withSpare(long id, long afterMillis) {
+        List<Spare> next = new ArrayList<>(spares);
+        next.removeIf(spare -> spare.id() == id);
+        if (afterMillis > 0) {
+            next.add(new Spare(id, afterMillis));
+        }
+        return new SpareTable(next, maintenance, vacancy, replaced);
+    }
+
+    public SpareTable withMaintenance(long id, boolean active) {
+        List<Long> next = new ArrayList<>(maintenance);
+        next.removeIf(marked -> marked == id);
+        if (active) {
+            next.add(id);
+        }
+        return new SpareTable(spares, next, vacancy, replaced);
+    }
+
+    public SpareTable withVacancy(long voter) {
+        return new SpareTable(spares, maintenance, voter, replaced);
+    }
+
+    /** Drops the marks of members that have left, and those of spares that have become voters. */
+    public SpareTable among(List<Member> members) {
+        Set<Long> all = members.stream().map(Member::id).collect(Collectors.toSet());
+        Set<Long> learners = members.stream()
+                .filter(member -> !member.voter())
+                .map(Member::id)
+                .collect(Collectors.toSet());
+        return new SpareTable(
+                spares.stream().filter(spare -> learners.contains(spare.id())).toList(),
+                maintenance.stream().filter(all::contains).toList(),
+                vacancy,
+                replaced);
+    }
+
+    /**
+     * Follows a takeover through the configurations. Once the voter has left, any further change of the voters closes the vacancy,
+     * whether it promotes a spare or is an operator's decision.
+     */
+    public SpareTable after(Configuration before, Configuration next) {
+        if (vacancy == 0 || next.includes(vacancy)) {
+            return this;
+        }
+        if (before.includes(vacancy)) {
+            List<Long> recent = Stream.concat(replaced.stream(), Stream.of(vacancy))
+                    .skip(Math.max(0, replaced.size() + 1 - REPLACED_MAX))
+                    .toList();
+            return new SpareTable(spares, maintenance, vacancy, recent);
+        }
+        boolean sameVoters = Set.copyOf(currentVoters(before)).equals(Set.copyOf(currentVoters(next)));
+        return sameVoters ? this : new SpareTable(spares, maintenance, 0, replaced);
+    }
+
+    private static List<Long> currentVoters(Configuration configuration) {
+        return configuration.current().stream()
+                .filter(Participant::voter)
+                .map(Participant::id)
+                .toList();
+    }
+
+    public void write(ByteWriter out) {
+        out.writeVarint(spares.size());
+        spares.forEach(spare -> out.writeFixed64(spare.id()).writeVarint(spare.afterMillis()));
+        out.writeVarint(maintenance.size());
+        maintenance.forEach(out::writeFixed64);
+        out.writeFixed64(vacancy).writeVarint(replaced.size());
+        replaced.forEach(out::writeFixed64);
+    }
+
+    public static SpareTable read(ByteReader in) {
+        return new SpareTable(
+                in.readList(() -> new Spare(in.readFixed64(), in.readVarint())),
+                in.readList(in::readFixed64),
+                in.readFixed64(),
+                in.readList(in::readFixed64));
+    }
+}
