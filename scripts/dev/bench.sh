@@ -205,7 +205,7 @@ group_steady() {
 }
 
 group_restart() {
-  local all="all three servers killed, until a write succeeds" one="one follower killed, until it serves a linearizable read"
+  local everyone="all three servers killed, until a write succeeds" one="one follower killed, until it serves a linearizable read"
   local away="the same after $AWAY_SECONDS s away, under $AWAY_PUTS_PER_SECOND puts per second" wiped="one follower wiped, little data"
   local round system
   # One system at a time: a start competes for the CPU even with idle servers.
@@ -213,13 +213,13 @@ group_restart() {
     start_cluster "$system"
     for ((round = 1; round <= rounds; round++)); do
       outage "$one" "$system" "$round" follower_killed
-      outage "$all" "$system" "$round" all_killed
+      outage "$everyone" "$system" "$round" all_killed
       [[ $system == zookeeper ]] || outage "$away" "$system" "$round" follower_away
       [[ $system != cairn && $system != base ]] || outage "$wiped" "$system" "$round" follower_wiped_after_puts
     done
     drop_clusters
   done
-  show "$all" ms
+  show "$everyone" ms
   show "$one" ms
   show "$one" cpu "its CPU time until then"
   without zookeeper

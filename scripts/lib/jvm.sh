@@ -109,7 +109,7 @@ peer_jvm() {
 # Only the benchmark and the commands that open a store may load native libraries: one request does not pay for loading them, and
 # the JVM's default class archive cannot be used with native access enabled.
 cli_jvm() {
-  local home=$1 archive=$2 more
+  local home=$1 classes=$2 more
   shift 2
   CLI_JVM=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xshare:auto -Xlog:disable "$NO_LEAK_DETECTION" -Dio.netty.transport.noNative=true)
   quiet_jvm_flags
@@ -120,9 +120,9 @@ cli_jvm() {
   # Without the optimizing compiler, the JDK's TLS is far slower than a native one.
   [[ " $* " == *" bench "* ]] || CLI_JVM+=(-Dio.netty.handler.ssl.noOpenSsl=true)
   if [[ -n ${CAIRN_SAVE_CLASSES:-} ]]; then
-    CLI_JVM+=(-XX:ArchiveClassesAtExit="$archive")
-  elif [[ -r $archive ]]; then
-    CLI_JVM+=(-XX:SharedArchiveFile="$archive")
+    CLI_JVM+=(-XX:ArchiveClassesAtExit="$classes")
+  elif [[ -r $classes ]]; then
+    CLI_JVM+=(-XX:SharedArchiveFile="$classes")
   fi
   read -r -a more <<<"${CAIRN_CLI_JAVA_OPTS:-}"
   CLI_JVM+=("${QUIET_FLAGS[@]}" -Dlogback.configurationFile="$home/conf/logback-cli.xml" "${more[@]}")

@@ -3,6 +3,7 @@ package io.cairn.consensus.snapshot;
 import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.TaskGroup;
 import io.cairn.consensus.TransferStatus;
 import io.cairn.consensus.directory.Provenance;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
@@ -134,7 +135,8 @@ final class SnapshotReceiver {
         provenance.copying(lastIncluded.index(), offer.getSourcesList());
         ExecutorService verifiers =
                 Executors.newFixedThreadPool(TransferLimits.VERIFIER_THREADS, DaemonThreads.named("snapshot-verifier"));
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, manifest, blocks::verifyFile, verifiers)) {
+        try (IncomingSnapshot incoming =
+                IncomingSnapshot.begin(directory, manifest, blocks::verifyFile, new TaskGroup(verifiers))) {
             IncomingTransfer begun = begin(peer, offer.getName(), lastIncluded, incoming);
             guard.progressed(begun);
             receiving = begun;

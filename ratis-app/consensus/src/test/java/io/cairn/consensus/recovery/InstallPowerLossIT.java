@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.cairn.common.concurrent.TaskGroup;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.store.Store;
 import io.cairn.store.model.Configuration.Participant;
@@ -70,7 +71,7 @@ class InstallPowerLossIT {
     private Path receive() throws IOException {
         SnapshotStore source = SnapshotStore.open(directory.resolve("sent"), 2);
         try (IncomingSnapshot incoming =
-                IncomingSnapshot.begin(on("incoming"), sent.manifest(), file -> {}, Runnable::run)) {
+                IncomingSnapshot.begin(on("incoming"), sent.manifest(), file -> {}, new TaskGroup(Runnable::run))) {
             Missing next = incoming.nextMissing(0, SnapshotStore.MAX_CHUNK);
             while (next != null) {
                 incoming.write(

@@ -297,6 +297,8 @@ class ErrorTableIT {
                     t.put(key());
                 }),
                 unavailable("UNKNOWN etcdserver: too many requests", UnavailableException.Reason.TOO_MANY_REQUESTS),
+                outcome(EtcdError.MEMBER_VOTES, new Outcome.Rejected(1, Outcome.Reason.MEMBER_VOTES)),
+                outcome(EtcdError.TAKEOVER_BEGUN, new Outcome.Rejected(1, Outcome.Reason.TAKEOVER_CONFLICT)),
                 unavailable(wire(EtcdError.NOT_FINALIZED), UnavailableException.Reason.NOT_FINALIZED),
                 outcome(EtcdError.MACHINE_SUSPENDED, new Outcome.Rejected(1, Outcome.Reason.MACHINE_SUSPENDED)),
                 outcome(EtcdError.MACHINE_CHANGED, new Outcome.Rejected(1, Outcome.Reason.MACHINE_CHANGED)),

@@ -1,19 +1,16 @@
 package io.cairn.store.snapshot;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.concurrent.TaskGroup;
 import io.cairn.store.snapshot.Manifest.FileSum;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Verifies and syncs the files of an {@link IncomingSnapshot} on other threads, each as soon as it is complete. One thread calls it. */
@@ -30,47 +27,40 @@ final class FileVerifier {
 
     private final Path files;
     private final IncomingSnapshot.FileCheck blocks;
-    private final Executor executor;
+    private final TaskGroup tasks;
 
     /** The files that are being verified or were verified. Bounded by the manifest. */
-    private final Map<FileSum, CompletableFuture<Void>> results = new LinkedHashMap<>();
+    private final Set<FileSum> submitted = new LinkedHashSet<>();
+
+    private final Map<FileSum, CorruptSnapshotException> corrupt = new ConcurrentHashMap<>();
 
     private final AtomicLong verifiedBytes = new AtomicLong();
 
-    /** The first failure that fetching the file again would not overcome. */
-    private final CompletableFuture<Void> failure = new CompletableFuture<>();
-
-    FileVerifier(Path files, IncomingSnapshot.FileCheck blocks, Executor executor) {
+    FileVerifier(Path files, IncomingSnapshot.FileCheck blocks, TaskGroup tasks) {
         this.files = files;
         this.blocks = blocks;
-        this.executor = executor;
+        this.tasks = tasks;
     }
 
     /** Does nothing if the file was already submitted. */
     void submit(FileSum file, Origin origin) {
-        if (!results.containsKey(file)) {
-            CompletableFuture<Void> result = new CompletableFuture<>();
-            results.put(file, result);
-            executor.execute(() -> run(file, origin, result));
+        if (submitted.add(file)) {
+            tasks.submit(() -> run(file, origin));
         }
     }
 
     /** Records a file that did not match its checksum as it was written. */
     void reject(FileSum file, CorruptSnapshotException mismatch) {
-        results.put(file, CompletableFuture.failedFuture(mismatch));
+        submitted.add(file);
+        corrupt.put(file, mismatch);
     }
 
-    private void run(FileSum file, Origin origin, CompletableFuture<Void> result) {
+    private void run(FileSum file, Origin origin) throws IOException {
         try {
-            if (!failure.isDone()) {
-                verify(file, origin);
-                verifiedBytes.addAndGet(file.size());
-                result.complete(null);
-            }
+            verify(file, origin);
+            verifiedBytes.addAndGet(file.size());
         } catch (CorruptSnapshotException e) {
-            result.completeExceptionally(e);
-        } catch (IOException | RuntimeException | Error e) {
-            failure.completeExceptionally(e);
+            corrupt.put(file, e);
         }
     }
 
@@ -97,44 +87,23 @@ final class FileVerifier {
 
     /** Throws the failure of a verification, if there was one other than a checksum mismatch. */
     void requireNoFailure() throws IOException {
-        if (failure.isDone()) {
-            await(Duration.ZERO);
-        }
+        tasks.requireNoFailure();
     }
 
     /** Returns whether all submitted files were verified or found corrupt within the timeout. */
     boolean await(Duration timeout) throws IOException {
-        CompletableFuture<?> all = CompletableFuture.allOf(results.values().toArray(CompletableFuture[]::new))
-                .exceptionally(corrupt -> null);
-        try {
-            CompletableFuture.anyOf(failure, all).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            return true;
-        } catch (TimeoutException e) {
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while verifying " + files);
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof RuntimeException unchecked) {
-                throw unchecked;
-            }
-            throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
-        }
+        return tasks.await(timeout);
     }
 
     /** Returns the errors of the files that were found corrupt, and forgets those files, so that they can be submitted again. */
     List<CorruptSnapshotException> takeCorrupt() {
-        List<CorruptSnapshotException> corrupt = results.values().stream()
-                .filter(CompletableFuture::isCompletedExceptionally)
-                .map(result -> (CorruptSnapshotException)
-                        result.handle((done, error) -> error).join())
-                .toList();
-        results.values().removeIf(CompletableFuture::isCompletedExceptionally);
-        return corrupt;
+        List<FileSum> found = submitted.stream().filter(corrupt::containsKey).toList();
+        found.forEach(submitted::remove);
+        return found.stream().map(corrupt::remove).toList();
     }
 
     /** Skips the files that are still waiting. */
     void cancel() {
-        failure.completeExceptionally(new IOException("the transfer was closed"));
+        tasks.cancel();
     }
 }

@@ -1,6 +1,7 @@
 package io.cairn.store.snapshot;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.concurrent.TaskGroup;
 import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.rocksdb.Generations;
@@ -13,15 +14,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -52,11 +50,11 @@ public final class IncomingSnapshot implements AutoCloseable {
     private long received;
     private @Nullable FileChannel channel;
 
-    private IncomingSnapshot(Path directory, Manifest manifest, FileCheck blocks, Executor executor) {
+    private IncomingSnapshot(Path directory, Manifest manifest, FileCheck blocks, TaskGroup tasks) {
         this.directory = directory;
         this.files = directory.resolve(Snapshot.FILES);
         this.manifest = manifest;
-        this.verifier = new FileVerifier(files, blocks, executor);
+        this.verifier = new FileVerifier(files, blocks, tasks);
     }
 
     private static final class PartialFile {
@@ -106,12 +104,12 @@ public final class IncomingSnapshot implements AutoCloseable {
      * that both share are kept.
      *
      * @param directory created if necessary, along with its parent
-     * @param executor runs the verification of complete files, which blocks
+     * @param tasks a new group, which runs the verification of complete files, which blocks
      * @throws IOException also if the directory contains unrelated files
      */
-    public static IncomingSnapshot begin(Path directory, Manifest manifest, FileCheck blocks, Executor executor)
+    public static IncomingSnapshot begin(Path directory, Manifest manifest, FileCheck blocks, TaskGroup tasks)
             throws IOException {
-        IncomingSnapshot incoming = new IncomingSnapshot(directory, manifest, blocks, executor);
+        IncomingSnapshot incoming = new IncomingSnapshot(directory, manifest, blocks, tasks);
         DurableFiles.createDirectories(directory);
         incoming.requireOnlySnapshotFiles();
         if (!incoming.resumes()) {
@@ -234,8 +232,9 @@ public final class IncomingSnapshot implements AutoCloseable {
         }
         DurableFiles.sync(files);
         CrashPoint.INSTALL_VERIFIED.reached();
-        // The next snapshot reuses the checksum of a file only if that file is older than its manifest.
-        Files.setLastModifiedTime(directory.resolve(UNVERIFIED), FileTime.from(Instant.now()));
+        // The next snapshot reuses the checksum of a file only if that file is older than its manifest, so write it
+        // again.
+        DurableFiles.write(directory.resolve(UNVERIFIED), manifest.encode());
         DurableFiles.rename(directory.resolve(UNVERIFIED), directory.resolve(Manifest.NAME));
         CrashPoint.INSTALL_RENAMED.reached();
         DurableFiles.sync(directory);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.concurrent.TaskGroup;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.snapshot.IncomingSnapshot.Missing;
 import io.cairn.store.snapshot.Manifest.FileSum;
@@ -283,7 +284,7 @@ final class IncomingSnapshotTest {
         List<Runnable> verifications = new ArrayList<>();
         long tableBytes = source.manifest().file("000012.sst").size();
         try (IncomingSnapshot incoming =
-                IncomingSnapshot.begin(directory, source.manifest(), file -> {}, verifications::add)) {
+                IncomingSnapshot.begin(directory, source.manifest(), file -> {}, new TaskGroup(verifications::add))) {
             while (incoming.bytesReceived() < tableBytes) {
                 fetch(incoming, 1);
             }
@@ -308,7 +309,8 @@ final class IncomingSnapshotTest {
                 throw FaultException.damage("a bad block", null);
             }
         };
-        try (IncomingSnapshot incoming = IncomingSnapshot.begin(directory, source.manifest(), damaged, Runnable::run)) {
+        try (IncomingSnapshot incoming =
+                IncomingSnapshot.begin(directory, source.manifest(), damaged, new TaskGroup(Runnable::run))) {
             assertThrows(FaultException.class, () -> fetch(incoming, Integer.MAX_VALUE));
 
             assertEquals(source.manifest().file("000012.sst").size(), incoming.bytesReceived());

@@ -1,5 +1,6 @@
 package io.cairn.store.snapshot;
 
+import io.cairn.common.concurrent.TaskGroup;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore.SnapshotSource;
@@ -63,6 +64,6 @@ final class Samples {
 
     /** Verifies each file on the calling thread. */
     static IncomingSnapshot incoming(Path directory, Manifest manifest) throws IOException {
-        return IncomingSnapshot.begin(directory, manifest, file -> {}, Runnable::run);
+        return IncomingSnapshot.begin(directory, manifest, file -> {}, new TaskGroup(Runnable::run));
     }
 }

@@ -1,0 +1,73 @@
+package io.cairn.common.concurrent;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Runs tasks on an executor for one caller, and reports the first failure to that caller. After a failure, no further task begins. */
+public final class TaskGroup {
+    /** Work that may block on a disk. */
+    @FunctionalInterface
+    public interface Task {
+        void run() throws IOException;
+    }
+
+    private final Executor executor;
+    private final CompletableFuture<Void> failure = new CompletableFuture<>();
+    private CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+
+    public TaskGroup(Executor executor) {
+        this.executor = executor;
+    }
+
+    public void submit(Task task) {
+        all = CompletableFuture.allOf(all, CompletableFuture.runAsync(() -> run(task), executor));
+    }
+
+    private void run(Task task) {
+        try {
+            if (!failure.isDone()) {
+                task.run();
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            failure.completeExceptionally(e);
+        }
+    }
+
+    /** Throws what a task has thrown, if any has. Never blocks. */
+    public void requireNoFailure() throws IOException {
+        if (failure.isDone()) {
+            await(Duration.ZERO);
+        }
+    }
+
+    /** Returns whether all submitted tasks have finished within the timeout. Throws as soon as one of them fails. */
+    public boolean await(Duration timeout) throws IOException {
+        try {
+            CompletableFuture.anyOf(failure, all).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            failure.getNow(null);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for background tasks");
+        } catch (ExecutionException | CompletionException e) {
+            if (e.getCause() instanceof RuntimeException unchecked) {
+                throw unchecked;
+            }
+            throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
+        }
+    }
+
+    /** Skips the tasks that have not begun. */
+    public void cancel() {
+        failure.completeExceptionally(new IOException("the tasks were cancelled"));
+    }
+}
