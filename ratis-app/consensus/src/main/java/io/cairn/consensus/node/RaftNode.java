@@ -19,6 +19,7 @@ import io.cairn.consensus.Replica;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.StartupPhase;
 import io.cairn.consensus.StartupTimer;
 import io.cairn.consensus.UpgradeControl;
 import io.cairn.consensus.WriteTrace;
@@ -71,8 +72,6 @@ import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One peer's {@link Consensus}. {@link #open} loads the data directory, and {@link #start} runs the remaining
@@ -80,7 +79,6 @@ import org.slf4j.LoggerFactory;
  * {@link #close} releases its resources.
  */
 public final class RaftNode implements Consensus, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
     /**
      * The resources that the process provides, and that it closes after the node.

@@ -4,6 +4,7 @@ import io.cairn.common.DurableFiles;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.Outvote;
+import io.cairn.consensus.directory.RepairEvidence;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.model.FaultException;
