@@ -9,6 +9,7 @@ import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.GoQuoted;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Kind;
 import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Members.MemberAdded;
 import io.cairn.client.admin.PlannedChange;
@@ -72,17 +73,17 @@ final class MemberAddCommand extends MembershipChange {
     @Override
     PlanOutput plan(CairnClient client) {
         return new PlanOutput(
-                "add " + name() + (learner ? " as a learner" : ""),
+                "add " + name() + (learner ? " as a learner" : "") + (spare ? ", and mark it as a spare" : ""),
                 dryRun(client, PlannedChange.add(name(), peerUrls, learner)));
     }
 
     @Override
     void change(CairnClient client) {
         MemberAdded added = client.members().add(name(), peerUrls, learner);
-        output(() -> json(added), () -> show(added));
         if (spare) {
             markAsSpare(client, added.member().id());
         }
+        output(() -> json(added), () -> show(added));
         if (wait) {
             console().flush();
             long id = added.member().id();
@@ -94,6 +95,11 @@ final class MemberAddCommand extends MembershipChange {
         try {
             client.members().setSpare(id, delay.value());
         } catch (CairnException e) {
+            if (e.kind() == Kind.FAILED_PRECONDITION || e.kind() == Kind.UNIMPLEMENTED) {
+                // A learner that has not started would block the finalization of the upgrade that spares need.
+                client.members().remove(id);
+                throw new CliException(name() + " cannot be a spare, and was not added: " + e.getMessage());
+            }
             throw new CliException(name() + " was added as a learner, but may not be a spare: " + e.getMessage()
                     + ". To finish, run: cairn member spare " + name() + " --after="
                     + GoDuration.format(delay.value()));

@@ -212,7 +212,7 @@ public final class Members {
 
     /**
      * Marks a member as under maintenance, or removes the mark. No spare replaces a marked voter, and a marked spare replaces no
-     * voter. Fails like {@link #setSpare}, and with FAILED_PRECONDITION if a spare has already begun to replace the member.
+     * voter. Fails like {@link #setSpare}, and with FAILED_PRECONDITION if a takeover that involves the member has begun.
      */
     public MemberList setMaintenance(long id, boolean active) {
         return Calls.await(async.setMaintenance(id, active));

@@ -99,7 +99,8 @@ final class ChangePlanner {
         if (replaces) {
             swap(participant(add.replaces()), add.id(), name);
         } else if (add.learner()) {
-            descriptions.add("it serves serializable reads, and votes only after cairn member promote");
+            descriptions.add("it serves serializable reads, and votes only after cairn member promote or, as a spare, a"
+                    + " takeover");
         } else {
             addVoter(add.id(), name);
         }

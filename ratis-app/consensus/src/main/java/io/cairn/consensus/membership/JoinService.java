@@ -100,6 +100,11 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
         if (predecessor.isEmpty() && kept.equals(now.current()) && !now.includes(me.getId())) {
             throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "no member named '" + me.getName() + "'");
         }
+        if (predecessor
+                .filter(found -> found.id() == table.state().spareTable().vacancy())
+                .isPresent()) {
+            throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "a spare has begun to replace this member");
+        }
         predecessor.ifPresent(found -> requireGone(found, now, join));
         if (predecessor.isPresent() && join.getStep() == JoinRequest.Step.VOTE && now.includes(me.getId())) {
             return removeFirst(now, predecessor.get(), request);
@@ -127,10 +132,11 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
     private CompletableFuture<?> inheritMarks(long predecessor, long joiner) {
         SpareTable table = store.cluster().spareTable();
         List<ClusterCommand> marks = new ArrayList<>();
-        table.spare(predecessor).ifPresent(spare -> marks.add(new SetSpare(joiner, spare.afterMillis())));
+
         if (table.maintenance().contains(predecessor)) {
             marks.add(new SetMaintenance(joiner, true));
         }
+        table.spare(predecessor).ifPresent(spare -> marks.add(new SetSpare(joiner, spare.afterMillis())));
         return CompletableFuture.allOf(marks.stream()
                         .map(mark -> proposals.propose(mark, Requester.CLUSTER))
                         .toArray(CompletableFuture[]::new))
@@ -229,8 +235,12 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
         long silent = predecessor.id() == raft.leader() ? 0 : raft.silentMillis(predecessor.id());
         boolean unreachable = raft.replication(predecessor.id()) == ReplicationState.UNREACHABLE;
         boolean removes = join.getStep() == JoinRequest.Step.VOTE;
-        if (silent < SILENT_ELECTION_TIMEOUTS * electionTimeout.toMillis()
-                && !(unreachable && (!removes || hasTakenAddress(join.getMe().getId(), predecessor, now)))) {
+        // One failed heartbeat makes a member unreachable, which is too little to admit a joiner at another address.
+        boolean mayCatchUp = silent >= electionTimeout.toMillis()
+                || now.address(predecessor.id()).equals(Optional.of(join.getMe().getPeerUrl()));
+        boolean hasEvidence =
+                unreachable && (removes ? hasTakenAddress(join.getMe().getId(), predecessor, now) : mayCatchUp);
+        if (silent < SILENT_ELECTION_TIMEOUTS * electionTimeout.toMillis() && !hasEvidence) {
             throw new PeerRefusalException(
                     Refusal.Reason.STILL_ALIVE,
                     "the member of that name, " + Long.toHexString(predecessor.id()) + ", responded " + silent

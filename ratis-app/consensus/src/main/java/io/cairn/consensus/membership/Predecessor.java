@@ -39,9 +39,12 @@ record Predecessor(long id, boolean votes) {
 
     /** Whether the participant is a replacement at the joiner's address that never finished joining. */
     static boolean isEarlierAttempt(Participant p, InitialMember joiner, MemberTable table) {
-        return p.id() != joiner.getId()
-                && !p.voter()
-                && p.address().equals(joiner.getPeerUrl())
+        return p.id() != joiner.getId() && p.address().equals(joiner.getPeerUrl()) && isUnfinishedReplacement(p, table);
+    }
+
+    /** Whether the participant has joined without an invitation, and has not taken its predecessor's place yet. */
+    static boolean isUnfinishedReplacement(Participant p, MemberTable table) {
+        return !p.voter()
                 && table.publishedName(p.id()).isEmpty()
                 && table.invitation(p.id()).isEmpty();
     }

@@ -8,9 +8,10 @@ import io.cairn.consensus.raft.MemberChanges;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.command.ClusterCommand.SetVacancy;
-import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.SpareTable;
 import io.cairn.store.model.SpareTable.Spare;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -46,22 +47,33 @@ record SpareTakeover(LeaderMembers members) {
             fillVacancy();
             return;
         }
-        Optional<Replace> replacement = choose(vacancy);
-        if (replacement.isPresent()) {
-            takeOver(replacement.get());
-        } else if (vacancy != 0) {
-            members.propose(new SetVacancy(0));
+        if (vacancy == 0) {
+            choose(0).ifPresent(found -> begin(found.id()));
+        } else {
+            resume(vacancy);
         }
+    }
+
+    /** Marks can change until the vacancy is committed, so the choice is made again after that. */
+    private void begin(long voter) {
+        members.propose(new SetVacancy(voter));
+        resume(voter);
+    }
+
+    private void resume(long voter) {
+        choose(voter).ifPresentOrElse(this::takeOver, () -> members.propose(new SetVacancy(0)));
     }
 
     private void takeOver(Replace replacement) {
         MemberTable names = members.table();
-        members.propose(new SetVacancy(replacement.id()));
+
         LOG.warn(
                 "{} has been down for {} s; the spare {} takes over",
                 names.label(replacement.id()),
                 downMillis(replacement.id()) / 1000,
                 names.label(replacement.by()));
+        // These have been down as long as the voter. One that came back later would add a voter too many.
+        rejoining(replacement.id()).forEach(joiner -> members.execute(new Remove(joiner)));
         members.execute(new Remove(replacement.id()));
         members.execute(new Promote(replacement.by()));
     }
@@ -103,9 +115,12 @@ record SpareTakeover(LeaderMembers members) {
     /** The voters that this spare may replace. */
     private Stream<Long> downFor(Spare spare) {
         return VoterSet.idsOf(raft().configuration()).stream()
-                .filter(voter -> raft().replication(voter) == ReplicationState.UNREACHABLE)
-                .filter(voter -> downMillis(voter) >= spare.afterMillis())
-                .filter(voter -> !table().maintenance().contains(voter) && !isRejoining(voter));
+                .filter(voter -> isDown(voter, spare) && !table().maintenance().contains(voter))
+                .filter(voter -> rejoining(voter).stream().allMatch(joiner -> isDown(joiner, spare)));
+    }
+
+    private boolean isDown(long member, Spare spare) {
+        return raft().replication(member) == ReplicationState.UNREACHABLE && downMillis(member) >= spare.afterMillis();
     }
 
     /** A lower bound. It starts again with each leader, so an outage of the majority never counts. */
@@ -114,12 +129,18 @@ record SpareTakeover(LeaderMembers members) {
                 - UNOBSERVED_ELECTION_TIMEOUTS * members.electionTimeout().toMillis();
     }
 
-    /** Whether the voter has lost its disk, and its peer is catching up under a new id at the same address. */
-    private boolean isRejoining(long voter) {
-        Configuration now = raft().configuration();
-        return now.current().stream()
-                .filter(other -> other.id() != voter && now.address(voter).equals(Optional.of(other.address())))
-                .anyMatch(joiner -> raft().replication(joiner.id()) != ReplicationState.UNREACHABLE);
+    /** The peers that have lost their disks and may be catching up in this voter's place: at its address, or at a new one. */
+    private List<Long> rejoining(long voter) {
+        MemberTable known = members.table();
+        List<Participant> all = raft().configuration().current();
+        return all.stream()
+                .filter(joiner -> Predecessor.isUnfinishedReplacement(joiner, known))
+                .filter(joiner -> all.stream()
+                        .noneMatch(other -> other.id() != joiner.id()
+                                && other.id() != voter
+                                && other.address().equals(joiner.address())))
+                .map(Participant::id)
+                .toList();
     }
 
     private SpareTable table() {

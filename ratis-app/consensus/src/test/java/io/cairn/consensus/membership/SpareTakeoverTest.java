@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Peer 1 is the leader, and 4 is a spare. */
 class SpareTakeoverTest {
@@ -48,6 +49,7 @@ class SpareTakeoverTest {
     private AppliedEntries entries;
     private SpareTakeover takeover;
     private long sequence;
+    private Runnable beforeProposal = () -> {};
 
     @BeforeEach
     void lead() throws IOException {
@@ -65,7 +67,10 @@ class SpareTakeoverTest {
         takeover = new SpareTakeover(new LeaderMembers(
                 raft,
                 entries.store(),
-                (command, requester) -> apply(command),
+                (command, requester) -> {
+                    beforeProposal.run();
+                    return apply(command);
+                },
                 calls,
                 1,
                 ELECTION_TIMEOUT,
@@ -140,11 +145,22 @@ class SpareTakeoverTest {
         assertNoTakeover();
     }
 
-    @Test
-    void shouldWaitForAVoterThatRejoinsWithANewDisk() {
-        have(N1, N2, N3, SPARE, new Participant(33, "h:3", false));
-        raft.replication.put(33L, ReplicationState.NEEDS_SNAPSHOT);
+    @ParameterizedTest
+    @ValueSource(strings = {"h:3", "g:3"})
+    void shouldWaitForAVoterThatRejoinsWithANewDiskUntilThatPeerIsDownToo(String address) {
+        have(N1, N2, N3, SPARE, new Participant(33, address, false));
         down(3, LONG_ENOUGH);
+        down(33, LONG_ENOUGH - 1);
+        assertNoTakeover();
+        down(33, LONG_ENOUGH);
+        takeover.poll();
+        assertEquals(List.of(N1, N2, PROMOTED), raft.configuration.current());
+    }
+
+    @Test
+    void shouldHonorAMarkThatIsCommittedJustBeforeTheVacancy() {
+        down(3, LONG_ENOUGH);
+        beforeProposal = () -> apply(new SetMaintenance(4, true));
         assertNoTakeover();
     }
 

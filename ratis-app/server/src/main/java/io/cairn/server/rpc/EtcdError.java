@@ -63,7 +63,7 @@ public enum EtcdError {
     NOT_ENOUGH_STARTED(Code.UNKNOWN, "re-configuration failed due to not enough started members"),
     MEMBER_VOTES(
             "cairn: only a learner can be a spare; add one with `cairn member add --spare`", Code.FAILED_PRECONDITION),
-    TAKEOVER_BEGUN("cairn: a spare has already begun to replace this member", Code.FAILED_PRECONDITION),
+    TAKEOVER_BEGUN("cairn: a takeover by a spare is in progress, and involves this member", Code.FAILED_PRECONDITION),
     UNHEALTHY(Code.UNAVAILABLE, "unhealthy cluster"),
     NOT_LEADER(Code.FAILED_PRECONDITION, "not leader"),
     BAD_TRANSFEREE(Code.FAILED_PRECONDITION, "bad leader transferee"),

@@ -129,7 +129,7 @@ public record ClusterRules(ClusterMetadata clusterMetadata, Outcome outcome) {
 
     private static ClusterMetadata change(ClusterMetadata before, ClusterCommand command) {
         if (command instanceof SpareCommand spare) {
-            return before.with(SpareRules.change(before.spareTable(), spare));
+            return before.with(SpareRules.change(before, spare));
         }
         List<Invitation> invitations = new ArrayList<>(before.invitations());
         if (command instanceof AddMember add) {

@@ -18,18 +18,27 @@ final class SpareRules {
     static @Nullable Reason rejection(ClusterMetadata before, SpareCommand command) {
         SpareTable table = before.spareTable();
         if (command instanceof SetSpare spare) {
-            return check(before, spare.id(), member -> member.voter() && spare.afterMillis() > 0, Reason.MEMBER_VOTES);
+            return spare.afterMillis() > 0
+                    ? check(before, spare.id(), Member::voter, Reason.MEMBER_VOTES)
+                    : check(before, spare.id(), member -> isCountedOn(table, member.id()), Reason.TAKEOVER_CONFLICT);
         }
         if (command instanceof SetMaintenance mark) {
             return check(
                     before,
                     mark.id(),
-                    member -> mark.active() && member.id() == table.vacancy(),
+                    member -> mark.active() && (member.id() == table.vacancy() || isCountedOn(table, member.id())),
                     Reason.TAKEOVER_CONFLICT);
         }
         long voter = ((SetVacancy) command).voter();
         boolean conflicts = table.maintenance().contains(voter) || (table.vacancy() != 0 && table.vacancy() != voter);
         return voter == 0 ? null : check(before, voter, member -> conflicts, Reason.TAKEOVER_CONFLICT);
+    }
+
+    /** Whether the takeover in progress may promote this member. */
+    private static boolean isCountedOn(SpareTable table, long id) {
+        return table.vacancy() != 0
+                && table.spare(id).isPresent()
+                && !table.maintenance().contains(id);
     }
 
     private static @Nullable Reason check(
@@ -42,12 +51,13 @@ final class SpareRules {
         return isRejected.test(member.get()) ? reason : null;
     }
 
-    static SpareTable change(SpareTable before, SpareCommand command) {
+    static SpareTable change(ClusterMetadata metadata, SpareCommand command) {
+        SpareTable before = metadata.spareTable();
         if (command instanceof SetSpare spare) {
             return before.withSpare(spare.id(), spare.afterMillis());
         }
         return command instanceof SetMaintenance mark
                 ? before.withMaintenance(mark.id(), mark.active())
-                : before.withVacancy(((SetVacancy) command).voter());
+                : before.withVacancy(((SetVacancy) command).voter(), metadata.configuration());
     }
 }

@@ -63,13 +63,13 @@ public sealed interface ClusterCommand extends Command {
     sealed interface SpareCommand extends ClusterCommand {}
 
     /**
-     * Makes a learner a spare. Rejected for a voter.
+     * Makes a learner a spare. Rejected for a voter. A spare cannot be withdrawn during a takeover.
      *
      * @param afterMillis how long a voter must be down before the spare replaces it; 0 makes it an ordinary learner again
      */
     record SetSpare(long id, long afterMillis) implements SpareCommand {}
 
-    /** Protects a member from spares, or ends that. Rejected if a spare has already begun to replace the member. */
+    /** Protects a member from spares, or ends that. Rejected for the voter and the spares of a takeover in progress. */
     record SetMaintenance(long id, boolean active) implements SpareCommand {}
 
     /**

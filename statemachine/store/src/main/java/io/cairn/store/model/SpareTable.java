@@ -1,6 +1,5 @@
 package io.cairn.store.model;
 
-import io.cairn.store.model.Configuration.Participant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,10 +14,11 @@ import java.util.stream.Stream;
  * @param spares the spares, in the order in which they were marked
  * @param maintenance the ids of the members that no spare may replace
  * @param vacancy the id of the voter that a spare is replacing; 0 if there is none
+ * @param voters the number of voters before that takeover, which it restores; 0 if there is none
  * @param replaced the ids of the voters that were replaced most recently, oldest first
  */
-public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacancy, List<Long> replaced) {
-    public static final SpareTable NONE = new SpareTable(List.of(), List.of(), 0, List.of());
+public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacancy, int voters, List<Long> replaced) {
+    public static final SpareTable NONE = new SpareTable(List.of(), List.of(), 0, 0, List.of());
 
     /** A voter that returns after this many later takeovers is told only that it was removed. */
     private static final int REPLACED_MAX = 16;
@@ -43,7 +43,7 @@ public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacanc
         if (afterMillis > 0) {
             next.add(new Spare(id, afterMillis));
         }
-        return new SpareTable(next, maintenance, vacancy, replaced);
+        return new SpareTable(next, maintenance, vacancy, voters, replaced);
     }
 
     public SpareTable withMaintenance(long id, boolean active) {
@@ -52,11 +52,13 @@ public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacanc
         if (active) {
             next.add(id);
         }
-        return new SpareTable(spares, next, vacancy, replaced);
+        return new SpareTable(spares, next, vacancy, voters, replaced);
     }
 
-    public SpareTable withVacancy(long voter) {
-        return new SpareTable(spares, maintenance, voter, replaced);
+    /** @param voter 0 to close the vacancy */
+    public SpareTable withVacancy(long voter, Configuration now) {
+        return new SpareTable(
+                spares, maintenance, voter, voter == 0 ? 0 : now.voterIds().size(), replaced);
     }
 
     /** Drops the marks of members that have left, and those of spares that have become voters. */
@@ -70,12 +72,13 @@ public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacanc
                 spares.stream().filter(spare -> learners.contains(spare.id())).toList(),
                 maintenance.stream().filter(all::contains).toList(),
                 vacancy,
+                voters,
                 replaced);
     }
 
     /**
-     * Follows a takeover through the configurations. Once the voter has left, any further change of the voters closes the vacancy,
-     * whether it promotes a spare or is an operator's decision.
+     * Follows a takeover through the configurations. Once the voter has left, the vacancy closes when the cluster has as many voters as before,
+     * or no spare is left to fill it.
      */
     public SpareTable after(Configuration before, Configuration next) {
         if (vacancy == 0 || next.includes(vacancy)) {
@@ -85,17 +88,10 @@ public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacanc
             List<Long> recent = Stream.concat(replaced.stream(), Stream.of(vacancy))
                     .skip(Math.max(0, replaced.size() + 1 - REPLACED_MAX))
                     .toList();
-            return new SpareTable(spares, maintenance, vacancy, recent);
+            return new SpareTable(spares, maintenance, vacancy, voters, recent);
         }
-        boolean sameVoters = Set.copyOf(currentVoters(before)).equals(Set.copyOf(currentVoters(next)));
-        return sameVoters ? this : new SpareTable(spares, maintenance, 0, replaced);
-    }
-
-    private static List<Long> currentVoters(Configuration configuration) {
-        return configuration.current().stream()
-                .filter(Participant::voter)
-                .map(Participant::id)
-                .toList();
+        boolean filled = next.isStable() && next.voterIds().size() >= voters;
+        return filled || spares.stream().noneMatch(spare -> next.includes(spare.id())) ? withVacancy(0, next) : this;
     }
 
     public void write(ByteWriter out) {
@@ -103,7 +99,7 @@ public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacanc
         spares.forEach(spare -> out.writeFixed64(spare.id()).writeVarint(spare.afterMillis()));
         out.writeVarint(maintenance.size());
         maintenance.forEach(out::writeFixed64);
-        out.writeFixed64(vacancy).writeVarint(replaced.size());
+        out.writeFixed64(vacancy).writeVarint(voters).writeVarint(replaced.size());
         replaced.forEach(out::writeFixed64);
     }
 
@@ -112,6 +108,7 @@ public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacanc
                 in.readList(() -> new Spare(in.readFixed64(), in.readVarint())),
                 in.readList(in::readFixed64),
                 in.readFixed64(),
+                (int) in.readVarint(),
                 in.readList(in::readFixed64));
     }
 }

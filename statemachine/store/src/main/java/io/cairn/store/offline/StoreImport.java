@@ -62,8 +62,7 @@ public final class StoreImport implements AutoCloseable {
     private final Rows rows;
     private final TableOverlay auth;
     private final Set<Long> leases = new HashSet<>();
-    /** No older build of Cairn has run on data from etcd, so there is none to stay compatible with. */
-    private StoreMetadata metadata = StoreMetadata.EMPTY.with(new Versions(ClusterVersion.latest(), null));
+    private StoreMetadata metadata = StoreMetadata.EMPTY;
 
     private boolean hasApplicationHeader;
     private long revision = StoreMetadata.EMPTY.revision();
@@ -79,6 +78,11 @@ public final class StoreImport implements AutoCloseable {
     public static StoreImport into(Path directory) throws IOException {
         Path files = Generations.open(directory).live();
         return new StoreImport(files, Database.open(files, StoreOptions.DEFAULTS, true));
+    }
+
+    /** Marks the data as etcd's own. No older build of Cairn has run on it, so the new cluster need not stay compatible with one. */
+    public void useLatestVersion() {
+        metadata = metadata.with(new Versions(ClusterVersion.latest(), null));
     }
 
     /**

@@ -63,6 +63,8 @@ class SpareRulesTest {
         accept(new SetVacancy(3));
         assertRejected(Reason.TAKEOVER_CONFLICT, new SetMaintenance(3, true));
         assertRejected(Reason.TAKEOVER_CONFLICT, new SetVacancy(1));
+        assertRejected(Reason.TAKEOVER_CONFLICT, new SetMaintenance(4, true));
+        assertRejected(Reason.TAKEOVER_CONFLICT, new SetSpare(4, 0));
         accept(new SetVacancy(0));
         accept(new SetMaintenance(3, true));
     }
@@ -74,9 +76,20 @@ class SpareRulesTest {
         assertEquals(List.of(), metadata.spareTable().replaced(), "a joint configuration can still be rolled back");
         configure(N1, N2, SPARE);
         configure(N1, N2, SPARE, new Participant(5, "h:5", false));
+        // Another voter rejoins with a new disk.
+        configure(N1, SPARE);
+        configure(N1, new Participant(22, "h:2", true), SPARE);
         assertEquals(3, metadata.spareTable().vacancy());
-        configure(N1, N2, PROMOTED);
-        assertEquals(new SpareTable(List.of(), List.of(), 0, List.of(3L)), metadata.spareTable());
+        configure(N1, new Participant(22, "h:2", true), PROMOTED);
+        assertEquals(new SpareTable(List.of(), List.of(), 0, 0, List.of(3L)), metadata.spareTable());
+    }
+
+    @Test
+    void shouldCloseTheVacancyWhenNoSpareIsLeft() {
+        accept(new SetVacancy(3));
+        configure(N1, N2, SPARE);
+        configure(N1, N2);
+        assertEquals(0, metadata.spareTable().vacancy());
     }
 
     @Test

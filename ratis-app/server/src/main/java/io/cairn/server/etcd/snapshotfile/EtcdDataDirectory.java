@@ -152,7 +152,7 @@ public record EtcdDataDirectory(Path root) {
 
     private IOException incomplete(String why) {
         return new IOException("importing " + root + " could lose writes: " + why
-                + ". Start etcd and import a file of 'etcdctl snapshot save'. Or accept the loss: run 'cairn import etcd'"
-                + " with --skip-hash-check on " + database());
+                + ". Start etcd and import a file of 'etcdctl snapshot save'. Or accept the loss: run 'cairn import"
+                + " etcd' with --skip-hash-check on " + database());
     }
 }

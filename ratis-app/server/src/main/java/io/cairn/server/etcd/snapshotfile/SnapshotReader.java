@@ -138,6 +138,10 @@ public final class SnapshotReader {
         if (meta.isEmpty()) {
             throw new IOException(file + " is not an etcd database (no bucket \"meta\")");
         }
+        // A file that Cairn wrote lists no members.
+        if (!table(database, Schema.MEMBERS).isEmpty()) {
+            store.useLatestVersion();
+        }
         database.forEach(Schema.KEY, (key, value) -> {
             store.change(key, value);
             advance(key.length + value.length);

@@ -75,7 +75,7 @@ class KvErrorsIT {
                             + " --spare`"),
             Map.entry(
                     Reason.TAKEOVER_CONFLICT,
-                    "FAILED_PRECONDITION cairn: a spare has already begun to replace this member"),
+                    "FAILED_PRECONDITION cairn: a takeover by a spare is in progress, and involves this member"),
             Map.entry(Reason.USER_EXISTS, "FAILED_PRECONDITION etcdserver: user name already exists"),
             Map.entry(Reason.USER_NOT_FOUND, "FAILED_PRECONDITION etcdserver: user name not found"),
             Map.entry(Reason.ROLE_EXISTS, "FAILED_PRECONDITION etcdserver: role name already exists"),
