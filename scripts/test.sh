@@ -11,7 +11,7 @@
 #   libraries     the slow tests of the other modules
 #   conformance   the comparisons with etcd, and its clients against both
 #   scripts       the scripts, TLS, a full disk, Maven projects that use Cairn, the docs' sessions, the page in Chromium
-#   recovery      the advice for outages, backups in S3, continuous backups, undo, peers with 256 MiB
+#   recovery      the advice for outages, backups in S3, continuous backups, undo, a slow link, peers with 256 MiB
 #   migration     from etcd 3.4 to 3.7 and back, a rolling upgrade from the last release, and the backup of an unreleased build
 #   packages      the Debian package, the image, other programs' class paths, the release artifacts
 #   kubernetes    the Helm chart on a real Kubernetes
@@ -115,7 +115,7 @@ part_scripts() {
 }
 
 part_recovery() {
-  start_beside script_tests outage undo
+  start_beside script_tests outage undo slow-link
   script_tests backup continuous-backup memory orders
   await_beside
 }

@@ -46,6 +46,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -309,6 +310,14 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
 
     @Override
     public CompletableFuture<?> purge(Duration timeout) {
+        Division division = division();
+        SnapshotInfo reported = division.getStateMachine().getLatestSnapshot();
+        if (reported != null && reported.getIndex() == division.getInfo().getLastAppliedIndex()) {
+            // Ratis would ignore the request. But after a start, what it takes for its snapshot is the store's last
+            // entry, and nothing is purged yet.
+            return CompletableFuture.anyOf(
+                    running().closed(), division.getRaftLog().purge(reported.getIndex()));
+        }
         SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
                 clientId, server().getId(), groupId(), callId.incrementAndGet(), timeout.toMillis(), 1);
         // Ratis would let the request time out when it closes. An install supersedes the purge anyway.

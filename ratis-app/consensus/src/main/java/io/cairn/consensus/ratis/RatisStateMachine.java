@@ -312,7 +312,11 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLogFailed(Throwable cause, LogEntryProto failed) {
-        consumer.failed("write of the Raft log", cause);
+        // A close interrupts the idle log writer, which may take an entry at that very moment. Ratis drops such entries
+        // anyway.
+        if (!closing || !Thread.currentThread().isInterrupted()) {
+            consumer.failed("write of the Raft log", cause);
+        }
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.cairn.store.model.FaultException;
 import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.store.snapshot.IncomingSnapshot;
 import io.cairn.store.snapshot.Manifest;
+import io.cairn.store.snapshot.Manifest.FileSum;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -24,7 +25,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -56,6 +59,9 @@ final class SnapshotReceiver {
 
     /** The last snapshot of each sender that had a bad block, so that it is not fetched over and over. */
     private final Map<Long, Manifest> rejected = new HashMap<>();
+
+    /** The file of each sender that last had a bad block. The sender's later snapshots link to the same file. */
+    private final Map<Long, FileSum> damagedFiles = new ConcurrentHashMap<>();
 
     /** The sender's snapshot matches its manifest, but was taken of a table that was already damaged. */
     static final class BadBlockException extends IOException {
@@ -127,7 +133,8 @@ final class SnapshotReceiver {
         if (!lastIncluded.equals(new EntryId(offer.getTerm(), offer.getIndex())) || lastIncluded.index() < minIndex) {
             throw new IOException("the offered snapshot " + lastIncluded + " does not match the request");
         }
-        if (manifest.equals(rejected.get(peer))) {
+        if (manifest.equals(rejected.get(peer))
+                || manifest.files().stream().anyMatch(file -> file.equals(damagedFiles.get(peer)))) {
             throw new BadBlockException(offer.getName(), "it offers the same snapshot again");
         }
         guard.offered(new IncomingTransfer(
@@ -135,8 +142,8 @@ final class SnapshotReceiver {
         provenance.copying(lastIncluded.index(), offer.getSourcesList());
         ExecutorService verifiers =
                 Executors.newFixedThreadPool(TransferLimits.VERIFIER_THREADS, DaemonThreads.named("snapshot-verifier"));
-        try (IncomingSnapshot incoming =
-                IncomingSnapshot.begin(directory, manifest, blocks::verifyFile, new TaskGroup(verifiers))) {
+        try (IncomingSnapshot incoming = IncomingSnapshot.begin(
+                directory, manifest, file -> verifyBlocks(peer, manifest, file), new TaskGroup(verifiers))) {
             IncomingTransfer begun = begin(peer, offer.getName(), lastIncluded, incoming);
             guard.progressed(begun);
             receiving = begun;
@@ -152,6 +159,17 @@ final class SnapshotReceiver {
         }
         LOG.info("fetched and verified the snapshot {}", lastIncluded);
         return lastIncluded;
+    }
+
+    private void verifyBlocks(long peer, Manifest manifest, Path file) throws IOException {
+        try {
+            blocks.verifyFile(file);
+        } catch (FaultException damage) {
+            damagedFiles.put(
+                    peer,
+                    Objects.requireNonNull(manifest.file(file.getFileName().toString())));
+            throw damage;
+        }
     }
 
     private BadBlockException reject(long peer, String peerName, Manifest manifest, FaultException damage)

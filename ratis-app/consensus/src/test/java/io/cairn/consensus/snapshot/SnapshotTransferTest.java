@@ -370,6 +370,20 @@ class SnapshotTransferTest {
         long fetchedOnce = fetcher.fetchedBytes();
         assertThrows(ExecutionException.class, () -> fetch(3));
         assertEquals(fetchedOnce, fetcher.fetchedBytes(), "the same snapshot is not fetched again");
+
+        Snapshot damaged = leaderSnapshots.newest();
+        leader.put();
+        leaderSnapshots.create(
+                new SnapshotInfo(leader.progress().lastIncluded(), 1, 1, 9),
+                files -> {
+                    Files.createDirectory(files);
+                    for (FileSum file : damaged.manifest().files()) {
+                        Files.copy(damaged.files().resolve(file.name()), files.resolve(file.name()));
+                    }
+                },
+                () -> false);
+        assertThrows(ExecutionException.class, () -> fetch(3));
+        assertEquals(fetchedOnce, fetcher.fetchedBytes(), "nor is a later one with the same table");
     }
 
     /** Asks again as the leader does, until the time has passed. Returns how often the snapshot was requested. */

@@ -3,19 +3,22 @@ package io.cairn.consensus.ratis.rpc;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.raft.CatchUpCosts;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides whether a follower that was away gets a snapshot although the Raft log still has all that it needs. Only a follower that
- * returns is considered: one that is merely slow has clients, whose pending writes and watches an install would disturb.
+ * returns, or that a new leader finds behind, is considered: one that is merely slow has clients, whose pending writes and watches an install would disturb.
  *
  * <p>The estimates know nothing of the link, the follower's free space or the state of the snapshot. So the snapshot has a deadline,
- * after which the follower gets the Raft log after all. Confined to the replicator's thread.
+ * after which the follower gets the Raft log after all. It also gets the Raft log whenever commits depend on it, since it
+ * acknowledges nothing during a transfer. Confined to the replicator's thread.
  */
 final class CatchUpChoice {
     /** The replay must take this many times as long as the install, and the install may take this many times as long as the replay. */
     private static final int MARGIN = 2;
 
     private final CatchUpCosts costs;
+    private final BooleanSupplier hasQuorumWithoutIt;
     private final Clock clock;
 
     /** Whether the follower has accepted no entries and was offered no snapshot since it was last unreachable. */
@@ -23,7 +26,8 @@ final class CatchUpChoice {
 
     private long deadlineNanos;
 
-    CatchUpChoice(CatchUpCosts costs, Clock clock) {
+    CatchUpChoice(CatchUpCosts costs, BooleanSupplier hasQuorumWithoutIt, Clock clock) {
+        this.hasQuorumWithoutIt = hasQuorumWithoutIt;
         this.costs = costs;
         this.clock = clock;
     }
@@ -43,7 +47,7 @@ final class CatchUpChoice {
             return false;
         }
         Duration replay = costs.replayTime(entries);
-        if (replay.compareTo(costs.installTime().multipliedBy(MARGIN)) <= 0) {
+        if (replay.compareTo(costs.installTime().multipliedBy(MARGIN)) <= 0 || !hasQuorumWithoutIt.getAsBoolean()) {
             return false;
         }
         returning = false;
@@ -51,8 +55,8 @@ final class CatchUpChoice {
         return true;
     }
 
-    /** Whether the snapshot that was chosen last has missed its deadline. */
-    boolean isOverdue() {
-        return clock.nanoTime() - deadlineNanos >= 0;
+    /** Whether the snapshot that was chosen last is no longer worth waiting for. */
+    boolean isAbandoned() {
+        return clock.nanoTime() - deadlineNanos >= 0 || !hasQuorumWithoutIt.getAsBoolean();
     }
 }

@@ -105,7 +105,7 @@ final class FollowerProgress {
         } else if (unfinishedInstall == null) {
             unfinishedInstall = optionalInstall();
             installIsOptional = true;
-        } else if (installIsOptional && choice.isOverdue()) {
+        } else if (installIsOptional && choice.isAbandoned()) {
             unfinishedInstall = null;
         }
         return unfinishedInstall == null

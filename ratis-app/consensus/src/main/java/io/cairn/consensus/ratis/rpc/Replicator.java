@@ -1,7 +1,6 @@
 package io.cairn.consensus.ratis.rpc;
 
 import io.cairn.common.concurrent.Clock;
-import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.raft.Pipelining;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.ratis.convert.RaftIds;
@@ -63,7 +62,7 @@ public final class Replicator extends LogAppenderBase {
             LeavingVoters leaving,
             Hedging hedging,
             AtomicLong unreadable,
-            CatchUpCosts costs,
+            CatchUpChoice choice,
             Duration electionTimeout,
             Clock clock) {}
 
@@ -105,7 +104,7 @@ public final class Replicator extends LogAppenderBase {
         super(division, leader, follower);
         this.link = link;
         this.timing = new CommitTiming(shared.clock());
-        this.choice = new CatchUpChoice(shared.costs(), shared.clock());
+        this.choice = shared.choice();
         this.progress = new FollowerProgress(this, timing::limit, shared.unreadable()::set, choice);
         this.lag = new FollowerLag(
                 shared.clock(), shared.electionTimeout(), getRaftLog().getNextIndex() - 1);

@@ -10,9 +10,11 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -44,12 +46,22 @@ public final class Replicators {
                 new LeavingVoters(this::matchIndex),
                 new Hedging(this::matchIndex),
                 unreadable,
-                costs,
+                new CatchUpChoice(costs, () -> hasQuorumWithout(follower.getId(), division), clock),
                 electionTimeout,
                 clock);
         Replicator replicator = new Replicator(division, leader, follower, link, shared);
         byFollower.put(RaftIds.id(follower.getId()), replicator);
         return replicator;
+    }
+
+    private boolean hasQuorumWithout(RaftPeerId follower, Division leader) {
+        Collection<RaftPeer> voters = leader.getRaftConf().getCurrentPeers();
+        long inSync = voters.stream()
+                .map(RaftPeer::getId)
+                .filter(id -> id.equals(leader.getId())
+                        || (!id.equals(follower) && state(RaftIds.id(id)).isInSync()))
+                .count();
+        return 2 * inSync > voters.size();
     }
 
     private long matchIndex(RaftPeerId follower) {

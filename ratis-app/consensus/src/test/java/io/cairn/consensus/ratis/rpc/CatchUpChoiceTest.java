@@ -23,7 +23,8 @@ class CatchUpChoiceTest {
     }
 
     private final SimulatedTime time = new SimulatedTime();
-    private final CatchUpChoice choice = new CatchUpChoice(new Costs(), time);
+    private boolean hasQuorumWithoutIt = true;
+    private final CatchUpChoice choice = new CatchUpChoice(new Costs(), () -> hasQuorumWithoutIt, time);
 
     @Test
     void shouldChooseASnapshotOnlyIfItIsClearlyCheaper() {
@@ -40,12 +41,22 @@ class CatchUpChoiceTest {
     }
 
     @Test
+    void shouldSendTheRaftLogWhileCommitsDependOnTheFollower() {
+        hasQuorumWithoutIt = false;
+        assertFalse(choice.choosesSnapshot(5000));
+        hasQuorumWithoutIt = true;
+        assertTrue(choice.choosesSnapshot(5000));
+        hasQuorumWithoutIt = false;
+        assertTrue(choice.isAbandoned());
+    }
+
+    @Test
     void shouldFallBackToTheRaftLogIfTheSnapshotTakesTooLong() {
         assertTrue(choice.choosesSnapshot(5000));
         time.advance(Duration.ofSeconds(9));
-        assertFalse(choice.isOverdue());
+        assertFalse(choice.isAbandoned());
         time.advance(Duration.ofSeconds(1));
-        assertTrue(choice.isOverdue());
+        assertTrue(choice.isAbandoned());
         assertFalse(choice.choosesSnapshot(5000));
     }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -55,6 +56,26 @@ class RecoveryCostIT {
                 startup.getPhasesList().stream().map(Startup.Phase::getName).toList());
 
         assertTransferCost(cluster, leader, follower, follower.bytesRead());
+    }
+
+    /** A follower without disk space receives no entries, so its purge must not depend on one. */
+    @Test
+    @Tag("slow")
+    @Tag("storage")
+    void shouldPurgeAfterARestartThatReplayedNothing() {
+        Cluster cluster = clusters.of(3, directory).start();
+        PeerProcess peer = cluster.awaitLeader();
+        IntStream.range(0, VALUES)
+                .forEach(i -> peer.client().put("large/" + i, Overwriters.incompressible(i, VALUE_BYTES)));
+        Await.until("the idle peer has flushed everything", () -> unflushedEntries(peer) == 0);
+        cluster.peers().forEach(PeerProcess::kill);
+        peer.start();
+
+        Await.response(
+                "it takes a snapshot without a majority",
+                () -> peer.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance()));
+
+        assertTrue(peer.status().getRaftLogStartIndex() > 1, () -> peer.status().toString());
     }
 
     /** Reads the store's files, as the next start would. */
