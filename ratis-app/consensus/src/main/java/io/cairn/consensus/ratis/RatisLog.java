@@ -310,7 +310,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
 
     @Override
     public CompletableFuture<?> purge(Duration timeout) {
-        Division division = division();
+        Division division = running().division();
         SnapshotInfo reported = division.getStateMachine().getLatestSnapshot();
         if (reported != null && reported.getIndex() == division.getInfo().getLastAppliedIndex()) {
             // Ratis would ignore the request. But after a start, what it takes for its snapshot is the store's last
