@@ -178,9 +178,9 @@ public final class Applier implements CommitListener {
         if (identity.isContradictedBy(incarnation, nonce)) {
             String message =
                     "this data directory is not the latest of its member: it was set back to an earlier copy, or"
-                        + " another process runs on a copy of it. It may have forgotten votes and entries, so it must"
-                        + " not be used again. Stop any such process, run `cairn member reset` on this directory, and"
-                        + " start this peer: it fetches the data from the other members";
+                            + " another process runs on a copy of it. It may have forgotten votes and entries, so it must"
+                            + " not be used again. Stop any such process, run `cairn member reset` on this directory, and"
+                            + " start this peer: it fetches the data from the other members";
             failStop.stop(message, new FailStop.DivergedException(message));
             throw new FaultException(message);
         }
