@@ -66,7 +66,11 @@ public final class ApiServer implements AutoCloseable {
     private ApiServer(ReplicatedStore replicated, ApiOptions options, Host host, CloseStack resources)
             throws IOException {
         this.resources = resources;
-        info = new ReplicaInfo(replicated.consensus().replica(), host.consensus(), () -> serves);
+        info = new ReplicaInfo(
+                replicated.consensus().replica(),
+                host.consensus(),
+                () -> serves,
+                () -> replicated.store().cluster().revision());
         backend = Backend.open(replicated, options, host, resources);
         frontend = resources.push(new CloseStack());
         Services services = new Services(backend, info, options, host, frontend);

@@ -10,13 +10,15 @@ import io.cairn.consensus.directory.RepairEvidence;
 import io.cairn.server.rpc.PeerInfo;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * Reports the Raft replica's status in the terms of the client API.
  *
  * @param serves whether the client port is open
  */
-public record ReplicaInfo(Replica replica, ConsensusOptions options, BooleanSupplier serves) implements PeerInfo {
+public record ReplicaInfo(Replica replica, ConsensusOptions options, BooleanSupplier serves, LongSupplier revision)
+        implements PeerInfo {
     @Override
     public long memberId() {
         return replica.memberId();
@@ -72,6 +74,8 @@ public record ReplicaInfo(Replica replica, ConsensusOptions options, BooleanSupp
                 .setRole(role())
                 .setLeaderId(replica.raft().leader())
                 .setTerm(term())
+                // This comes from memory, so the revision does not seem to go back to 0 while the disk hangs.
+                .setRevision(revision.getAsLong())
                 .setIndex(status.raftLog().lastIndex())
                 .setCommit(status.commit())
                 .setApplied(status.applied())
