@@ -280,7 +280,6 @@ public final class Peer implements AutoCloseable {
      */
     public void halt() {
         if (stopped.compareAndSet(false, true)) {
-
             api.connections().set(ClientConnections.State.CLOSED);
             CloseStack.inOrder(node::halt, machineHost::stop, replicated.store()::skipLastFlush);
         }
