@@ -154,6 +154,7 @@ serve() {
   "${cairn[@]}" leader transfer "${NAMES[0]}" &>/dev/null || true
   load mixed 2
   load txn 1
+  load range 1
   load renew 1
   use_logs "${cairn[@]}" || true
   "${client[@]}" --endpoints="https://127.0.0.1:${secure_clients[0]}" --cacert="$dir/ca.pem" \

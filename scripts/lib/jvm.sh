@@ -38,9 +38,9 @@ readonly TRAINING=(-XX:Tier3InvocationThreshold=400 -XX:Tier3MinInvocationThresh
 # A Java agent or remote JMX adds its module, and the JVM drops an archive that was created with other modules.
 readonly AGENT_MODULES=--add-modules=java.instrument,jdk.management.agent
 
-# What a start would otherwise search for in every jar, and load for a profiler that is not there.
+# What a start would otherwise search for in every jar, load for a profiler that is not there, and generate for each reflective call.
 readonly QUICK_START=(-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN
-  -Dio.netty.jfr.enabled=false)
+  -Dio.netty.jfr.enabled=false -Djdk.reflect.useNativeAccessorOnly=true)
 # Netty would record a stack trace for one buffer in 128.
 readonly NO_LEAK_DETECTION=-Dio.netty.leakDetection.level=disabled
 
@@ -103,19 +103,19 @@ peer_jvm() {
     "${more[@]}")
 }
 
-# cli_jvm HOME ARCHIVE ARGUMENT...: sets CLI_JVM for a command with these arguments, all flags but the class path.
+# cli_jvm HOME DIST ARCHIVE ARGUMENT...: sets CLI_JVM for a command with these arguments, all flags but the class path.
 # A command is too short-lived for the optimizing compiler. With CAIRN_SAVE_CLASSES it writes a class archive,
 # which saves most of the startup time; an incompatible one is ignored.
 # Only the benchmark and the commands that open a store may load native libraries: one request does not pay for loading them, and
 # the JVM's default class archive cannot be used with native access enabled.
 cli_jvm() {
-  local home=$1 classes=$2 more
-  shift 2
+  local home=$1 dist=$2 classes=$3 more
+  shift 3
   CLI_JVM=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xshare:auto -Xlog:disable "$NO_LEAK_DETECTION" -Dio.netty.transport.noNative=true)
   quiet_jvm_flags
   if [[ " $* " =~ \ (bench|backup|import|recover|doctor|revert|undo)\  ]]; then
     peer_jvm_flags
-    QUIET_FLAGS=("${PEER_FLAGS[@]}")
+    QUIET_FLAGS=("${PEER_FLAGS[@]}" -Djava.library.path="$dist/lib/native")
   fi
   # Without the optimizing compiler, the JDK's TLS is far slower than a native one.
   [[ " $* " == *" bench "* ]] || CLI_JVM+=(-Dio.netty.handler.ssl.noOpenSsl=true)

@@ -150,6 +150,9 @@ restart current n3
 expect_failure "doctor" 'the upgrade is not finalized' cairn doctor
 expect "a plan" "^All members are ready" cairn upgrade finalize --plan
 expect_failure "a newer command" 'cairn upgrade finalize' cairn member maintenance n1
+for plan in --plan ''; do
+  expect_failure "a spare" 'nothing was changed.*cairn upgrade finalize' cairn member add n4 --peer-urls=http://127.0.1.4:2380 --spare $plan
+done
 cairn backup save backups >/dev/null
 
 step "back; the release joins a leader of this build, and runs on data directories of this build"

@@ -11,8 +11,10 @@ public final class GoDuration {
     private static final Pattern PART = Pattern.compile("(\\d++(?:\\.\\d*+)?|\\.\\d++)(ns|[uµμ]s|ms|s|m|h)");
 
     /** A hundred years: longer than any wait, but short enough that a deadline in nanoseconds does not overflow. */
-    private static final BigDecimal MAX_NANOS =
-            BigDecimal.valueOf(Duration.ofDays(36_500).toNanos());
+    private static final long MAX_NANOS = Duration.ofDays(36_500).toNanos();
+
+    /** This many digits of hours, added to {@link #MAX_NANOS}, cannot overflow. */
+    private static final int SAFE_DIGITS = 6;
 
     private static final long MICRO = 1_000;
     private static final long MILLI = 1_000_000;
@@ -32,20 +34,31 @@ public final class GoDuration {
             return Duration.ZERO;
         }
         Matcher part = PART.matcher(text);
-        BigDecimal nanos = BigDecimal.ZERO;
+        long nanos = 0;
         int end = 0;
         // A single regex for the whole text would use stack for each part.
         while (part.region(end, text.length()).lookingAt()) {
-            nanos = nanos.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit(part.group(2)))));
+            nanos = Math.min(MAX_NANOS + 1, nanos + nanos(part.group(1), unit(part.group(2))));
             end = part.end();
         }
         if (end == 0 || end != text.length()) {
             throw new IllegalArgumentException("invalid duration \"" + text + "\", want for example 5s or 250ms");
         }
-        if (nanos.compareTo(MAX_NANOS) > 0) {
+        if (nanos > MAX_NANOS) {
             throw new ArithmeticException("duration \"" + text + "\" is too large");
         }
-        return Duration.ofNanos(nanos.longValue());
+        return Duration.ofNanos(nanos);
+    }
+
+    /** Returns more than {@link #MAX_NANOS} for a number that is too large. Avoids BigDecimal if it can, which takes 30 ms to initialize. */
+    private static long nanos(String number, long unit) {
+        if (number.length() <= SAFE_DIGITS && !number.contains(".")) {
+            return Long.parseLong(number) * unit;
+        }
+        return new BigDecimal(number)
+                .multiply(BigDecimal.valueOf(unit))
+                .min(BigDecimal.valueOf(MAX_NANOS + 1))
+                .longValue();
     }
 
     private static long unit(String unit) {

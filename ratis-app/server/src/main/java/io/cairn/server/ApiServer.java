@@ -22,9 +22,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves etcd's API from a {@link Consensus}. Its owner calls {@link #open} before the Raft node starts, {@link #start}
- * once the peer has joined its cluster, {@link #serve} once the peer has caught up, and at the end {@link #stop} and
- * {@link #close}.
+ * Serves etcd's API from a {@link Consensus}. The node's startup sequence calls {@link #start} and {@link #serve}
+ * as it reaches their phases.
  */
 public final class ApiServer implements AutoCloseable {
     /**

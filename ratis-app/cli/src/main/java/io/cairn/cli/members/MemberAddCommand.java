@@ -9,7 +9,6 @@ import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.GoQuoted;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
-import io.cairn.client.CairnException.Kind;
 import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Members.MemberAdded;
 import io.cairn.client.admin.PlannedChange;
@@ -31,6 +30,8 @@ import picocli.CommandLine.Option;
                     + " --learner or --spare is given."
         })
 final class MemberAddCommand extends MembershipChange {
+    private static final int SPARES_SINCE_VERSION = 7;
+
     @Option(
             names = "--peer-urls",
             split = ",",
@@ -72,6 +73,7 @@ final class MemberAddCommand extends MembershipChange {
 
     @Override
     PlanOutput plan(CairnClient client) {
+        requireSupport(client);
         return new PlanOutput(
                 "add " + name() + (learner ? " as a learner" : "") + (spare ? ", and mark it as a spare" : ""),
                 dryRun(client, PlannedChange.add(name(), peerUrls, learner)));
@@ -79,6 +81,7 @@ final class MemberAddCommand extends MembershipChange {
 
     @Override
     void change(CairnClient client) {
+        requireSupport(client);
         MemberAdded added = client.members().add(name(), peerUrls, learner);
         if (spare) {
             markAsSpare(client, added.member().id());
@@ -91,15 +94,19 @@ final class MemberAddCommand extends MembershipChange {
         }
     }
 
+    /** Checks before the member is added, because a learner that has not started would block the finalization of the upgrade. */
+    private void requireSupport(CairnClient client) {
+        if (spare && client.maintenance().planUpgrade().before().cluster() < SPARES_SINCE_VERSION) {
+            throw new CliException("nothing was changed: spares need cluster version " + SPARES_SINCE_VERSION
+                    + ". Upgrade all members, and run: cairn upgrade finalize");
+        }
+    }
+
     private void markAsSpare(CairnClient client, long id) {
         try {
             client.members().setSpare(id, delay.value());
         } catch (CairnException e) {
-            if (e.kind() == Kind.FAILED_PRECONDITION || e.kind() == Kind.UNIMPLEMENTED) {
-                // A learner that has not started would block the finalization of the upgrade that spares need.
-                client.members().remove(id);
-                throw new CliException(name() + " cannot be a spare, and was not added: " + e.getMessage());
-            }
+
             throw new CliException(name() + " was added as a learner, but may not be a spare: " + e.getMessage()
                     + ". To finish, run: cairn member spare " + name() + " --after="
                     + GoDuration.format(delay.value()));

@@ -5,8 +5,8 @@ import io.cairn.api.admin.BackupFile;
 import io.cairn.api.admin.BackupHead;
 import io.cairn.api.admin.SaveBackupResponse;
 import io.cairn.client.admin.Backups.BackupSaved;
-import io.cairn.common.BackgroundSync;
 import io.cairn.common.DurableFiles;
+import io.cairn.common.concurrent.TaskGroup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -34,7 +34,11 @@ final class BackupWriter implements AutoCloseable {
     private final BackupRoot.Partial partial;
     private final Path partialDir;
     private final Deque<BackupFile> missing = new ArrayDeque<>();
-    private final BackgroundSync syncs = new BackgroundSync();
+    /** The disk writes one file while the next one arrives. */
+    private final TaskGroup syncs = TaskGroup.onOwnThread("cairn-sync");
+    /** The checksum and the write both need the data in native memory, so it is copied there once. */
+    private ByteBuffer buffer = ByteBuffer.allocateDirect(0);
+
     private final CRC32C sum = new CRC32C();
     private @Nullable BackupHead head;
     private @Nullable ByteString stateFile;
@@ -113,10 +117,13 @@ final class BackupWriter implements AutoCloseable {
         if (file == null || channel == null || channel.position() + data.size() > file.getSize()) {
             throw new BrokenStreamException("the peer sent more data than it announced");
         }
-        ByteBuffer bytes = ByteBuffer.wrap(data.toByteArray());
-        sum.update(bytes.array());
-        while (bytes.hasRemaining()) {
-            channel.write(bytes);
+        if (buffer.capacity() < data.size()) {
+            buffer = ByteBuffer.allocateDirect(data.size());
+        }
+        data.copyTo(buffer.clear());
+        sum.update(buffer.flip());
+        for (buffer.rewind(); buffer.hasRemaining(); ) {
+            channel.write(buffer);
         }
         received += data.size();
         progress.update(received, missingBytes);
@@ -134,7 +141,8 @@ final class BackupWriter implements AutoCloseable {
         }
         open = null;
         missing.remove();
-        syncs.sync(path(file));
+        syncs.requireNoFailure();
+        syncs.submit(() -> DurableFiles.sync(path(file)));
         if ((int) sum.getValue() != file.getCrc32C()) {
             throw new BrokenStreamException(file.getName() + " was corrupted in transit (checksum mismatch)");
         }
@@ -149,7 +157,7 @@ final class BackupWriter implements AutoCloseable {
         ReusableFiles.check(
                 partialDir.resolve(FILES),
                 begun.getFilesList().stream().filter(earlier::has).toList());
-        syncs.await();
+        syncs.finish();
         DurableFiles.sync(partialDir.resolve(FILES));
         write(STATE, state);
         write(MANIFEST, begun.getManifest());

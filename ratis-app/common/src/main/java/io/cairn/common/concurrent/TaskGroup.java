@@ -7,11 +7,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Runs tasks on an executor for one caller, and reports the first failure to that caller. After a failure, no further task begins. */
-public final class TaskGroup {
+public final class TaskGroup implements AutoCloseable {
+    /** Enough to write out as much unsynced data as the operating system allows. Beyond this time, the disk is assumed to hang. */
+    private static final Duration FINISH_TIMEOUT = Duration.ofMinutes(10);
+
     /** Work that may block on a disk. */
     @FunctionalInterface
     public interface Task {
@@ -21,6 +26,12 @@ public final class TaskGroup {
     private final Executor executor;
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+
+    /** Returns a group that runs its tasks in order, on a thread that ends when it has none. */
+    public static TaskGroup onOwnThread(String name) {
+        return new TaskGroup(new ThreadPoolExecutor(
+                0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named(name)));
+    }
 
     public TaskGroup(Executor executor) {
         this.executor = executor;
@@ -66,8 +77,17 @@ public final class TaskGroup {
         }
     }
 
+    /** Blocks until all submitted tasks have finished, and throws if one of them fails or the disk hangs. */
+    public void finish() throws IOException {
+        if (!await(FINISH_TIMEOUT)) {
+            throw new IOException(
+                    "the disk has not finished its work within " + FINISH_TIMEOUT.toMinutes() + " minutes");
+        }
+    }
+
     /** Skips the tasks that have not begun. */
-    public void cancel() {
+    @Override
+    public void close() {
         failure.completeExceptionally(new IOException("the tasks were cancelled"));
     }
 }

@@ -10,7 +10,7 @@ public final class MetricName {
     /**
      * Returns {@code name{label="value",…}}.
      *
-     * @param labels alternating names and values; values may hold anything
+     * @param labels alternating names and values; the names must be valid in Prometheus, and the values may hold anything
      */
     public static String of(String name, String... labels) {
         if (labels.length == 0) {
@@ -21,7 +21,7 @@ public final class MetricName {
         }
         StringBuilder full = new StringBuilder(name).append('{');
         for (int i = 0; i < labels.length; i += 2) {
-            full.append(i == 0 ? "" : ",").append(sanitized(labels[i])).append("=\"");
+            full.append(i == 0 ? "" : ",").append(labels[i]).append("=\"");
             full.append(escaped(labels[i + 1])).append('"');
         }
         return full.append('}').toString();

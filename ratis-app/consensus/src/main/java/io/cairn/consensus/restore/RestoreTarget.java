@@ -89,13 +89,18 @@ public final class RestoreTarget implements AutoCloseable {
         return restored.store();
     }
 
-    /** Turns the directory into a founder's data directory. The result is durable on return.
+    /**
+     * Durably records what the store holds.
      *
      * @param copied the checksums of the files that were copied into the store, which spare the first start from reading them
      */
-    public void finish(String name, String token, RestoredData data, List<FileSum> copied) throws IOException {
+    public void describe(RestoredData data, List<FileSum> copied) throws IOException {
         restored.describe(data, copied);
         DurableFiles.sync(path);
+    }
+
+    /** Turns the {@linkplain #describe described} directory into a founder's data directory. The result is durable on return. */
+    public void finish(String name, String token, RestoredData data) throws IOException {
         long id = Identity.randomId();
         Participant local = new Participant(
                 id, Objects.requireNonNull(data.options().members().get(name), name), true);

@@ -17,7 +17,10 @@ final class Flusher {
     /** The replay time at which a busy peer flushes. */
     static final Duration BUSY_REPLAY_MAX = Duration.ofSeconds(1);
 
-    /** The replay time at which an idle peer flushes. Without a minimum, a trickle of writes would leave a set of files for each write. */
+    /**
+     * A peer flushes when it becomes idle, if it has applied this much since it last did so. Without a minimum, a trickle of writes would
+     * leave a set of files for each write.
+     */
     static final Duration IDLE_REPLAY_MAX = Duration.ofMillis(50);
 
     /** A peer counts as idle if it has applied no entry for a whole interval. */
@@ -28,6 +31,7 @@ final class Flusher {
     private final BooleanSupplier hasSpace;
     private final FailStop failStop;
     private Duration atLastFlush = Duration.ZERO;
+    private Duration atLastIdleFlush = Duration.ZERO;
     private Duration atLastPoll = Duration.ZERO;
 
     /**
@@ -47,11 +51,15 @@ final class Flusher {
 
     private void poll() {
         Duration now = replayTime.get();
-        Duration limit = now.equals(atLastPoll) ? IDLE_REPLAY_MAX : BUSY_REPLAY_MAX;
+        boolean idle = now.equals(atLastPoll);
         atLastPoll = now;
+        boolean due = idle
+                ? now.minus(atLastIdleFlush).compareTo(IDLE_REPLAY_MAX) >= 0
+                : now.minus(atLastFlush).compareTo(BUSY_REPLAY_MAX) >= 0;
         try {
-            if (now.minus(atLastFlush).compareTo(limit) >= 0 && hasSpace.getAsBoolean() && store.requestFlush()) {
+            if (due && hasSpace.getAsBoolean() && store.requestFlush()) {
                 atLastFlush = now;
+                atLastIdleFlush = idle ? now : atLastIdleFlush;
             }
         } catch (FaultException fault) {
             failStop.stop("flushing the store", fault);

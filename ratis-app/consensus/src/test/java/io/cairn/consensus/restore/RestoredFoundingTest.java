@@ -76,7 +76,9 @@ class RestoredFoundingTest {
             }
             var options = new RestoredData.Options(
                     new TreeMap<>(Map.of("n1", ADDRESS.hostPort())), OptionalLong.of(0), false);
-            target.finish("n1", "token", new RestoredData(contents, options, 0), List.of());
+            RestoredData data = new RestoredData(contents, options, 0);
+            target.describe(data, List.of());
+            target.finish("n1", "token", data);
             target.keep();
         }
     }

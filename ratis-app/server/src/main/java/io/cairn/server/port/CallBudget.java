@@ -1,6 +1,5 @@
 package io.cairn.server.port;
 
-import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import io.cairn.api.admin.AdminGrpc;
 import io.cairn.server.budget.Budget;
@@ -41,7 +40,9 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
     private static final long CANCELLED_SECONDS = 10;
 
     private final ServerCallHandler<InputStream, InputStream> next;
-    private final Descriptor requestType;
+    /** Its descriptor takes long to build, and is needed only for large requests. */
+    private final Message prototype;
+
     private final PortBudgets budgets;
 
     /**
@@ -49,9 +50,8 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
      * @param next the next handler, which must not throw
      */
     CallBudget(MethodDescriptor<?, ?> method, ServerCallHandler<InputStream, InputStream> next, PortBudgets budgets) {
-        Object prototype =
+        this.prototype = (Message)
                 ((MethodDescriptor.PrototypeMarshaller<?>) method.getRequestMarshaller()).getMessagePrototype();
-        this.requestType = ((Message) prototype).getDescriptorForType();
         this.next = next;
         this.budgets = budgets;
     }
@@ -120,7 +120,9 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
             boolean plain = encoded instanceof KnownLength && encoded.markSupported();
             InputStream message = plain ? encoded : new ByteArrayInputStream(encoded.readAllBytes());
             requestBytes = message.available();
-            int fields = requestBytes <= 2 * ORDINARY_FIELDS ? 0 : FieldCount.of(message, requestBytes, requestType);
+            int fields = requestBytes <= 2 * ORDINARY_FIELDS
+                    ? 0
+                    : FieldCount.of(message, requestBytes, prototype.getDescriptorForType());
             boolean inflated = !(encoded instanceof KnownLength) && requestBytes > RequestAdmission.SMALL_BYTES;
             charge(fields <= ORDINARY_FIELDS ? 0 : (long) fields * FIELD_BYTES, inflated ? requestBytes : 0);
             return message;

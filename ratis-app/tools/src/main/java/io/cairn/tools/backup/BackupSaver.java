@@ -82,7 +82,7 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
     /** Verifies the backup, and deletes it if verification fails; the next attempt takes a new backup. */
     VerifiedBackup verify(Path backup) throws IOException {
         try {
-            return BackupVerifier.verifyLocal(backup, listener);
+            return BackupVerifier.verifySaved(backup);
         } catch (IOException | RuntimeException e) {
             Backups.delete(backup);
             throw new IOException("the new backup was deleted, since it could not be verified: " + e.getMessage(), e);

@@ -58,6 +58,13 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
         }
     }
 
+    /** Verifies a backup that was just saved. Its files were compared with their checksums as they arrived, so that is not repeated. */
+    public static VerifiedBackup verifySaved(Path backup) throws IOException {
+        try (SavedBackup saved = SavedBackup.of(backup)) {
+            return saved.verifyState();
+        }
+    }
+
     private void verifyArchive(BackupStore store, String name) throws IOException {
         List<StoredBackup> all = store.list();
         Optional<StoredBackup> backup = BackupStore.named(all, name);

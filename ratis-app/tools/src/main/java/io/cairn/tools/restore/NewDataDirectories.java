@@ -2,6 +2,7 @@ package io.cairn.tools.restore;
 
 import io.cairn.client.admin.Backups;
 import io.cairn.common.DurableFiles;
+import io.cairn.common.concurrent.TaskGroup;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.restore.RestoreTarget;
 import io.cairn.consensus.restore.RestoredData;
@@ -10,10 +11,13 @@ import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.logs.Overdue;
 import io.cairn.store.machine.MachineState;
+import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.MachineCode;
 import io.cairn.store.offline.FormatConverter;
+import io.cairn.store.offline.Inspection;
 import io.cairn.store.offline.Seed;
 import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.snapshot.FileCopy;
 import io.cairn.store.snapshot.Manifest.FileSum;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
@@ -32,6 +36,9 @@ final class NewDataDirectories implements AutoCloseable {
     private final NewCluster cluster;
     private final ToolListener listener;
     private final Map<String, RestoreTarget> targets = new LinkedHashMap<>();
+
+    /** The disk writes the copies while the first one is verified. */
+    private final TaskGroup syncs = TaskGroup.onOwnThread("cairn-sync");
 
     private NewDataDirectories(NewCluster cluster, ToolListener listener) {
         this.cluster = cluster;
@@ -79,15 +86,25 @@ final class NewDataDirectories implements AutoCloseable {
      * @param runsKeptCode see {@link ReplayMachine#runsKeptCode}
      */
     List<RestoredMember> fill(StoreFiles source, long highestRevision, boolean runsKeptCode) throws IOException {
-        List<FileSum> copied = copy(source, runsKeptCode);
+        List<FileSum> copied = copy(source);
+        CrashPoint.RESTORE_COPIED.reached();
+        // All copies were written from the same bytes, so only the first is read back.
+        listener.progress("verifying the copy", 0, 1);
+        source.verifyCopy(copied, workspace());
+        convert(workspace(), runsKeptCode);
+        Contents contents = contents(source);
+        CrashPoint.RESTORE_VERIFIED.reached();
+        listener.progress("waiting for the disk", 0, 1);
+        syncs.finish();
+        for (Path store : stores().subList(1, targets.size())) {
+            convert(store, runsKeptCode);
+        }
         RestoredData data = new RestoredData(
-                contents(source),
+                contents,
                 new RestoredData.Options(
                         new TreeMap<>(cluster.addresses()), cluster.bumpRevision(), cluster.markCompacted()),
                 highestRevision);
-        for (Map.Entry<String, RestoreTarget> member : targets.entrySet()) {
-            member.getValue().finish(member.getKey(), cluster.token(), data, copied);
-        }
+        finish(data, copied);
         targets.values().forEach(RestoreTarget::keep);
         return cluster.directories().entrySet().stream()
                 .map(member -> new RestoredMember(
@@ -98,19 +115,48 @@ final class NewDataDirectories implements AutoCloseable {
                 .toList();
     }
 
-    /** All copies are written from the same bytes, so only the first is read back and verified. */
-    private List<FileSum> copy(StoreFiles source, boolean runsKeptCode) throws IOException {
-        long total = DurableFiles.totalSize(source.files());
-        List<Path> stores = targets.values().stream().map(RestoreTarget::store).toList();
-        String step = "restoring the directory of " + String.join(", ", targets.keySet());
-        List<FileSum> copied = Seed.copy(source.files(), stores, done -> listener.progress(step, done, total));
-        listener.progress("verifying the copy", 0, 1);
-        source.verifyCopy(copied, workspace());
-        for (Path store : stores) {
-            FormatConverter.convert(store);
-            Seed.restoreMachine(store, runsKeptCode);
+    /** The identities come last, so that a restore that is killed can be repeated, unless it had all but finished. */
+    private void finish(RestoredData data, List<FileSum> copied) throws IOException {
+        for (RestoreTarget target : targets.values()) {
+            target.describe(data, copied);
+            CrashPoint.RESTORE_DESCRIBED.reached();
         }
-        return copied;
+        for (Map.Entry<String, RestoreTarget> member : targets.entrySet()) {
+            member.getValue().finish(member.getKey(), cluster.token(), data);
+        }
+    }
+
+    private List<Path> stores() {
+        return targets.values().stream().map(RestoreTarget::store).toList();
+    }
+
+    private List<FileSum> copy(StoreFiles source) throws IOException {
+        long total = DurableFiles.totalSize(source.files());
+        String step = "restoring the directory of " + String.join(", ", targets.keySet());
+        try (TaskGroup firstSyncs = TaskGroup.onOwnThread("cairn-sync-first")) {
+            List<FileSum> copied = Seed.copy(source.files(), stores(), new FileCopy.Listener() {
+                @Override
+                public void progress(long bytes) {
+                    listener.progress(step, bytes, total);
+                }
+
+                @Override
+                public void written(Path file) throws IOException {
+                    TaskGroup group = file.startsWith(workspace()) ? firstSyncs : syncs;
+                    group.requireNoFailure();
+                    group.submit(() -> DurableFiles.sync(file));
+                }
+            });
+            // RocksDB may replace files as soon as it has opened them.
+            firstSyncs.finish();
+            return copied;
+        }
+    }
+
+    private static void convert(Path store, boolean runsKeptCode) throws IOException {
+        DurableFiles.sync(Inspection.live(store));
+        FormatConverter.convert(store);
+        Seed.restoreMachine(store, runsKeptCode);
     }
 
     private Contents contents(StoreFiles source) throws IOException {
@@ -166,6 +212,7 @@ final class NewDataDirectories implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        syncs.close();
         for (RestoreTarget target : targets.values()) {
             target.close();
         }

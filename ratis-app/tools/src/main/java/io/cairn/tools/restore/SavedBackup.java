@@ -42,6 +42,11 @@ record SavedBackup(Backup backup, ScratchDirectory scratch) implements RestoreIn
     @Override
     public VerifiedBackup verify() throws IOException {
         backup.checkContents();
+        return verifyState();
+    }
+
+    /** Like {@link #verify}, for files that are known to match their checksums. */
+    VerifiedBackup verifyState() throws IOException {
         Path copy = scratch.newPath("copy");
         Seed.link(backup.files(), copy);
         backup.checkState(copy);

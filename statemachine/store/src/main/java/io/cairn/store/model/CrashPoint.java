@@ -87,7 +87,14 @@ public enum CrashPoint {
     INSTALL_CONTINUES,
 
     BACKUP_PINNED,
-    BACKUP_PART_SENT;
+    BACKUP_PART_SENT,
+
+    /** The restore command has copied the files into each data directory; most of them are not fsynced. */
+    RESTORE_COPIED,
+    /** The first copy is verified and converted; the others are not converted. */
+    RESTORE_VERIFIED,
+    /** A directory is complete except for its identity. */
+    RESTORE_DESCRIBED;
 
     /** Selects the point at which this process halts. */
     public static final String PROPERTY = "cairn.crash.at";

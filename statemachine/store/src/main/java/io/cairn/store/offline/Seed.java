@@ -31,7 +31,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongConsumer;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 
@@ -53,23 +52,23 @@ public final class Seed {
     }
 
     /**
-     * Creates stores by copying and fsyncing a database's files, which are read only once.
+     * Creates stores by copying a database's files, which are read only once. Syncs nothing.
      *
      * @param directories the new stores' directories; they must not exist, but their parents must
-     * @param progress a callback that receives the number of bytes that were read so far
      * @return the size and the checksum of each copied file
      */
-    public static List<FileSum> copy(Path files, List<Path> directories, LongConsumer progress) throws IOException {
+    public static List<FileSum> copy(Path files, List<Path> directories, FileCopy.Listener listener)
+            throws IOException {
         List<Path> databases = new ArrayList<>();
         for (Path directory : directories) {
             databases.add(empty(directory));
         }
-        return FileCopy.copy(files, databases, progress);
+        return FileCopy.copy(files, databases, listener);
     }
 
-    /** Creates one store in this way. */
+    /** Creates one temporary store in this way. */
     public static List<FileSum> copy(Path files, Path directory) throws IOException {
-        return copy(files, List.of(directory), bytes -> {});
+        return copy(files, List.of(directory), FileCopy.Listener.NONE);
     }
 
     private static Path empty(Path directory) throws IOException {

@@ -1,6 +1,5 @@
 package io.cairn.store.snapshot;
 
-import io.cairn.common.BackgroundSync;
 import io.cairn.common.DurableFiles;
 import io.cairn.store.snapshot.Manifest.FileSum;
 import java.io.IOException;
@@ -16,45 +15,48 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 
 /** Copies a directory's files to several directories at once, so that each byte is read only once, and checksums them on the way. */
 public final class FileCopy {
+    /** Follows a copy, on the thread that copies. */
+    public interface Listener {
+        Listener NONE = new Listener() {};
+
+        /** Reports the number of bytes that were read so far. */
+        default void progress(long bytes) {}
+
+        /** Reports a copy that is complete, but not synced. */
+        default void written(Path file) throws IOException {}
+    }
+
     /** Large enough to amortize system calls, small enough to stay in cache. */
     private static final int BUFFER_BYTES = 512 << 10;
 
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private final List<Path> targets;
-    private final LongConsumer progress;
+    private final Listener listener;
     private long copied;
 
-    private FileCopy(List<Path> targets, LongConsumer progress) {
+    private FileCopy(List<Path> targets, Listener listener) {
         this.targets = targets;
-        this.progress = progress;
+        this.listener = listener;
     }
 
     /**
-     * Copies and syncs the files. The copies share nothing on disk, so that damage to one cannot affect the others.
+     * Copies the files without syncing them. The copies share nothing on disk, so that damage to one cannot affect the others.
      *
      * @param targets existing directories that have none of the files
-     * @param progress a callback that receives the number of bytes that were read so far
      * @return the size and the checksum of what was copied, for each file
      */
-    public static List<FileSum> copy(Path source, List<Path> targets, LongConsumer progress) throws IOException {
-        FileCopy copy = new FileCopy(targets, progress);
+    public static List<FileSum> copy(Path source, List<Path> targets, Listener listener) throws IOException {
+        FileCopy copy = new FileCopy(targets, listener);
         List<FileSum> files = new ArrayList<>();
-        try (BackgroundSync syncs = new BackgroundSync()) {
-            for (String name : DurableFiles.names(source)) {
-                files.add(copy.file(source, name));
-                for (Path target : targets) {
-                    syncs.sync(target.resolve(name));
-                }
+        for (String name : DurableFiles.names(source)) {
+            files.add(copy.file(source, name));
+            for (Path target : targets) {
+                listener.written(target.resolve(name));
             }
-            syncs.await();
-        }
-        for (Path target : targets) {
-            DurableFiles.sync(target);
         }
         return files;
     }
@@ -95,7 +97,7 @@ public final class FileCopy {
                 }
             }
             copied += buffer.limit();
-            progress.accept(copied);
+            listener.progress(copied);
         }
         return (int) sum.getValue();
     }

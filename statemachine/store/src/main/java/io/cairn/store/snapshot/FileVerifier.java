@@ -104,6 +104,6 @@ final class FileVerifier {
 
     /** Skips the files that are still waiting. */
     void cancel() {
-        tasks.cancel();
+        tasks.close();
     }
 }

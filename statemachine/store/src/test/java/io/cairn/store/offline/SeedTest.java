@@ -2,14 +2,17 @@ package io.cairn.store.offline;
 
 import static io.cairn.store.Fixture.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.store.Fixture;
 import io.cairn.store.Store;
 import io.cairn.store.View;
+import io.cairn.store.command.ClusterCommand;
 import io.cairn.store.engine.Database;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Restore;
+import io.cairn.store.model.SpareTable;
 import io.cairn.store.model.StoredState;
 import io.cairn.store.rocksdb.StoreOptions;
 import java.io.IOException;
@@ -46,6 +49,21 @@ class SeedTest {
         StoredState state = Seed.initialize(store, BEGINNING);
         assertEquals(new StoredState(new EntryId(1, 2), 102, 102), state);
         assertEquals(state, Inspection.of(Inspection.live(store)).state());
+    }
+
+    @Test
+    void shouldDropTheMarksOfSparesAndMaintenance() throws Exception {
+        Path store = directory.resolve("store");
+        try (Fixture fixture = new Fixture(store)) {
+            fixture.apply(new ClusterCommand.SetMaintenance(Fixture.ORIGIN, true));
+            assertNotEquals(SpareTable.NONE, fixture.store.cluster().spareTable());
+        }
+
+        Seed.initialize(store, new Seed.NewCluster(List.of(), Fixture.configuration(Fixture.ORIGIN), RESTORE, true));
+
+        try (Store opened = Store.open(store, StoreOptions.DEFAULTS)) {
+            assertEquals(SpareTable.NONE, opened.cluster().spareTable());
+        }
     }
 
     @Test

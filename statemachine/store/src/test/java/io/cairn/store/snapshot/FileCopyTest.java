@@ -28,7 +28,12 @@ class FileCopyTest {
                 List.of(Files.createDirectory(directory.resolve("a")), Files.createDirectory(directory.resolve("b")));
         AtomicLong read = new AtomicLong();
 
-        List<FileSum> sums = FileCopy.copy(source, targets, read::set);
+        List<FileSum> sums = FileCopy.copy(source, targets, new FileCopy.Listener() {
+            @Override
+            public void progress(long bytes) {
+                read.set(bytes);
+            }
+        });
 
         CRC32C sum = new CRC32C();
         sum.update(content);

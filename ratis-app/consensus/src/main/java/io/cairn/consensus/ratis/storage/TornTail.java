@@ -1,5 +1,7 @@
 package io.cairn.consensus.ratis.storage;
 
+import java.util.Arrays;
+
 /**
  * Decides whether an invalid entry in the open segment looks like part of a torn write.
  *
@@ -89,11 +91,7 @@ final class TornTail {
     }
 
     static boolean isZero(byte[] file, int from, int to) {
-        for (int at = from; at < to; at++) {
-            if (file[at] != 0) {
-                return false;
-            }
-        }
-        return true;
+        // Each byte equals the next. The JVM compares arrays quickly even before it has compiled this code.
+        return from >= to || (file[from] == 0 && Arrays.equals(file, from, to - 1, file, from + 1, to));
     }
 }

@@ -22,7 +22,7 @@ final class CrashPointDriver {
     /** Makes one attempt, which may not reach the crash point. */
     static void step(FaultContext context, CrashTrigger trigger, PeerUnderTest victim) {
         switch (trigger) {
-            case NONE, BOOTSTRAP, INSTALL -> {}
+            case NONE, BOOTSTRAP, INSTALL, RESTORE -> {}
             case ELECTION -> transfer(context, victim, false);
             case LEADING -> transfer(context, victim, true);
             case BACKUP -> backup(victim);

@@ -21,14 +21,16 @@ public enum CrashTrigger {
     /** Its log is filled, snapshotted and purged. */
     SNAPSHOT,
     /** The peer starts after the others have purged the entries it needs. */
-    INSTALL;
+    INSTALL,
+    /** The point is in the restore command, not in a peer. */
+    RESTORE;
 
     /** Snapshots are taken and sent, and the log behind them is dropped. */
     static final Set<CrashTrigger> SNAPSHOTS = EnumSet.of(SNAPSHOT, INSTALL);
 
     static final Set<CrashTrigger> OTHERS = EnumSet.of(NONE, ELECTION, LEADING, BACKUP);
 
-    static final Set<CrashTrigger> OF_A_RUNNING_CLUSTER = EnumSet.complementOf(EnumSet.of(BOOTSTRAP));
+    static final Set<CrashTrigger> OF_A_RUNNING_CLUSTER = EnumSet.complementOf(EnumSet.of(BOOTSTRAP, RESTORE));
 
     public static CrashTrigger of(CrashPoint point) {
         return switch (point) {
@@ -66,6 +68,7 @@ public enum CrashTrigger {
                     INSTALL_CONTINUES,
                     INSTALL_ADOPTED -> INSTALL;
             case BACKUP_PINNED, BACKUP_PART_SENT -> BACKUP;
+            case RESTORE_COPIED, RESTORE_VERIFIED, RESTORE_DESCRIBED -> RESTORE;
         };
     }
 

@@ -18,9 +18,13 @@ final class CliProcess {
 
     /** Asserts the exit code and returns the output, which is also left in the directory. */
     static String run(Path directory, int exitCode, String... args) throws IOException {
+        return run(directory, exitCode, command(List.of(args)));
+    }
+
+    static String run(Path directory, int exitCode, ProcessBuilder command) throws IOException {
         Path output = Files.createTempFile(directory, "cairn", ".out");
         try (ChildProcess process = new ChildProcess("cairn")) {
-            process.start(command(List.of(args)), output);
+            process.start(command, output);
             int actual = process.exitCode(Await.LONG);
             assertEquals(exitCode, actual, Files.readString(output));
         }

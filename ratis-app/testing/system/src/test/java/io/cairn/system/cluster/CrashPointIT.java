@@ -49,6 +49,7 @@ class CrashPointIT {
     /** Crash points of either a running cluster or cluster bootstrap. */
     private List<CrashPoint> points(boolean bootstrapping, int sample) {
         List<CrashPoint> all = new ArrayList<>(Arrays.stream(CrashPoint.values())
+                .filter(p -> CrashTrigger.of(p) != CrashTrigger.RESTORE)
                 .filter(p -> p != CrashPoint.JOINED && (CrashTrigger.of(p) == CrashTrigger.BOOTSTRAP) == bootstrapping)
                 .toList());
         String named = System.getProperty("cairn.crash.points", "");

@@ -130,7 +130,7 @@ final class CrashRun {
 
     private void provoke(PeerProcess victim) {
         switch (CrashTrigger.of(point)) {
-            case NONE, SNAPSHOT, INSTALL, BOOTSTRAP -> {}
+            case NONE, SNAPSHOT, INSTALL, BOOTSTRAP, RESTORE -> {}
             case LEADING, ELECTION -> moveLeader(victim);
             case BACKUP -> {
                 awaitReadyOrGone(victim);

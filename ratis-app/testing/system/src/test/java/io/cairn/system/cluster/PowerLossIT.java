@@ -152,7 +152,7 @@ class PowerLossIT {
     void shouldRecoverFromPowerLossAtAnyCrashPoint() {
         Cluster cluster = cluster();
         List<CrashPoint> others = Arrays.stream(CrashPoint.values())
-                .filter(p -> CrashTrigger.of(p) != CrashTrigger.BOOTSTRAP)
+                .filter(p -> CrashTrigger.of(p) != CrashTrigger.BOOTSTRAP && CrashTrigger.of(p) != CrashTrigger.RESTORE)
                 .toList();
         String named = System.getProperty("cairn.crash.points", "");
         List<CrashPoint> points = named.isEmpty()

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RecoveryCostIT {
     private static final int PUTS = 1000;
 
-    /** An entry counts for at least 0.1 ms of replay, and an idle peer leaves at most 50 ms. */
-    private static final int REPLAYED_MAX = 500;
+    /** An idle peer flushes everything after a burst of writes. Only the cluster's own entries may follow. */
+    private static final int REPLAYED_MAX = 10;
 
     private static final int VALUE_BYTES = 512 << 10;
     private static final int VALUES = 48;

@@ -177,6 +177,35 @@ class RestoreIT {
         assertTrue(Files.notExists(cluster.peer(1).data().resolve("cairn-restore")), "the copy is deleted");
     }
 
+    @Test
+    @Tag("slow")
+    void shouldRepeatARestoreThatWasKilledAtAnyStep() throws IOException {
+        Cluster cluster = clusters.of(2, folder);
+        Path root = folder.resolve("restored");
+        List<String> restore = List.of(
+                "backup",
+                "restore",
+                backup.toString(),
+                "--all",
+                root.toString(),
+                "--initial-cluster=" + cluster.initialCluster());
+        for (String point : List.of(
+                "RESTORE_COPIED", "RESTORE_VERIFIED", "RESTORE_DESCRIBED", "RESTORE_DESCRIBED@2", "IDENTITY_WRITTEN")) {
+            ProcessBuilder killed = CliProcess.command(restore);
+            killed.command().add(1, crashAt(point));
+            CliProcess.run(folder, CrashPoint.EXIT, killed);
+        }
+
+        CliProcess.run(folder, 0, CliProcess.command(restore));
+
+        for (PeerProcess peer : cluster.peers()) {
+            Files.createDirectories(peer.data().getParent());
+            Files.move(root.resolve(peer.name()), peer.data());
+        }
+        cluster.start().assertSameState();
+        assertEquals(SampleBackup.KEYS, cluster.peer(2).client().all("key").size());
+    }
+
     private static String crashAt(String point) {
         return "-D" + CrashPoint.PROPERTY + "=" + point;
     }
