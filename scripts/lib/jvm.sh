@@ -21,18 +21,20 @@ readonly INLINING=(-XX:FreqInlineSize=80 -XX:MaxInlineLevel=6 -XX:InlineSmallCod
 readonly LATE_OPTIMIZER=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
   -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000)
 # With an archive of Java 25, the quick compiler (C1) omits the slow profiling code for each method that the archive lists. It compiles
-# such a method after 512 calls instead of 128, which halves its work during a start, and begins to profile it after 65,536 calls.
-# The archive is mapped at its own address, so that its pages stay clean. That flag is diagnostic, and other versions may not have it.
-readonly TRAINED=(-XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier2InvokeNotifyFreqLog=16 -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0)
-# Much of this code runs only once for each request or entry, so its thresholds are a fifth of the others. Otherwise a single writer would
-# run it in the interpreter for seconds, and unoptimized for many minutes.
-readonly PER_REQUEST=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{org.apache.ratis,io.cairn,io.netty,io.grpc}'.*::*,0.2')
+# such a method after 512 calls instead of 128, which halves its work during a start. It begins to profile it after 32,768 calls, so the
+# optimizing compiler need not be delayed as much.
+# The archive is mapped at its own address, so that its pages stay clean. Two flags are diagnostic, and other versions may not have them.
+# Do not add a CompileCommand: the JVM matches its patterns against every queued method before each compilation, which doubled C1's work.
+readonly TRAINED=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2ProfileDelayFactor=100
+  -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=100000 -XX:ArchiveRelocationMode=0)
 
 # For the run that records the archive, from Java 25 on. A method that was compiled in that run is compiled early in later ones, and
 # spared the slow profiling code until it has become hot. So the run compiles all that it calls often, and optimizes nothing:
 # later starts would repeat that at once, when they can least afford it.
 readonly NEVER=2000000000
-readonly TRAINING=(-XX:Tier3InvocationThreshold=400 -XX:Tier3MinInvocationThreshold=200 "${PER_REQUEST[@]}"
+# Code that runs once for each request is recorded after a fifth as many calls.
+readonly TRAINING=(-XX:Tier3InvocationThreshold=400 -XX:Tier3MinInvocationThreshold=200
+  -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{org.apache.ratis,io.cairn,io.netty,io.grpc}'.*::*,0.2'
   -XX:Tier4{Invocation,MinInvocation,Compile,BackEdge}Threshold="$NEVER")
 
 # A Java agent or remote JMX adds its module, and the JVM drops an archive that was created with other modules.
@@ -87,7 +89,7 @@ peer_jvm() {
   if ((JAVA_MAJOR >= 25)) && [[ -e $JAVA_HOME/lib/libinstrument.so && -e $JAVA_HOME/lib/libmanagement_agent.so ]]; then
     archive+=("$AGENT_MODULES")
   fi
-  [[ $JAVA_MAJOR != 25 || ${archive[0]:-} != -XX:AOTCache=* ]] || jit+=("${TRAINED[@]}" "${PER_REQUEST[@]}")
+  [[ $JAVA_MAJOR != 25 || ${archive[0]:-} != -XX:AOTCache=* ]] || jit+=("${TRAINED[@]}")
   # Returns flushed memtables to the operating system.
   ((JAVA_MAJOR < 22)) || trim=(-XX:TrimNativeHeapInterval=10000)
   read -r -a gc <<<"${CAIRN_GC:-$gc}"

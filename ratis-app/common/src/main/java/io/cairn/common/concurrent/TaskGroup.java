@@ -11,11 +11,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Runs tasks on an executor for one caller, and reports the first failure to that caller. After a failure, no further task begins. */
 public final class TaskGroup implements AutoCloseable {
-    /** Enough to write out as much unsynced data as the operating system allows. Beyond this time, the disk is assumed to hang. */
-    private static final Duration FINISH_TIMEOUT = Duration.ofMinutes(10);
+    /** If no task finishes for this long, the disk is assumed to hang. */
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(10);
 
     /** Work that may block on a disk. */
     @FunctionalInterface
@@ -24,6 +25,7 @@ public final class TaskGroup implements AutoCloseable {
     }
 
     private final Executor executor;
+    private final AtomicLong finished = new AtomicLong();
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
 
@@ -45,6 +47,7 @@ public final class TaskGroup implements AutoCloseable {
         try {
             if (!failure.isDone()) {
                 task.run();
+                finished.incrementAndGet();
             }
         } catch (IOException | RuntimeException | Error e) {
             failure.completeExceptionally(e);
@@ -79,9 +82,10 @@ public final class TaskGroup implements AutoCloseable {
 
     /** Blocks until all submitted tasks have finished, and throws if one of them fails or the disk hangs. */
     public void finish() throws IOException {
-        if (!await(FINISH_TIMEOUT)) {
-            throw new IOException(
-                    "the disk has not finished its work within " + FINISH_TIMEOUT.toMinutes() + " minutes");
+        for (long before = finished.get(); !await(STALL_TIMEOUT); before = finished.get()) {
+            if (finished.get() == before) {
+                throw new IOException("the disk has made no progress for " + STALL_TIMEOUT.toMinutes() + " minutes");
+            }
         }
     }
 

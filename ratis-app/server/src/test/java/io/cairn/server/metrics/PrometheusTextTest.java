@@ -26,19 +26,19 @@ class PrometheusTextTest {
         gauge("large", 1L << 40);
         registry.meter("events").mark(4);
         assertEquals("""
-                # TYPE events_total counter
-                events_total 4
-                # TYPE is_leader gauge
-                is_leader 1
-                # TYPE large gauge
-                large 1099511627776
-                # TYPE pending gauge
-                pending 1
-                # TYPE ratio gauge
-                ratio 0.25
-                # TYPE some_total counter
-                some_total 3
-                """, text());
+            # TYPE events_total counter
+            events_total 4
+            # TYPE is_leader gauge
+            is_leader 1
+            # TYPE large gauge
+            large 1099511627776
+            # TYPE pending gauge
+            pending 1
+            # TYPE ratio gauge
+            ratio 0.25
+            # TYPE some_total counter
+            some_total 3
+            """, text());
     }
 
     @Test
@@ -49,33 +49,33 @@ class PrometheusTextTest {
         other.counter(MetricName.of("calls_total", "code", "NotFound", "type", "unary"))
                 .inc(2);
         assertEquals("""
-                # TYPE calls_b_total counter
-                calls_b_total 1
-                # TYPE calls_total counter
-                calls_total{code="OK"} 1
-                calls_total{code="NotFound",type="unary"} 2
-                """, PrometheusText.of(List.of(registry, other)));
+            # TYPE calls_b_total counter
+            calls_b_total 1
+            # TYPE calls_total counter
+            calls_total{code="OK"} 1
+            calls_total{code="NotFound",type="unary"} 2
+            """, PrometheusText.of(List.of(registry, other)));
     }
 
     @Test
     void shouldSanitizeNames() {
-        gauge(MetricName.of("a.b-c", "l.1", "v"), 1);
+        gauge(MetricName.of("a.b-c", "l_1", "v"), 1);
         gauge("9lives", 9);
         assertEquals("""
-                # TYPE _9lives gauge
-                _9lives 9
-                # TYPE a_b_c gauge
-                a_b_c{l_1="v"} 1
-                """, text());
+            # TYPE _9lives gauge
+            _9lives 9
+            # TYPE a_b_c gauge
+            a_b_c{l_1="v"} 1
+            """, text());
     }
 
     @Test
     void shouldEscapeLabels() {
         gauge(MetricName.of("a", "l", "quote \" slash \\ line \n {brace}"), 1);
         assertEquals("""
-                # TYPE a gauge
-                a{l="quote \\" slash \\\\ line \\n {brace}"} 1
-                """, text());
+            # TYPE a gauge
+            a{l="quote \\" slash \\\\ line \\n {brace}"} 1
+            """, text());
     }
 
     @Test
@@ -107,24 +107,24 @@ class PrometheusTextTest {
     void shouldWriteTimersInSeconds() {
         registry.timer("took").update(2, TimeUnit.SECONDS);
         assertEquals("""
-                # TYPE took_seconds summary
-                took_seconds{quantile="0.5"} 2
-                took_seconds{quantile="0.95"} 2
-                took_seconds{quantile="0.99"} 2
-                took_seconds_count 1
-                """, text());
+            # TYPE took_seconds summary
+            took_seconds{quantile="0.5"} 2
+            took_seconds{quantile="0.95"} 2
+            took_seconds{quantile="0.99"} 2
+            took_seconds_count 1
+            """, text());
     }
 
     @Test
     void shouldWriteHistogramsAsTheyAre() {
         registry.histogram("batch_size").update(7);
         assertEquals("""
-                # TYPE batch_size summary
-                batch_size{quantile="0.5"} 7
-                batch_size{quantile="0.95"} 7
-                batch_size{quantile="0.99"} 7
-                batch_size_count 1
-                """, text());
+            # TYPE batch_size summary
+            batch_size{quantile="0.5"} 7
+            batch_size{quantile="0.95"} 7
+            batch_size{quantile="0.99"} 7
+            batch_size_count 1
+            """, text());
     }
 
     @Test

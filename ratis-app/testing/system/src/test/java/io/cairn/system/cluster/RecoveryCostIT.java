@@ -13,6 +13,7 @@ import io.cairn.testkit.Clusters;
 import io.cairn.testkit.PeerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,6 +30,7 @@ class RecoveryCostIT {
     /** An idle peer flushes everything after a burst of writes. Only the cluster's own entries may follow. */
     private static final int REPLAYED_MAX = 10;
 
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
     private static final int VALUE_BYTES = 512 << 10;
     private static final int VALUES = 48;
 
@@ -44,8 +46,8 @@ class RecoveryCostIT {
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess follower = cluster.others(leader).get(0);
 
-        IntStream.range(0, PUTS).forEach(i -> leader.client().put("small/" + i, "value"));
-        Await.until("the idle peer has flushed", () -> unflushedEntries(follower) <= REPLAYED_MAX);
+        // A pause of this test would split the burst, and its last part could be too short to be flushed.
+        Await.until("the idle peer has flushed a burst", () -> isFlushedAfterBurst(leader, follower));
         follower.kill();
         follower.start();
         follower.awaitReady();
@@ -76,6 +78,16 @@ class RecoveryCostIT {
                 () -> peer.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance()));
 
         assertTrue(peer.status().getRaftLogStartIndex() > 1, () -> peer.status().toString());
+    }
+
+    private boolean isFlushedAfterBurst(PeerProcess leader, PeerProcess follower) {
+        IntStream.range(0, PUTS).forEach(i -> leader.client().put("small/" + i, "value"));
+        try {
+            Await.until("it has flushed", FLUSH_TIMEOUT, () -> unflushedEntries(follower) <= REPLAYED_MAX);
+            return true;
+        } catch (Await.Overdue splitBurst) {
+            return false;
+        }
     }
 
     /** Reads the store's files, as the next start would. */
