@@ -28,8 +28,6 @@ final class TestEnvironment {
             "-Xmx256m",
             "-XX:TieredStopAtLevel=1",
             "-XX:CompileThresholdScaling=0.05",
-            // The launcher's factors for single packages would multiply with it, and have nearly all code compiled.
-            "-XX:CompileCommand=CompileThresholdScaling,*.*,1.0",
             "-XX:+UseTransparentHugePages");
 
     private final Options options;
@@ -40,8 +38,8 @@ final class TestEnvironment {
     TestEnvironment(Options options, PrintStream out) {
         this.options = options;
         if (!namespaces) {
-            out.println(
-                    "no network namespaces here (they need root and ip): peers run on loopback, without network faults");
+            out.println("no network namespaces here (they need root and ip): peers run on loopback, without network"
+                    + " faults");
         }
         try (Network network = network(Fault.PEERS)) {
             capabilities = Set.copyOf(network.capabilities());
