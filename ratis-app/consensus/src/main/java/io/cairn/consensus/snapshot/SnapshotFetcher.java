@@ -182,14 +182,15 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
      */
     private @Nullable EntryId fetchFromAny(Request request) throws IOException {
         Exception failure = null;
-        for (long source : sources.inOrder(request.leader, request.members)) {
+        boolean leaderHasNone = false;
+        for (long source : sources.inOrder(request.leader, request.members, calls)) {
             request.checkCancelled();
             try {
                 EntryId lastIncluded = fetchFrom(source, request);
                 if (lastIncluded != null) {
                     return lastIncluded;
                 }
-                failure = source == request.leader ? null : failure;
+                leaderHasNone |= source == request.leader;
             } catch (NoSpaceException | CancelledException e) {
                 throw e;
             } catch (UnsupportedRocksDbException e) {
@@ -201,7 +202,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
                 failure = e;
             }
         }
-        if (failure != null) {
+        if (failure != null && !leaderHasNone) {
             throw new IOException(
                     "no peer sent a snapshot at " + request.minIndex + " or later; last error: " + failure.getMessage(),
                     failure);

@@ -1,10 +1,17 @@
 package io.cairn.consensus.snapshot;
 
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PingRequest;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses snapshot sources, preferring followers to keep load off the leader. Not thread-safe. */
@@ -28,8 +35,11 @@ final class SnapshotSources {
         partialFrom = null;
     }
 
-    /** The sources in order. The sender of a partial transfer comes first, since other peers' files rarely match. */
-    List<Long> inOrder(long leader, Configuration members) {
+    /**
+     * The sources in order. The sender of a partial transfer comes first, since other peers' files rarely match. Followers that do not
+     * answer a ping come last, since each would cost the timeout of an offer. Blocks for the pings.
+     */
+    List<Long> inOrder(long leader, Configuration members, PeerCalls calls) {
         List<Long> order = new ArrayList<>();
         for (Participant p : members.current()) {
             if (p.voter() && p.id() != ownId && p.id() != leader) {
@@ -40,11 +50,33 @@ final class SnapshotSources {
             // Spread concurrent receivers across sources.
             Collections.rotate(order, (int) Long.remainderUnsigned(ownId, order.size()));
         }
+        List<Long> silent = silent(order, calls.among(members));
+        order.removeAll(silent);
         order.add(leader);
+        order.addAll(silent);
         Long first = partialFrom;
         if (first != null && order.remove(first)) {
             order.add(0, first);
         }
         return order;
+    }
+
+    private static List<Long> silent(List<Long> followers, PeerCalls calls) {
+        Map<Long, CompletableFuture<Boolean>> timedOut = new HashMap<>();
+        for (long follower : followers) {
+            PeerRequest.Builder ping = PeerRequest.newBuilder().setPing(PingRequest.getDefaultInstance());
+            timedOut.put(
+                    follower,
+                    calls.call(follower, ping, TransferLimits.PING_TIMEOUT)
+                            .handle((response, failure) -> isTimeout(failure)));
+        }
+        return followers.stream()
+                .filter(follower -> timedOut.get(follower).join())
+                .toList();
+    }
+
+    /** Any other failure is quick, and version 1.0.0 refuses pings. */
+    private static boolean isTimeout(@Nullable Throwable failure) {
+        return failure != null && (failure instanceof SocketTimeoutException || isTimeout(failure.getCause()));
     }
 }

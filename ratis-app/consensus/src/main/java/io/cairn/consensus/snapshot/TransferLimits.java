@@ -19,6 +19,9 @@ final class TransferLimits {
     /** Timeout for a chunk request; the transfer then resumes where it stopped. */
     static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(10);
 
+    /** A follower that does not answer a ping in this time is the last choice as a source. Longer than a round trip around the world. */
+    static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
+
     /** Timeout for a peer's snapshot offer; the next peer is then tried. */
     static final Duration OFFER_TIMEOUT = Duration.ofSeconds(5);
 

@@ -20,6 +20,7 @@ import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,6 +58,9 @@ class FollowerTransferTest {
 
     /** Checked for each chunk that the follower is to send from the second half of its file. */
     private volatile BooleanSupplier followerIsCut = () -> false;
+
+    private volatile boolean followerIsSilent;
+    private volatile Duration waitedForFollower = Duration.ZERO;
 
     private AppliedEntries receiver;
     private ReceivingPeer peer;
@@ -148,6 +152,10 @@ class FollowerTransferTest {
         try {
             PeerRequest request = PeerRequest.parseFrom(bytes);
             requests.add(request);
+            if (request.getTarget() == 3 && followerIsSilent) {
+                waitedForFollower = waitedForFollower.plus(timeout);
+                return CompletableFuture.failedFuture(new SocketTimeoutException("no response"));
+            }
             if (request.getTarget() == 3
                     && request.getChunk().getOffset() >= TABLE_BYTES / 2
                     && followerIsCut.getAsBoolean()) {
@@ -195,6 +203,15 @@ class FollowerTransferTest {
         String reason = senders.get(2L).outgoing.holds().get(0).reason();
         assertTrue(reason.contains("transfer to n1: it is catching up from the snapshot at 40"), reason);
         assertEquals(0, senders.get(2L).outgoing.sentBytes());
+    }
+
+    @Test
+    void shouldNotWaitLongForAFollowerThatIsCutOff() throws Exception {
+        followerIsSilent = true;
+
+        assertEquals(new EntryId(5, 50), fetch(31));
+
+        assertEquals(Duration.ofSeconds(1), waitedForFollower);
     }
 
     @Test
