@@ -294,6 +294,7 @@ public final class RatisServer implements AutoCloseable {
         DivisionThreads.stopLogWriter(last.running().division(), watch);
         try (watch) {
             ratis.close();
+            FailedApplyThread.awaitEnd(last.running().division());
         } finally {
             DivisionThreads.stopLeader(last.running().division());
         }

@@ -10,6 +10,7 @@ import org.apache.ratis.server.raftlog.RaftLogBase;
 /** Ends the threads of a Ratis 3.3.0 division that do not notice that it is closing. */
 public final class DivisionThreads {
     private static final String LEADER = "-LeaderStateImpl";
+    private static final String APPLY = "-StateMachineUpdater";
     private static final String LOG_WRITER = "-SegmentedRaftLogWorker";
     private static final String LOG_WRITER_QUEUE = "org.apache.ratis.util.DataBlockingQueue";
 
@@ -47,6 +48,10 @@ public final class DivisionThreads {
         return thread.getState() == Thread.State.TIMED_WAITING
                 && Arrays.stream(thread.getStackTrace())
                         .anyMatch(frame -> frame.getClassName().equals(LOG_WRITER_QUEUE));
+    }
+
+    static List<Thread> applyThreads(Division division) {
+        return named(division, APPLY);
     }
 
     /** The name of a division's thread begins with its member id. Not all of them are in its thread group. */

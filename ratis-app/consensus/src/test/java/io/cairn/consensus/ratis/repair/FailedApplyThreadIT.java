@@ -6,8 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.ratis.IdleFollower;
 import io.cairn.testkit.Await;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.management.MBeanServer;
+import javax.management.MBeanServerDelegate;
+import javax.management.NotificationListener;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,5 +34,29 @@ class FailedApplyThreadIT {
         try (IdleFollower follower = new IdleFollower(directory)) {
             assertFalse(RatisInternals.get().hasApplyFailed(follower.division()));
         }
+    }
+
+    /** An apply thread that fails closes its division itself. Ratis unregisters an MBean early in that, which lets the test pause it. */
+    @Test
+    void shouldWaitForAFailedThreadThatIsClosingItsDivision(@TempDir Path directory) throws Exception {
+        IdleFollower follower = new IdleFollower(directory);
+        Thread apply = DivisionThreads.applyThreads(follower.division()).get(0);
+        CountDownLatch paused = new CountDownLatch(1);
+        NotificationListener pause = (unregistration, handback) -> {
+            if (Thread.currentThread() == apply) {
+                paused.countDown();
+                Await.pause(FailedApplyThread.POLL_INTERVAL.multipliedBy(20));
+            }
+        };
+        MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+        beans.addNotificationListener(MBeanServerDelegate.DELEGATE_NAME, pause, null, null);
+        try (follower) {
+            apply.interrupt();
+            Await.latch(paused);
+        } finally {
+            beans.removeNotificationListener(MBeanServerDelegate.DELEGATE_NAME, pause);
+        }
+
+        assertFalse(apply.isAlive(), "it still holds the lock of the Raft log");
     }
 }
