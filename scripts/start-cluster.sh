@@ -181,9 +181,21 @@ add_member() {
   fi
 }
 
+# True if the peer has no cluster in its data directory, while the cluster was already running without it. It may have been added again.
+returns_empty() {
+  local name
+  [[ ! -e $CAIRN_DATA/$1/identity ]] || grep -qx phase=NEW "$CAIRN_DATA/$1/identity" || return 1
+  for name in $(local_members); do
+    if [[ " ${missing[*]} " != *" $name "* ]] && peer_pid "$name" >/dev/null && grep -qsx phase=STARTED "$CAIRN_DATA/$name/identity"; then
+      return 0
+    fi
+  done
+  return 1
+}
+
 # Sets cluster_flags: an initial member bootstraps the cluster or restarts; any other peer joins through the local peers.
 initial_cluster() {
-  if is_initial_member "$1"; then
+  if is_initial_member "$1" && ! returns_empty "$1"; then
     cluster_flags=(--initial-cluster="$(<"$INITIAL_CLUSTER")")
     return
   fi

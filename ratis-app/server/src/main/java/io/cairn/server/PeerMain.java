@@ -105,9 +105,9 @@ public final class PeerMain {
         boolean given = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .anyMatch(argument -> argument.startsWith("-XX:AOTCache="));
         if (given && !System.getProperty("java.vm.info", "").contains("sharing")) {
-            LOG.warn("the JVM cannot use the class archive with its current options, for example a Java agent or remote"
-                    + " JMX, so this start takes about twice as long; run scripts/prepare.sh with the same"
-                    + " CAIRN_JAVA_OPTS and CAIRN_GC");
+            LOG.warn("the JVM cannot use the class archive with its current options, for example another garbage"
+                    + " collector or --add-opens, so this start takes about twice as long; run scripts/prepare.sh"
+                    + " with the same CAIRN_JAVA_OPTS and CAIRN_GC");
         }
     }
 

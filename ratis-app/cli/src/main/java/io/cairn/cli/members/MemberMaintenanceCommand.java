@@ -24,10 +24,14 @@ final class MemberMaintenanceCommand extends ClientCommand {
 
     @Override
     protected int run(CairnClient client) {
-        MemberList list = client.members().setMaintenance(Peers.memberId(client, member), !off);
+        long id = Peers.memberId(client, member);
+        MemberList list = client.members().setMaintenance(id, !off);
+        boolean spare = list.members().stream()
+                .anyMatch(listed -> listed.id() == id && !listed.spareAfter().isZero());
+        String effect = spare ? "replaces no voter" : "no spare replaces it";
         output(
                 MemberOutput.json(list),
-                member + (off ? " is not under maintenance" : " is under maintenance, and no spare replaces it"));
+                member + (off ? " is not under maintenance" : " is under maintenance, and " + effect));
         return ExitCode.OK;
     }
 }

@@ -40,7 +40,8 @@ record ClusterDiagnosis(
         List<Response<PeerStatus>> statuses,
         List<Alarm> alarms,
         Map<Long, Set<String>> clusters,
-        Connectivity connectivity) {
+        Connectivity connectivity,
+        SpareAdvice spares) {
     /** @throws CliException if a reachable member rejects the request: it is not Cairn, or requires a login */
     static ClusterDiagnosis of(CairnClient client) {
         ClusterDiagnosis first = collect(client);
@@ -73,7 +74,8 @@ record ClusterDiagnosis(
                 peers.stream().map(members::get).toList(),
                 leaderKnown ? alarms(client) : List.of(),
                 clusters(endpoints, responses),
-                connectivity);
+                connectivity,
+                leaderKnown && running.size() < peers.size() ? SpareAdvice.of(client) : SpareAdvice.NONE);
     }
 
     /** Returns the status of each peer that responded, once per peer, under the name and ID that the peer reported. */
@@ -301,7 +303,7 @@ record ClusterDiagnosis(
                 hasLeader()
                         ? "start its peer; if its disk is lost, with an empty data directory and"
                                 + " --initial-cluster-state=existing. If it runs at a new address: cairn member update "
-                                + peer.label() + " --peer-urls=URL"
+                                + peer.label() + " --peer-urls=URL" + spares.forAbsent(peer.id())
                         : "start its peer on its own data directory: an empty one cannot join without a majority. If it"
                                 + " runs, read its log, and add its client URL to --endpoints if that has changed");
     }

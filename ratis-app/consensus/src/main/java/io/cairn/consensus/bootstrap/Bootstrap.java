@@ -192,6 +192,11 @@ public final class Bootstrap {
         server.acceptRaftCalls();
     }
 
+    private boolean isInvited(HelloResponse cluster) {
+        return cluster.getInvitedList().stream()
+                .anyMatch(invited -> invited.getAddress().equals(self.getPeerUrl()));
+    }
+
     private void rejoin(HelloResponse cluster) throws IOException, StartRefusedException, InterruptedException {
         if (Founding.includes(cluster.getFoundersList(), self)) {
             adopt(cluster.getFoundersList());
@@ -203,6 +208,10 @@ public final class Bootstrap {
             directory.adopt(cluster.getClusterId(), HelloService.participants(cluster));
             begin();
             return;
+        }
+        if (!HelloService.listsPredecessor(cluster, self) && isInvited(cluster)) {
+            throw new StartRefusedException("this peer was added to a cluster that is already running; start it with"
+                    + " --initial-cluster-state=existing");
         }
         if (!HelloService.listsPredecessor(cluster, self)) {
             throw new StartRefusedException("there is a cluster already, and it has no member named '" + self.getName()

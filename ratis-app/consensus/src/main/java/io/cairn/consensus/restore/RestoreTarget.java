@@ -49,8 +49,10 @@ public final class RestoreTarget implements AutoCloseable {
             throw new StartRefusedException(path + " is a file, not a directory");
         }
         if (new IdentityFile(path).exists() && Files.exists(path.resolve(DataDirectory.RESTORED))) {
-            throw new StartRefusedException(
-                    path + " already holds a finished restore. Start its peer, or choose an empty directory");
+            throw new StartRefusedException(path
+                    + " already holds a finished restore. Start its peer, or choose an empty directory. If"
+                    + " that restore was interrupted before it had finished the other members, restore each of"
+                    + " them with --name and --data-dir");
         }
         Optional<String> found = DataDirectory.contents(path).stream()
                 .filter(name -> !name.equals(DataDirectory.RESTORED))

@@ -46,7 +46,7 @@ public final class Scrub {
         this.now = now;
     }
 
-    /** Records that all files of the named backup were just read and found intact, if the store is writable. */
+    /** Records that all files of the named backup were just found intact, if the store is writable. */
     public static void recordIntact(BackupStore store, String name) {
         examine(store, name, Scrub::trust);
     }

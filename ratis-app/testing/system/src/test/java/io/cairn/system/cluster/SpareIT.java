@@ -86,6 +86,7 @@ class SpareIT {
         assertTrue(member(spare).getSpareAfterMs() > 0);
 
         voter.kill();
+        assertThat(cairn(1, "doctor")).contains("It is under maintenance, so no spare replaces it");
         Await.holds("the spare waits", NOTHING_HAPPENS_FOR, () -> member(spare).getIsLearner());
         cairn("member", "maintenance", voter.name(), "--off");
         awaitPromotion(spare);
@@ -120,9 +121,13 @@ class SpareIT {
     }
 
     private void cairn(String... args) throws IOException {
+        cairn(0, args);
+    }
+
+    private String cairn(int exitCode, String... args) throws IOException {
         List<String> command = new ArrayList<>(
                 List.of("--endpoints=127.0.0.1:" + leader.address().clientPort()));
         command.addAll(List.of(args));
-        CliProcess.run(directory, 0, CliProcess.command(command));
+        return CliProcess.run(directory, exitCode, CliProcess.command(command));
     }
 }
