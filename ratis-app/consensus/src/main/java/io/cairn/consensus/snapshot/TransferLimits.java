@@ -22,6 +22,9 @@ final class TransferLimits {
     /** A follower that does not answer a ping in this time is the last choice as a source. Longer than a round trip around the world. */
     static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
 
+    /** Several packets, so that a link that is thin or drops large packets fails the ping. */
+    static final int PING_BYTES = 16 << 10;
+
     /** Timeout for a peer's snapshot offer; the next peer is then tried. */
     static final Duration OFFER_TIMEOUT = Duration.ofSeconds(5);
 
