@@ -40,11 +40,12 @@ clean_up() {
   [[ -z $dir ]] || rm -rf "$dir"
 }
 
+# Prints a port that is neither in use nor chosen yet.
 free_port() {
-  local port
+  local port chosen=" ${clients[*]} ${secure_clients[*]} ${peers[*]} ${https[*]} "
   while true; do
     port=$((FIRST_PORT + RANDOM % (LAST_PORT - FIRST_PORT)))
-    [[ -n $(listening_inodes "$port") ]] || break
+    [[ $chosen == *" $port "* || -n $(listening_inodes "$port") ]] || break
   done
   say "$port"
 }

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +75,8 @@ final class SnapshotSources {
                             .handle((response, failure) -> isTimeout(failure)));
         }
         return followers.stream()
-                .filter(follower -> timedOut.get(follower).join())
+                .filter(follower ->
+                        Objects.requireNonNull(timedOut.get(follower)).join())
                 .toList();
     }
 
