@@ -25,6 +25,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.server.RaftServer.Division;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -153,10 +154,15 @@ class RaftLogDurabilityIT {
         RaftLogFiles files = server.raft().files();
         Path segment = files.directory().resolve("log_0-1");
         long length = Files.size(segment);
+        Division division = Objects.requireNonNull(server.raft().division());
         Path obstacle = Files.createFile(files.directory().resolve("log_0-0"));
 
         CompletableFuture.runAsync(() -> assertDoesNotThrow(() -> ForgedHeartbeat.isTaken(request(3, 1, 1), port)));
         Await.until("the segment is shortened", () -> segment.toFile().length() < length);
+        // If this test closed the division first, Ratis would go on to its next task after the failure.
+        Await.until(
+                "Ratis has given up",
+                () -> division.getInfo().getLifeCycleState().isClosingOrClosed());
         server.close();
         Files.delete(obstacle);
         files.cut(Objects.requireNonNull(files.read(0, null).damage()));
