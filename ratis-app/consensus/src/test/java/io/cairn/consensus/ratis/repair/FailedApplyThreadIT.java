@@ -1,5 +1,6 @@
 package io.cairn.consensus.ratis.repair;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -13,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.management.MBeanServer;
 import javax.management.MBeanServerDelegate;
 import javax.management.NotificationListener;
+import org.apache.ratis.server.RaftServer.Division;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,23 +42,33 @@ class FailedApplyThreadIT {
     @Test
     void shouldWaitForAFailedThreadThatIsClosingItsDivision(@TempDir Path directory) throws Exception {
         IdleFollower follower = new IdleFollower(directory);
-        Thread apply = DivisionThreads.applyThreads(follower.division()).get(0);
+        Division division = follower.division();
+        Thread apply = DivisionThreads.applyThreads(division).get(0);
         CountDownLatch paused = new CountDownLatch(1);
+        CountDownLatch resume = new CountDownLatch(1);
         NotificationListener pause = (unregistration, handback) -> {
             if (Thread.currentThread() == apply) {
                 paused.countDown();
-                Await.pause(FailedApplyThread.POLL_INTERVAL.multipliedBy(20));
+                Await.latch(resume);
             }
         };
         MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
         beans.addNotificationListener(MBeanServerDelegate.DELEGATE_NAME, pause, null, null);
-        try (follower) {
+        Thread closer = new Thread(() -> assertDoesNotThrow(follower::close));
+        try {
             apply.interrupt();
             Await.latch(paused);
+            closer.start();
+            Await.holds(
+                    "the close waits, and leaves the thread alone",
+                    FailedApplyThread.POLL_INTERVAL.multipliedBy(20),
+                    () -> closer.isAlive() && RatisInternals.get().hasApplyFailed(division));
         } finally {
+            resume.countDown();
             beans.removeNotificationListener(MBeanServerDelegate.DELEGATE_NAME, pause);
         }
 
+        Await.termination(closer);
         assertFalse(apply.isAlive(), "it still holds the lock of the Raft log");
     }
 }
