@@ -39,7 +39,7 @@ record SpareAdvice(List<Member> members) {
         return ". The spare " + spare.label()
                 + (spare.maintenance()
                         ? " is under maintenance, so it does not take over"
-                        : " takes over once it has been down for " + GoDuration.format(spare.spareAfter())
+                        : " takes over once the voter has been down for " + GoDuration.format(spare.spareAfter())
                                 + ", if the spare and a majority are in sync");
     }
 }
