@@ -1,6 +1,5 @@
 package io.cairn.consensus.leadership;
 
-import com.google.protobuf.ByteString;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
@@ -11,7 +10,6 @@ import io.cairn.protocol.EstimateRequest;
 import io.cairn.protocol.EstimateResponse;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
-import io.cairn.protocol.PingRequest;
 import io.cairn.protocol.Refusal;
 import io.cairn.store.model.Configuration;
 import java.time.Duration;
@@ -20,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +40,9 @@ final class EstimateService implements PeerService.Call {
     private final Clock clock;
     private final IndexDelay sync;
     private final IndexDelay apply;
+
+    /** The leader's last entry at its previous request. */
+    private final AtomicLong previousLastIndex = new AtomicLong(Long.MIN_VALUE);
 
     /** The attempts to reach the leader of one term. Guarded by this. */
     private @Nullable LeaderPings leaderPings;
@@ -68,9 +70,10 @@ final class EstimateService implements PeerService.Call {
         EstimateRequest request = call.getEstimate();
         long missing = request.getLastIndex() - local.lastIndex();
         long entryBytes = missing > 0 ? request.getEntryBytes() : 0;
-        long proposalBytes = Math.max(request.getProposalBytes(), local.proposalBytes());
+        long waitingBytes = waitingBytes(request);
+        long proposalBytes = Math.max(request.getProposalBytes(), waitingBytes);
         int sampleBytes = (int) Math.min(SAMPLE_BYTES_MAX, Math.max(entryBytes, proposalBytes));
-        EstimateResponse.Builder response = EstimateResponse.newBuilder().setProposalBytes(local.proposalBytes());
+        EstimateResponse.Builder response = EstimateResponse.newBuilder().setProposalBytes(waitingBytes);
         if (missing > MISSING_ENTRIES_MAX || local.isCutOff()) {
             return CompletableFuture.completedFuture(
                     PeerResponse.newBuilder().setEstimate(response.setCatchingUp(true)));
@@ -89,6 +92,15 @@ final class EstimateService implements PeerService.Call {
             }
             return PeerResponse.newBuilder().setEstimate(response.setSampleNanos(sampleBytes == 0 ? 0 : sampleNanos));
         });
+    }
+
+    /**
+     * The bytes that wait for the link to the leader. Entries that this peer already lacked at the previous request are such
+     * bytes too, although the leader may have committed them with other followers. Their size is not known here.
+     */
+    private long waitingBytes(EstimateRequest request) {
+        boolean lagging = previousLastIndex.getAndSet(request.getLastIndex()) > local.lastIndex() && !local.isCutOff();
+        return Math.max(local.proposalBytes(), lagging ? SAMPLE_BYTES_MAX : 0);
     }
 
     private long localNanos() {
@@ -127,11 +139,9 @@ final class EstimateService implements PeerService.Call {
         return majority;
     }
 
-    /** Completes with whether the peer responded. A sample must not hold up the reads that share the quick connection. */
+    /** Completes with whether the peer responded. */
     private CompletableFuture<Boolean> ping(long peer, int bytes, Duration timeout) {
-        PeerRequest.Builder request = PeerRequest.newBuilder()
-                .setPing(PingRequest.newBuilder().setPadding(ByteString.copyFrom(new byte[bytes])));
-        return (bytes == 0 ? calls.quickCall(peer, request, timeout) : calls.call(peer, request, timeout))
+        return calls.ping(peer, bytes, timeout)
                 .handle((response, failure) -> failure == null || isUnknownCall(failure));
     }
 

@@ -1,9 +1,11 @@
 package io.cairn.consensus.peer;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
+import io.cairn.protocol.PingRequest;
 import io.cairn.protocol.Refusal;
 import io.cairn.store.model.Configuration;
 import java.io.IOException;
@@ -138,5 +140,15 @@ public final class PeerCalls {
         public Refusal.Reason reason() {
             return reason;
         }
+    }
+
+    /**
+     * Sends a ping that is padded with this many bytes, which tests whether the link carries larger frames, and how fast. A padded ping
+     * does not use the quick connection, where it would hold up reads.
+     */
+    public CompletableFuture<PeerResponse> ping(long peer, int bytes, Duration timeout) {
+        PeerRequest.Builder request = PeerRequest.newBuilder()
+                .setPing(PingRequest.newBuilder().setPadding(ByteString.copyFrom(new byte[bytes])));
+        return bytes == 0 ? quickCall(peer, request, timeout) : call(peer, request, timeout);
     }
 }

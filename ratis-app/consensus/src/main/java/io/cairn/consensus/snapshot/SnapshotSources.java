@@ -1,9 +1,6 @@
 package io.cairn.consensus.snapshot;
 
-import com.google.protobuf.ByteString;
 import io.cairn.consensus.peer.PeerCalls;
-import io.cairn.protocol.PeerRequest;
-import io.cairn.protocol.PingRequest;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import java.net.SocketTimeoutException;
@@ -66,12 +63,9 @@ final class SnapshotSources {
     private static List<Long> silent(List<Long> followers, PeerCalls calls) {
         Map<Long, CompletableFuture<Boolean>> timedOut = new HashMap<>();
         for (long follower : followers) {
-            PeerRequest.Builder ping = PeerRequest.newBuilder()
-                    .setPing(PingRequest.newBuilder()
-                            .setPadding(ByteString.copyFrom(new byte[TransferLimits.PING_BYTES])));
             timedOut.put(
                     follower,
-                    calls.call(follower, ping, TransferLimits.PING_TIMEOUT)
+                    calls.ping(follower, TransferLimits.PING_BYTES, TransferLimits.PING_TIMEOUT)
                             .handle((response, failure) -> isTimeout(failure)));
         }
         return followers.stream()

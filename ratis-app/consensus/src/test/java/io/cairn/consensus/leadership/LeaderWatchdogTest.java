@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderWatchdogTest {
     /** Leaves half of the promised ten election timeouts for a failed transfer and an election. */
@@ -314,5 +315,25 @@ class LeaderWatchdogTest {
         cluster.leader.raft.silentMillis.remove(2L);
         start();
         assertNull(awaitTransfer(HANDOVER_MAX));
+    }
+
+    /** The leader has nothing pending, because it has committed the entries with the other follower. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 10 * EstimateService.MISSING_ENTRIES_MAX})
+    void shouldHandOverIfItsThinLinkKeepsAFollowerFromCatchingUp(int missing) {
+        start();
+        cluster.leader.bytesPerSecond = 8000;
+        assertStaysFor(LONG);
+        cluster.peer(2).last -= missing;
+        assertTrue(awaitTransfer(HANDOVER_MAX.plusSeconds(2)) > 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 10 * EstimateService.MISSING_ENTRIES_MAX})
+    void shouldStayIfAFollowerCannotCatchUpBecauseOfItsOwnThinLink(int missing) {
+        start();
+        cluster.peer(2).bytesPerSecond = 8000;
+        cluster.peer(2).last -= missing;
+        assertStaysFor(LONG);
     }
 }
