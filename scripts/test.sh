@@ -110,6 +110,7 @@ part_scripts() {
   start_beside script_tests secure to-tls disk host-names logs state-machines
   # Not in a network of its own: Maven may have to download what the projects need.
   "$DEV/test/embedded.sh" --installed
+  "$DEV/test/languages.sh"
   script_tests cluster page tutorial
   await_beside
 }

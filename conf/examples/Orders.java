@@ -1,16 +1,15 @@
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
-import io.cairn.client.Cursor;
+import io.cairn.client.ConsumerOptions;
 import io.cairn.client.LogRecord;
+import io.cairn.client.Logs;
 import io.cairn.client.Op;
 import io.cairn.client.Start;
 import io.cairn.client.Txn;
 import io.cairn.common.Codec;
 import io.cairn.json.JsonCodec;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** An event-sourced service with a log for each order. docs/guides/cursors.md shows how to run it. */
@@ -35,9 +34,12 @@ public final class Orders {
     /** A transaction has at most 128 operations, and the worker needs two for each order. */
     private static final int BATCH = 50;
 
+    private static final ConsumerOptions OPTIONS = ConsumerOptions.DEFAULTS.batchSize(BATCH);
+
     private static final CairnClient client = CairnClient.connect("127.0.0.1:2379", "127.0.0.1:22379", "127.0.0.1:32379");
 
-    public static void main(String[] args) throws InterruptedException {
+    public static void main(String[] args) {
+        Logs orders = client.logs("order/");
         try (client) {
             switch (args.length == 0 ? "" : args[0]) {
                 case "place" -> {
@@ -46,8 +48,8 @@ public final class Orders {
                         place(first, Math.min(count, first + BATCH));
                     }
                 }
-                case "bill" -> consume("billing", Orders::bill);
-                case "project" -> consume("totals", Orders::project);
+                case "bill" -> orders.consumeBatches("billing", OPTIONS, Orders::bill).stopped().join();
+                case "project" -> orders.consumeBatches("totals", OPTIONS, Orders::project).stopped().join();
                 case "check" -> check();
                 default -> System.err.println("usage: Orders place COUNT | bill | project | check");
             }
@@ -89,27 +91,10 @@ public final class Orders {
         for (LogRecord event : events) {
             totals = totals.with(event.value(EVENTS));
         }
-        return List.of(Op.put("totals", TOTALS.encode(totals).text()));
+        return List.of(Op.put("totals", totals, TOTALS));
     }
 
-    /** Commits the writes for each batch of events together with the cursor. Ends if another process takes it. */
-    private static void consume(String name, Function<List<LogRecord>, List<Op>> writes) throws InterruptedException {
-        while (true) {
-            try (Cursor cursor = client.logs("order/").cursor(name)) {
-                while (true) {
-                    List<LogRecord> events = new ArrayList<>(List.of(cursor.next()));
-                    while (events.size() < BATCH && cursor.poll(Duration.ZERO).map(events::add).isPresent()) {}
-                    cursor.commit(events.get(events.size() - 1), writes.apply(events).toArray(Op[]::new));
-                }
-            } catch (CairnException e) {
-                if (!isRetryable(e)) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    /** Positions and cursors make every write safe to repeat, also one whose response was lost, as in a restore. */
+    /** Positions make every order safe to repeat, also one whose response was lost, as in a restore. */
     private static boolean isRetryable(CairnException e) {
         return e.isTransient() || e.kind() == CairnException.Kind.RESPONSE_LOST;
     }

@@ -179,7 +179,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "A timer of the state machine of {{ $labels.job }} failed and will not run again."
+          summary: "A timer of the state machine of {{ $labels.job }} has failed."
           runbook: docs/reference/alerts.md#cairntimerdropped
 
       - alert: CairnTimeStandsStill

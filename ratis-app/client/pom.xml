@@ -17,6 +17,7 @@
 
   <properties>
     <java.module.name>io.cairn.client</java.module.name>
+    <skipJavadoc>false</skipJavadoc>
     <!-- So that no fork runs alone at the end: ClientFailoverIT takes longest. -->
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
   </properties>

@@ -17,6 +17,7 @@
 
   <properties>
     <java.module.name>io.cairn.junit</java.module.name>
+    <skipJavadoc>false</skipJavadoc>
   </properties>
 
   <dependencies>

@@ -17,6 +17,7 @@
 
   <properties>
     <java.module.name>io.cairn.spring</java.module.name>
+    <skipJavadoc>false</skipJavadoc>
   </properties>
 
   <dependencyManagement>

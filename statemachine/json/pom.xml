@@ -17,6 +17,7 @@
 
   <properties>
     <java.module.name>io.cairn.json</java.module.name>
+    <skipJavadoc>false</skipJavadoc>
   </properties>
 
   <dependencies>

@@ -35,6 +35,16 @@
         <include>*.jar</include>
       </includes>
     </fileSet>
+    <!-- These import nothing of etcd's, so the code that is generated from them can be linked with etcd's own clients. -->
+    <fileSet>
+      <directory>api/src/main/protobuf</directory>
+      <outputDirectory>proto/cairn/v1</outputDirectory>
+      <includes>
+        <include>log.proto</include>
+        <include>machine.proto</include>
+        <include>machine_admin.proto</include>
+      </includes>
+    </fileSet>
     <!-- Only the release profile makes these. -->
     <fileSet>
       <directory>${project.build.directory}</directory>

@@ -27,6 +27,7 @@ install_cairn() {
 # maven_tests ARGUMENT...: prints a line for each module and the number of tests. Maven's own output goes to MAVEN_LOG.
 maven_tests() {
   local began=$SECONDS options=(
+    -DskipJavadoc
     "-Djunit.jupiter.execution.timeout.default=${TEST_MINUTES}m" -Djunit.jupiter.execution.timeout.threaddump.enabled=true
     "-Dsurefire.timeout=$((60 * HANG_MINUTES))" "-Dfailsafe.timeout=$((60 * HANG_MINUTES))"
   )

@@ -39,21 +39,8 @@ start() {
 run() { cairn --command-timeout=30s --dial-timeout=30s "$@"; }
 invoices() { curl -sf "127.0.0.1:${1:-2379}/v3/log/info" -d '{"log": "invoices"}' | grep -oP '"next":"\K[0-9]+'; }
 has_billed() { (($(invoices "${2:-}" || echo 0) > $1)); }
-has_ended() { ! kill -0 "$1" 2>/dev/null; }
 totals() { run get totals --print-value-only; }
 has_projected() { [[ $(totals) =~ \"placed\":([0-9]+),\"billed\":([0-9]+) ]] && ((BASH_REMATCH[1] + BASH_REMATCH[2] >= $1)); }
-# supervised COMMAND...: a consumer that was reading during a restore ends and says why. One that was acquiring or committing its
-# cursor goes on.
-supervised() {
-  local role
-  for role in bill project; do
-    if has_ended "${pids[$role]}"; then
-      expect "$role says why it ends" 'restored' cat "$work/$role.out"
-      start $role
-    fi
-  done
-  "$@"
-}
 kill_peer() { kill -KILL "$(<"$CAIRN_DATA/$1.pid")"; }
 
 start-cluster.sh >/dev/null
@@ -84,9 +71,9 @@ start-cluster.sh >/dev/null
 "${PROGRAM[@]}" place "$ORDERS"
 
 step "each order is billed once"
-for part in 1 2 3 4; do eventually supervised has_billed $((ORDERS * part / 4)); done
+for part in 1 2 3 4; do eventually has_billed $((ORDERS * part / 4)); done
 # The projection reads both the orders and the invoices, so it may still be far behind.
-for part in {1..8}; do eventually supervised has_projected $((ORDERS * part / 4)); done
+for part in {1..8}; do eventually has_projected $((ORDERS * part / 4)); done
 expect "the totals" "^\\{\"placed\":$ORDERS,\"billed\":$ORDERS,\"cents\":$((100 * ORDERS))}$" totals
 expect "the invoices" "^$ORDERS orders, $ORDERS invoices for $ORDERS of them$" "${PROGRAM[@]}" check
 expect "the lag" 'billing +order/\* +[0-9]+ +0 +caught up' run log cursor list

@@ -83,6 +83,7 @@ bank() {
   cp "$CAIRN_HOME/conf/examples/Bank.java" "$work"
   start-cluster.sh --state-machine="$work/Bank.java" >/dev/null
   run_transcript "$DOCS"
+  expect "the retention" 'remembered for 1h' cairn idempotency-keys --retention=1h
   rm "$work/Bank.java"
   stop-cluster.sh n3 --purge >/dev/null
   start-cluster.sh n3 >/dev/null
@@ -192,7 +193,12 @@ stalls() {
   step "a timer that throws is reported"
   cairn submit arm nothing >/dev/null
   eventually shows "The last was 'arm nothing'.*NumberFormatException.*Jobs.java:[0-9]+"
-  expect_failure "doctor" 'a timer of the state machine failed' cairn doctor
+  expect_failure "doctor" 'have failed and wait for a retry: 1' cairn doctor
+  expect "the failed timers" 'Z +arm nothing$' cairn machine timers --failed
+  expect "a retry" 'scheduled again: 1$' cairn machine retry-timers
+  eventually shows 'Timers that failed: 2'
+  expect "discarding it" 'discarded: 1$' cairn machine discard-timers
+  eventually quietly cairn doctor
 
   step "a timer overflows the stack while a member is down, with authentication on, and the others restart"
   cairn user add root:secret >/dev/null

@@ -384,7 +384,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, severity: warning}
             exp_annotations:
-              summary: A timer of the state machine of bad failed and will not run again.
+              summary: A timer of the state machine of bad has failed.
               runbook: docs/reference/alerts.md#cairntimerdropped
 
   - interval: 1m

@@ -25,6 +25,7 @@ import io.cairn.cli.maintenance.AlarmCommand;
 import io.cairn.cli.maintenance.CheckCommand;
 import io.cairn.cli.maintenance.DefragCommand;
 import io.cairn.cli.maintenance.HashCommand;
+import io.cairn.cli.maintenance.IdempotencyKeysCommand;
 import io.cairn.cli.maintenance.SnapshotCommand;
 import io.cairn.cli.maintenance.UpgradeCommand;
 import io.cairn.cli.members.LeaderCommand;
@@ -105,6 +106,7 @@ import picocli.CommandLine.TypeConversionException;
             EndpointCommand.class,
             AlarmCommand.class,
             DefragCommand.class,
+            IdempotencyKeysCommand.class,
             MemberCommand.class,
             LeaderCommand.MoveLeader.class,
             AuthenticationCommand.class,
@@ -164,7 +166,8 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
         // wrongly.
         if (Arrays.stream(args).anyMatch(argument -> argument.contains("\uFFFD"))) {
             console.error(
-                    "Error: an argument is not valid text in this locale; set LC_ALL=C.UTF-8, or pass binary data on standard input");
+                    "Error: an argument is not valid text in this locale; set LC_ALL=C.UTF-8, or pass binary data on"
+                            + " standard input");
             console.flush();
             return ExitCode.BAD_ARGS;
         }

@@ -36,7 +36,17 @@ final class HelpLayout {
             new Task(
                     "Health",
                     "status --wide",
-                    List.of("status", "doctor", "top", "requests", "check", "hash", "alarm", "defrag", "endpoint")),
+                    List.of(
+                            "status",
+                            "doctor",
+                            "top",
+                            "requests",
+                            "check",
+                            "hash",
+                            "alarm",
+                            "defrag",
+                            "idempotency-keys",
+                            "endpoint")),
             new Task("Backups and migration", "backup save backups", List.of("backup", "recover", "import", "migrate")),
             new Task("Security", "user add alice", List.of("auth", "user", "role", "cert")),
             new Task("Other", "bench put --duration=5s", List.of("bench", "version", "completion")));

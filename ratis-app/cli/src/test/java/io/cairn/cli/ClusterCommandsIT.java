@@ -290,13 +290,13 @@ class ClusterCommandsIT {
         CommandLineRun run = at(0, "member", "remove", "n3", "--plan");
         assertEquals(0, run.exitCode(), run.err());
         assertEquals("""
-                remove n3
-                  1. it is removed
-                STAGE   VOTERS  IN SYNC  TOLERATED FAILURES
-                before  3       3        1
-                during  2 to 3  2 to 3   0
-                after   2       2        0
-                """, run.out());
+            remove n3
+              1. it is removed
+            STAGE   VOTERS  IN SYNC  TOLERATED FAILURES
+            before  3       3        1
+            during  2 to 3  2 to 3   0
+            after   2       2        0
+            """, run.out());
         JsonObject plan = JsonParser.parseString(
                         at(0, "member", "remove", "f3", "--plan", "-w", "json").out())
                 .getAsJsonObject();
@@ -312,9 +312,9 @@ class ClusterCommandsIT {
         CommandLineRun run = at(0, "member", "remove", "n1");
         assertEquals(1, run.exitCode());
         assertEquals("""
-                Error: etcdserver: unhealthy cluster
-                n3 does not respond
-                """, run.err());
+            Error: etcdserver: unhealthy cluster
+            n3 does not respond
+            """, run.err());
         CommandLineRun plan = at(0, "member", "remove", "n1", "--plan", "-w", "json");
         assertEquals(1, plan.exitCode());
         assertEquals("Error: the change would be rejected: n3 does not respond\n", plan.err());

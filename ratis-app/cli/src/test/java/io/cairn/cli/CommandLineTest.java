@@ -19,9 +19,12 @@ class CommandLineTest {
             delimiter = '|',
             value = {
                 "get --foo a | 1 | Error: unknown flag: --foo | Run 'cairn get --help' for usage.",
-                "gett a | 1 | Error: unknown command \"gett\" for \"cairn\"; did you mean get? | Run 'cairn --help' for usage.",
-                "endpoint | 1 | Error: cairn endpoint needs a command: status, health, hashkv | Run 'cairn endpoint --help' for usage.",
-                "get a --command-timeout 5 | 1 | Error: Invalid value for option '--command-timeout': invalid duration \"5\", want for example 5s or 250ms | Run 'cairn get --help' for usage.",
+                "gett a | 1 | Error: unknown command \"gett\" for \"cairn\"; did you mean get? | Run 'cairn --help'"
+                        + " for usage.",
+                "endpoint | 1 | Error: cairn endpoint needs a command: status, health, hashkv | Run 'cairn endpoint"
+                        + " --help' for usage.",
+                "get a --command-timeout 5 | 1 | Error: Invalid value for option '--command-timeout': invalid duration"
+                        + " \"5\", want for example 5s or 250ms | Run 'cairn get --help' for usage.",
             })
     void shouldPrintOneErrorLineAndAHelpHint(String command, int exitCode, String line, String hint) {
         CommandLineRun run = CommandLineRun.of(command.split(" "));

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CairnClient implements AutoCloseable {
     private final Connections connections;
+    private final Calls calls;
     private final Kv kv;
     private final LogCalls logs;
     private final Machine machine;
@@ -60,10 +61,10 @@ public final class CairnClient implements AutoCloseable {
                 builder.login(),
                 builder.tls,
                 builder.observer);
-        Calls calls = new Calls(connections, builder.requestTimeout, builder.connectTimeout);
+        this.calls = new Calls(connections, builder.requestTimeout, builder.connectTimeout);
         KvCalls keys = new KvCalls(calls, builder.exactlyOnce);
         this.kv = new Kv(calls, keys);
-        this.machine = new Machine(keys, builder.requestTimeout);
+        this.machine = new Machine(calls, keys);
         this.machineAdmin = new MachineAdmin(calls);
         this.logs = new LogCalls(calls, keys);
         this.leases = new Leases(calls);
@@ -166,9 +167,15 @@ public final class CairnClient implements AutoCloseable {
         return connections.endpoints().stream().map(Endpoint::text).toList();
     }
 
-    /** Closes all connections. Calls in flight fail; later calls throw {@link IllegalStateException}. */
+    /**
+     * Stops the client's consumers, waits until the writes in flight have ended and their callbacks have returned, and closes all connections.
+     * A write ends within the request timeout, and callbacks get as long again. Reads in flight fail, and later calls throw
+     * {@link IllegalStateException}. May be called from a callback.
+     */
     @Override
     public void close() {
+        logs.closeConsumers();
+        calls.application().drain();
         logs.close();
         connections.close();
     }

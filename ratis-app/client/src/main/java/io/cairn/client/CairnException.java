@@ -1,6 +1,9 @@
 package io.cairn.client;
 
 import io.cairn.client.internal.RefusalDetail;
+import io.cairn.common.Preview;
+import io.cairn.statemachine.Rejection;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A failed call. {@link #kind()} tells what went wrong, {@link #applied()} whether a write may have taken effect. */
@@ -81,9 +84,7 @@ public final class CairnException extends RuntimeException {
         NO,
         /** The write was sent, but its outcome is unknown. It may still take effect later. */
         UNKNOWN,
-        /**
-         * The write took effect, but the response was lost and was too large for the cluster to cache. Do not retry.
-         */
+        /** The write took effect, but its response was lost or cannot be decoded. Do not retry. */
         YES
     }
 
@@ -121,6 +122,15 @@ public final class CairnException extends RuntimeException {
             cause = cause.getCause();
         }
         return cause instanceof RefusalDetail ? String.valueOf(cause.getMessage()) : "";
+    }
+
+    /**
+     * The code with which the state machine rejected the command or query, for example {@code SOLD_OUT}; empty for a rejection without a code,
+     * and for other failures. The message begins with this code. See {@link Rejection#Rejection(Enum, String)}.
+     */
+    @Preview
+    public Optional<String> rejectionCode() {
+        return kind == Kind.REJECTED ? new Rejection(String.valueOf(getMessage())).code() : Optional.empty();
     }
 
     /** Whether the failure is transient: the call may succeed later or on another endpoint. */

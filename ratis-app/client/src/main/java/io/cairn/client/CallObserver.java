@@ -2,7 +2,7 @@ package io.cairn.client;
 
 import java.time.Duration;
 
-/** Observes every call a client makes, for metrics. Runs on network threads, so it must be fast and must not block. */
+/** Observes every call a client makes, for metrics. Runs on the client's callback thread shortly after the call has ended, and should be fast. */
 @FunctionalInterface
 public interface CallObserver {
     /**

@@ -6,7 +6,10 @@ import io.cairn.api.log.CursorSummary;
 import io.cairn.api.log.MoveCursorRequest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * A follower whose place is kept in the cluster, and moves in the same transaction as its consumer's writes. So each
@@ -21,20 +24,33 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>Committing a record commits all before it. After any failure, close the cursor and acquire it again, which continues
- * after the last commit that took effect.
+ * <p>Committing a record commits all before it. After a failed commit, either commit the same record again, or close the cursor and acquire it
+ * again, which continues after the last commit that took effect. {@link LogSource#consume(String, CursorConsumer.RecordHandler)} does all of
+ * this for you.
+ *
+ * <p>If another consumer acquires the cursor, or it is reset or deleted, {@link #next} and {@link #poll} fail with FENCED within a few seconds.
  */
 public final class Cursor implements Follower {
     private final LogCalls calls;
     private final CursorName name;
     private final CursorResponse acquired;
-    private final Follower records;
+    private final LogFollower records;
 
-    Cursor(LogCalls calls, CursorName name, CursorResponse acquired, Follower records) {
+    /** The sequence numbers of the commits that were begun and have not succeeded. Guarded by this. */
+    private final NavigableSet<Long> unconfirmed = new TreeSet<>();
+
+    /** The sequence number of the last commit that has succeeded. Guarded by this. */
+    private long confirmed;
+
+    /** The sequence number of the last record that was returned. */
+    private volatile long delivered;
+
+    Cursor(LogCalls calls, CursorName name, CursorResponse acquired, LogFollower records) {
         this.calls = calls;
         this.name = name;
         this.acquired = acquired;
         this.records = records;
+        this.confirmed = acquired.getAfter();
     }
 
     /**
@@ -72,6 +88,55 @@ public final class Cursor implements Follower {
         }
     }
 
+    /** A move in a transaction, through which the cursor learns of the transaction's outcome. */
+    record Move(Cursor cursor, long sequence) {
+        /**
+         * Returns the moves that no earlier commit has tried.
+         *
+         * @throws CairnException if a move would pass a record whose own commit has not succeeded
+         */
+        static List<Move> begin(List<Move> moves) {
+            moves.forEach(move -> move.cursor.requireConfirmedBefore(move.sequence));
+            return moves.stream()
+                    .filter(move -> move.cursor.begun(move.sequence))
+                    .toList();
+        }
+
+        void succeeded() {
+            cursor.confirmed(sequence);
+        }
+
+        /** The transaction has ended normally. If it took a branch without this move, that was its caller's decision. */
+        void withdraw() {
+            cursor.withdrawn(sequence);
+        }
+    }
+
+    private synchronized void requireConfirmedBefore(long sequence) {
+        Long earlier = unconfirmed.lower(sequence);
+        if (earlier != null) {
+            throw new CairnException(
+                    CairnException.Kind.REJECTED,
+                    CairnException.Applied.NO,
+                    "this commit would skip the record with sequence number " + earlier
+                            + ", whose commit has not succeeded; commit that record, or acquire the cursor again",
+                    null);
+        }
+    }
+
+    private synchronized boolean begun(long sequence) {
+        return sequence > confirmed && unconfirmed.add(sequence);
+    }
+
+    private synchronized void withdrawn(long sequence) {
+        unconfirmed.remove(sequence);
+    }
+
+    private synchronized void confirmed(long sequence) {
+        confirmed = Math.max(confirmed, sequence);
+        unconfirmed.remove(sequence);
+    }
+
     /** The sequence number after which this consumer began; 0 for a new cursor. */
     public long startedAfter() {
         return acquired.getAfter();
@@ -82,7 +147,8 @@ public final class Cursor implements Follower {
      *
      * @return the result of the move, and then those of the operations
      * @throws CairnException FENCED if another consumer has acquired the cursor, or it was reset, deleted or restored;
-     *     REJECTED if it has already passed the record
+     *     REJECTED if it has already passed the record, or if the commit of an earlier record has failed or is still in flight
+     * @throws IllegalArgumentException if this cursor has not returned the record
      */
     public Kv.TxnResult commit(LogRecord record, Op... operations) {
         return calls.commit(Txn.when().then(movePast(record)).then(operations));
@@ -90,21 +156,39 @@ public final class Cursor implements Follower {
 
     /** The move of {@link #commit}, for a transaction with conditions; returns a {@link Kv.MoveResult}. Thread-safe. */
     public Op movePast(LogRecord record) {
-        return Op.move(MoveCursorRequest.newBuilder()
-                .setCursor(name)
-                .setEpoch(acquired.getEpoch())
-                .setAfter(record.sequence())
-                .build());
+        boolean own = name.hasPrefix()
+                ? record.log().startsWith(name.getPrefix())
+                : record.log().equals(name.getLog());
+        if (!own || record.sequence() > Math.max(delivered, startedAfter())) {
+            throw new IllegalArgumentException("the cursor " + name.getName() + " has not returned record "
+                    + record.position() + " of the log " + record.log());
+        }
+        return Op.move(
+                MoveCursorRequest.newBuilder()
+                        .setCursor(name)
+                        .setEpoch(acquired.getEpoch())
+                        .setAfter(record.sequence())
+                        .build(),
+                new Move(this, record.sequence()));
     }
 
     @Override
     public LogRecord next() throws InterruptedException {
-        return records.next();
+        return delivering(records.next());
     }
 
     @Override
     public Optional<LogRecord> poll(Duration timeout) throws InterruptedException {
-        return records.poll(timeout);
+        return records.poll(timeout).map(this::delivering);
+    }
+
+    private LogRecord delivering(LogRecord record) {
+        delivered = record.sequence();
+        return record;
+    }
+
+    boolean isFenced() {
+        return records.isFenced();
     }
 
     @Override

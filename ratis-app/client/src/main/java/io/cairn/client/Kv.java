@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -110,8 +111,14 @@ public final class Kv {
      *
      * @param header the header of the transaction
      * @param position the position of the first record
+     * @param sequence see {@link Sequenced#sequence}
      */
-    public record AppendResult(Header header, long position) implements OpResult {}
+    public record AppendResult(Header header, long position, long sequence) implements OpResult {
+        /** Creates a result without a sequence number. */
+        public AppendResult(Header header, long position) {
+            this(header, position, Sequenced.UNKNOWN);
+        }
+    }
 
     /**
      * An applied {@link Op#trim}.
@@ -133,8 +140,14 @@ public final class Kv {
      *
      * @param header the header of the transaction
      * @param result the result that the state machine returned
+     * @param sequence see {@link Sequenced#sequence}
      */
-    public record SubmitResult(Header header, Bytes result) implements OpResult {}
+    public record SubmitResult(Header header, Bytes result, long sequence) implements OpResult {
+        /** Creates a result without a sequence number. */
+        public SubmitResult(Header header, Bytes result) {
+            this(header, result, Sequenced.UNKNOWN);
+        }
+    }
 
     /**
      * An applied transaction.
@@ -168,12 +181,21 @@ public final class Kv {
                 case RESPONSE_DELETE_RANGE -> DeleteResult.of(wire.getResponseDeleteRange());
                 case RESPONSE_TXN -> of(wire.getResponseTxn(), header);
                 case RESPONSE_APPEND ->
-                    new AppendResult(header, wire.getResponseAppend().getPosition());
+                    new AppendResult(
+                            header,
+                            wire.getResponseAppend().getPosition(),
+                            Sequenced.orUnknown(
+                                    wire.getResponseAppend().hasSequence(),
+                                    wire.getResponseAppend().getSequence()));
                 case RESPONSE_TRIM -> new TrimResult(header, Log.Info.of(wire.getResponseTrim()));
                 case RESPONSE_MOVE_CURSOR -> new MoveResult(header);
                 case RESPONSE_SUBMIT ->
                     new SubmitResult(
-                            header, Wire.fromWire(wire.getResponseSubmit().getResult()));
+                            header,
+                            Wire.fromWire(wire.getResponseSubmit().getResult()),
+                            Sequenced.orUnknown(
+                                    wire.getResponseSubmit().hasSequence(),
+                                    wire.getResponseSubmit().getSequence()));
                 case RESPONSE_NOT_SET ->
                     throw new IllegalStateException("the server sent an operation without a result");
             };
@@ -293,8 +315,9 @@ public final class Kv {
      * <ul>
      *   <li>A future completes within the request timeout. It fails only with a {@link CairnException}, except that a
      *       closed client causes an {@link IllegalStateException}.
-     *   <li>Futures complete on a network thread. Callbacks must be short and must not block on this client; use the
-     *       {@code …Async} methods of {@link CompletableFuture} for anything longer.
+     *   <li>Callbacks run on the client's callback thread, or on a thread that waits for the future, and never on a network thread. They may
+     *       block, call the client and close it. Short callbacks run one at a time; while one blocks, another thread runs the next.
+     *       If 65,536 callbacks are waiting, a new call blocks its caller until they have caught up.
      *   <li>Cancelling a future abandons the call; a write may still be applied. Cancelling a future derived from it,
      *       for example by {@code thenApply}, does not cancel the call.
      * </ul>
@@ -315,16 +338,20 @@ public final class Kv {
 
         /** See {@link Kv#get(Bytes)}. */
         public CompletableFuture<Optional<KeyValue>> get(Bytes key) {
-            return Calls.mapped(range(KeyRange.key(key), GetOptions.DEFAULTS), GetResult::first);
+            return calls.startRead(() -> read(KeyRange.key(key), GetOptions.DEFAULTS), GetResult::first);
         }
 
         /** See {@link Kv#getAll(String)}. */
         public CompletableFuture<List<KeyValue>> getAll(String prefix) {
-            return Calls.mapped(range(KeyRange.prefix(prefix), GetOptions.DEFAULTS), GetResult::kvs);
+            return calls.startRead(() -> read(KeyRange.prefix(prefix), GetOptions.DEFAULTS), GetResult::kvs);
         }
 
         /** See {@link Kv#range(KeyRange, GetOptions)}. */
         public CompletableFuture<GetResult> range(KeyRange range, GetOptions options) {
+            return calls.startRead(() -> keys.read(range, options), GetResult::of);
+        }
+
+        private CompletableFuture<GetResult> read(KeyRange range, GetOptions options) {
             return Calls.mapped(keys.read(range, options), GetResult::of);
         }
 
@@ -360,8 +387,8 @@ public final class Kv {
 
         /** See {@link Kv#put(Bytes, Bytes, PutOptions)}. */
         public CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options) {
-            return Calls.mapped(
-                    keys.write(KVGrpc.getPutMethod(), SessionGrpc.getPutMethod(), options.request(key, value)),
+            return calls.startWrite(
+                    () -> keys.write(KVGrpc.getPutMethod(), SessionGrpc.getPutMethod(), options.request(key, value)),
                     PutResult::of);
         }
 
@@ -372,7 +399,9 @@ public final class Kv {
 
         /** See {@link Kv#delete(KeyRange, DeleteOptions)}. */
         public CompletableFuture<DeleteResult> delete(KeyRange range, DeleteOptions options) {
-            return new RangeDelete(this::range, part -> deleteAtOnce(part, options)).start(range);
+            return calls.startWrite(
+                    () -> new RangeDelete(this::read, part -> deleteAtOnce(part, options)).start(range),
+                    Function.identity());
         }
 
         private CompletableFuture<DeleteResult> deleteAtOnce(KeyRange range, DeleteOptions options) {
@@ -385,8 +414,8 @@ public final class Kv {
         /** See {@link Kv#commit(Txn)}. */
         public CompletableFuture<TxnResult> commit(Txn txn) {
             return txn.readsOnly()
-                    ? Calls.mapped(keys.read(KVGrpc.getTxnMethod(), txn.request()), TxnResult::of)
-                    : Calls.mapped(keys.write(txn), TxnResult::of);
+                    ? calls.startRead(() -> keys.read(KVGrpc.getTxnMethod(), txn.request()), TxnResult::of)
+                    : calls.startWrite(() -> keys.write(txn), TxnResult::of);
         }
 
         /** See {@link Kv#compact(long)}. */

@@ -18,6 +18,7 @@ import io.cairn.client.internal.SessionPool;
 import io.cairn.client.internal.SessionPool.Session;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -82,10 +83,20 @@ final class KvCalls {
     }
 
     CompletableFuture<TxnResponse> write(Txn txn) {
+        List<Cursor.Move> firstTried;
+        try {
+            firstTried = Cursor.Move.begin(txn.moves(null));
+        } catch (CairnException wouldSkipRecords) {
+            return CompletableFuture.failedFuture(wouldSkipRecords);
+        }
         PendingCall<TxnResponse> result = new PendingCall<>(true);
-        result.after(
-                write(KVGrpc.getTxnMethod(), SessionGrpc.getTxnMethod(), txn.request()),
-                (response, failure) -> result.end(response, explained(failure, txn)));
+        result.after(write(KVGrpc.getTxnMethod(), SessionGrpc.getTxnMethod(), txn.request()), (response, failure) -> {
+            if (failure == null || failure instanceof CairnException known && known.applied() == Applied.YES) {
+                txn.moves(response).forEach(Cursor.Move::succeeded);
+                firstTried.forEach(Cursor.Move::withdraw);
+            }
+            result.end(response, explained(failure, txn));
+        });
         return result;
     }
 

@@ -5,8 +5,11 @@ import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Leases.Lease;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Errors;
+import io.cairn.common.concurrent.CallbackFuture;
+import io.cairn.common.concurrent.Delays;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -24,6 +27,7 @@ public final class LeaseKeeper implements AutoCloseable {
     private final long id;
     private final long ttlNanos;
     private final Time time;
+    private final Executor callbacks;
     private final CompletableFuture<CairnException> lost = new CompletableFuture<>();
     private volatile long renewedAt;
     private volatile boolean closed;
@@ -46,17 +50,23 @@ public final class LeaseKeeper implements AutoCloseable {
         @Override
         public void after(long nanos, Runnable task) {
             // Avoid the common pool: unrelated tasks that block it must not make a lease expire.
-            CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run)
-                    .execute(task);
+            Delays.after(nanos, TimeUnit.NANOSECONDS).execute(task);
         }
     }
 
     /** @param requestedNanos {@link System#nanoTime()} before the lease was requested; the TTL cannot start earlier */
-    LeaseKeeper(Supplier<CompletableFuture<Lease>> renewal, Lease lease, long requestedNanos) {
-        this(renewal, lease.id(), lease.ttlSeconds(), requestedNanos, new RealTime());
+    LeaseKeeper(Supplier<CompletableFuture<Lease>> renewal, Lease lease, long requestedNanos, Executor callbacks) {
+        this(renewal, lease.id(), lease.ttlSeconds(), requestedNanos, new RealTime(), callbacks);
     }
 
-    LeaseKeeper(Supplier<CompletableFuture<Lease>> renewal, long id, long ttlSeconds, long requestedNanos, Time time) {
+    LeaseKeeper(
+            Supplier<CompletableFuture<Lease>> renewal,
+            long id,
+            long ttlSeconds,
+            long requestedNanos,
+            Time time,
+            Executor callbacks) {
+        this.callbacks = callbacks;
         this.renewal = renewal;
         this.id = id;
         this.ttlNanos = Duration.ofSeconds(ttlSeconds).toNanos();
@@ -83,11 +93,10 @@ public final class LeaseKeeper implements AutoCloseable {
 
     /**
      * Completes with the reason once the lease is, or must be assumed, lost. The reason's kind is CANCELLED if the
-     * client was closed. Never completes after {@link #close()}. Callbacks must not block: use the {@code …Async}
-     * methods.
+     * client was closed. Never completes after {@link #close()}. Callbacks run as described in {@link Kv.Async}.
      */
     public CompletableFuture<CairnException> lost() {
-        return lost.copy();
+        return CallbackFuture.of(lost.copy(), callbacks);
     }
 
     /** Schedules the next renewal no later than the lease's expiry, so that a lost lease is noticed on time. */

@@ -11,8 +11,10 @@ import io.cairn.api.etcd.LeaseTimeToLiveRequest;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.internal.Calls;
+import io.cairn.client.internal.Failover;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
+import io.grpc.Metadata;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -119,7 +121,11 @@ public final class Leases {
      * @param requestedNanos {@link System#nanoTime()} before the lease was requested
      */
     public LeaseKeeper keepAlive(Lease lease, long requestedNanos) {
-        return new LeaseKeeper(() -> async.renew(lease.id()), lease, requestedNanos);
+        return new LeaseKeeper(
+                () -> async.renewInBackground(lease.id()),
+                lease,
+                requestedNanos,
+                async.calls.connections().callbacks());
     }
 
     /** The calls of {@link Leases} without blocking. Futures behave like those of {@link Kv.Async}. */
@@ -171,6 +177,19 @@ public final class Leases {
                     LeaseKeepAliveRequest.newBuilder().setID(id).build();
             // Repeating a renewal does no harm, so it is retried like a read.
             return calls.read(LeaseGrpc.getLeaseKeepAliveMethod(), request, Async::renewed);
+        }
+
+        /** Completes on a network thread, so that the application's callbacks cannot delay it. */
+        private CompletableFuture<Lease> renewInBackground(long id) {
+            LeaseKeepAliveRequest request =
+                    LeaseKeepAliveRequest.newBuilder().setID(id).build();
+            return calls.anywhere(
+                            LeaseGrpc.getLeaseKeepAliveMethod(),
+                            request,
+                            Metadata::new,
+                            Failover.Effect.NONE,
+                            calls.requestTimeout())
+                    .thenApply(Async::renewed);
         }
 
         private static Lease renewed(LeaseKeepAliveResponse wire) {

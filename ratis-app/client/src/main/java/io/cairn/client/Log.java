@@ -6,10 +6,12 @@ import io.cairn.client.internal.AppendQueues.Append;
 import io.cairn.client.internal.Calls;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
+import io.cairn.common.Preview;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * An append-only sequence of records; see {@link LogRecord} for their numbers. A log needs the permissions of the key with
@@ -19,8 +21,7 @@ import java.util.concurrent.TimeUnit;
  * order. Each append succeeds or fails as it would alone, and those queued behind a failure are still sent. An append whose outcome
  * is {@link CairnException.Applied#UNKNOWN UNKNOWN} is applied at most once, and never after a later append of this
  * client to the same log, unless the later append is part of a transaction. This ordering guarantee requires
- * {@link CairnClient.Builder#exactlyOnce}, which is the default. Closing the client fails the appends that are still
- * queued.
+ * {@link CairnClient.Builder#exactlyOnce}, which is the default. Closing the client waits for the appends that are still queued.
  *
  * <pre>{@code
  * Log orders = client.log("orders");
@@ -151,6 +152,12 @@ public final class Log extends LogSource {
         return Calls.await(calls.append(name(), new Append(records, 0, 0, idempotencyKey), true));
     }
 
+    /** Like {@link #append(List, String)}, but also returns the sequence number of the last record. */
+    @Preview
+    public Sequenced<Long> appendSequenced(List<Bytes> records, String idempotencyKey) {
+        return Calls.await(calls.append(name(), new Append(records, 0, 0, idempotencyKey), true, Function.identity()));
+    }
+
     /**
      * Like {@link #append(List)}, but fails with WRONG_POSITION unless the first record gets this position.
      *
@@ -208,9 +215,7 @@ public final class Log extends LogSource {
 
     /**
      * The calls of {@link Log} under the contract of {@link Kv.Async}, with one exception: while the client's queue of
-     * appends is full, an append blocks its caller. The append fails with OVERLOADED if the queue is still full after
-     * the request timeout, or immediately if it is called from a callback while the queue is full. A blocking append in
-     * a callback throws {@link IllegalStateException}.
+     * appends is full, an append blocks its caller. The append fails with OVERLOADED if the queue is still full after the request timeout.
      */
     public final class Async {
         private Async() {}
@@ -233,6 +238,12 @@ public final class Log extends LogSource {
         /** See {@link Log#append(List, String)}. */
         public CompletableFuture<Long> append(List<Bytes> records, String idempotencyKey) {
             return calls.append(name(), new Append(records, 0, 0, idempotencyKey), false);
+        }
+
+        /** See {@link Log#appendSequenced}. */
+        @Preview
+        public CompletableFuture<Sequenced<Long>> appendSequenced(List<Bytes> records, String idempotencyKey) {
+            return calls.append(name(), new Append(records, 0, 0, idempotencyKey), false, Function.identity());
         }
 
         /** See {@link Log#appendAt}. */

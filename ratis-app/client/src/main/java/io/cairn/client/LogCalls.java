@@ -24,15 +24,21 @@ import io.cairn.client.internal.Deadline;
 import io.cairn.client.internal.FollowStream;
 import io.cairn.client.internal.SessionPool;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /** The calls that all {@link LogSource}s of a client share. Thread-safe. */
 final class LogCalls implements AutoCloseable {
+    private final Calls calls;
     private final KvCalls keys;
     private final AppendQueues appends;
     private final FollowStream followers;
+    private final Set<CursorConsumer> consumers = ConcurrentHashMap.newKeySet();
 
     LogCalls(Calls calls, KvCalls keys) {
+        this.calls = calls;
         this.keys = keys;
         this.followers = new FollowStream(calls.connections(), calls.requestTimeout());
         this.appends = new AppendQueues(calls.requestTimeout(), keys::newSeries, this::send);
@@ -55,7 +61,12 @@ final class LogCalls implements AutoCloseable {
 
     /** See {@link AppendQueues#add}. */
     CompletableFuture<Long> append(String log, AppendQueues.Append append, boolean blocking) {
-        return appends.add(log, append, blocking);
+        return append(log, append, blocking, Sequenced::value);
+    }
+
+    <R> CompletableFuture<R> append(
+            String log, AppendQueues.Append append, boolean blocking, Function<Sequenced<Long>, R> map) {
+        return calls.application().start(true, () -> appends.add(log, append, blocking), map);
     }
 
     ReadResponse read(ReadRequest.Builder request) {
@@ -66,10 +77,29 @@ final class LogCalls implements AutoCloseable {
         return new LogFollower(followers.subscribe(source.request(start).build()), source.text());
     }
 
+    LogFollower follow(LogSource source, String cursor, CursorResponse acquired) {
+        ReadRequest request = source.request(Start.resume(acquired.getAfter(), acquired.getEpoch()))
+                .build();
+        return new LogFollower(followers.subscribe(request, cursor, acquired.getEpoch()), source.text());
+    }
+
+    /** Starts a consumer, which is closed with the client at the latest. */
+    CursorConsumer start(CursorConsumer consumer) {
+        consumers.add(consumer);
+        consumer.start(() -> consumers.remove(consumer));
+        return consumer;
+    }
+
+    /** Lets all consumers finish their current records at the same time. */
+    void closeConsumers() {
+        consumers.forEach(CursorConsumer::stop);
+        consumers.forEach(CursorConsumer::close);
+    }
+
     CompletableFuture<Log.Info> trim(String log, long before) {
         TrimRequest request =
                 TrimRequest.newBuilder().setLog(log).setBefore(before).build();
-        return Calls.mapped(keys.write(LogGrpc.getTrimMethod(), request), Log.Info::of);
+        return calls.startWrite(() -> keys.write(LogGrpc.getTrimMethod(), request), Log.Info::of);
     }
 
     CompletableFuture<Log.Info> retain(String log, Log.Retention retention) {
@@ -77,18 +107,18 @@ final class LogCalls implements AutoCloseable {
                 .setLog(log)
                 .setRetention(retention.wire())
                 .build();
-        return Calls.mapped(keys.write(LogGrpc.getRetainMethod(), request), Log.Info::of);
+        return calls.startWrite(() -> keys.write(LogGrpc.getRetainMethod(), request), Log.Info::of);
     }
 
     CompletableFuture<Log.Info> delete(String log, boolean force) {
         DeleteLogRequest request =
                 DeleteLogRequest.newBuilder().setLog(log).setForce(force).build();
-        return Calls.mapped(keys.write(LogGrpc.getDeleteMethod(), request), Log.Info::of);
+        return calls.startWrite(() -> keys.write(LogGrpc.getDeleteMethod(), request), Log.Info::of);
     }
 
     CompletableFuture<Log.Info> info(String log) {
-        return Calls.mapped(
-                keys.read(
+        return calls.startRead(
+                () -> keys.read(
                         LogGrpc.getInfoMethod(),
                         InfoRequest.newBuilder().setLog(log).build()),
                 Log.Info::of);
@@ -101,17 +131,20 @@ final class LogCalls implements AutoCloseable {
     }
 
     CursorResponse acquire(AcquireCursorRequest.Builder request) {
-        return Calls.await(keys.write(LogGrpc.getAcquireCursorMethod(), request.build()));
+        return Calls.await(calls.startWrite(
+                () -> keys.write(LogGrpc.getAcquireCursorMethod(), request.build()), Function.identity()));
     }
 
     Kv.TxnResult commit(Txn txn) {
-        return Kv.TxnResult.of(Calls.await(keys.write(txn)));
+        return Calls.await(calls.startWrite(() -> keys.write(txn), Kv.TxnResult::of));
     }
 
     boolean deleteCursor(CursorName cursor) {
         DeleteCursorRequest request =
                 DeleteCursorRequest.newBuilder().setCursor(cursor).build();
-        return Calls.await(keys.write(LogGrpc.getDeleteCursorMethod(), request)).getEpoch() != 0;
+        return Calls.await(calls.startWrite(
+                        () -> keys.write(LogGrpc.getDeleteCursorMethod(), request), CursorResponse::getEpoch))
+                != 0;
     }
 
     List<Cursor.Info> cursors(ListCursorsRequest.Builder request) {

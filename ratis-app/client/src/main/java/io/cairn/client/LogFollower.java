@@ -38,6 +38,10 @@ final class LogFollower implements Follower {
         return subscription.isConnected();
     }
 
+    boolean isFenced() {
+        return subscription.isFenced();
+    }
+
     @Override
     public void close() {
         subscription.close();

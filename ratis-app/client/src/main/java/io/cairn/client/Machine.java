@@ -4,11 +4,15 @@ import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.machine.QueryRequest;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.CommandQueue;
+import io.cairn.client.internal.Results;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
+import io.cairn.common.Preview;
+import io.cairn.common.Request;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * The cluster's state machine, which peers load with {@code --state-machine}. Thread-safe.
@@ -27,8 +31,12 @@ import java.util.concurrent.CompletableFuture;
 public final class Machine {
     private final Async async;
 
-    Machine(KvCalls calls, Duration timeout) {
-        this(new Async(calls, new CommandQueue(timeout, calls::newSeries, calls::write), GetOptions.DEFAULTS));
+    Machine(Calls calls, KvCalls keys) {
+        this(new Async(
+                calls,
+                keys,
+                new CommandQueue(calls.requestTimeout(), keys::newSeries, keys::write),
+                GetOptions.DEFAULTS));
     }
 
     private Machine(Async async) {
@@ -51,14 +59,45 @@ public final class Machine {
     }
 
     /**
-     * Runs a command once for each key, even across clients and their restarts. For 24 hours after it has succeeded,
+     * Runs a command once for each key, even across clients and their restarts. For 24 hours after it has succeeded, or the retention that an operator has set,
      * the same command with the same key and user returns the first result, and another command with that key is
      * rejected. A command that fails does not use up its key.
      *
      * @param idempotencyKey at most 128 bytes of UTF-8; empty for none
      */
     public Bytes submit(Bytes command, String idempotencyKey) {
-        return Calls.await(async.commands.add(command, idempotencyKey, true));
+        return Calls.await(async.submit(command, idempotencyKey, true, Sequenced::value));
+    }
+
+    /**
+     * Like {@link #submit(Bytes)}, for a command that knows the type of its result. If the result cannot be decoded, the call fails with
+     * INTERNAL, and {@link CairnException#applied()} is YES.
+     */
+    @Preview
+    public <R> R submit(Request<R> command) {
+        return submit(command, "");
+    }
+
+    /** Like {@link #submit(Request)}, with an idempotency key as in {@link #submit(Bytes, String)}. */
+    @Preview
+    public <R> R submit(Request<R> command, String idempotencyKey) {
+        return submitSequenced(command, idempotencyKey).value();
+    }
+
+    /** Like {@link #submit(Request, String)}, but also returns the sequence number of the last record that the command appended. */
+    @Preview
+    public <R> Sequenced<R> submitSequenced(Request<R> command, String idempotencyKey) {
+        return Calls.await(async.submit(command.encoded(), idempotencyKey, true, applied -> decoded(applied, command)));
+    }
+
+    /** Like {@link #submit(Bytes, String)}, but also returns the sequence number of the last record that the command appended. */
+    @Preview
+    public Sequenced<Bytes> submitSequenced(Bytes command, String idempotencyKey) {
+        return Calls.await(async.submit(command, idempotencyKey, true, Function.identity()));
+    }
+
+    private static <R> Sequenced<R> decoded(Sequenced<Bytes> applied, Request<R> command) {
+        return new Sequenced<>(Results.ofCommand(applied.value(), command::decodeResult), applied.sequence());
     }
 
     /** Like {@link #submit(Bytes)}, with the text as UTF-8. */
@@ -79,26 +118,35 @@ public final class Machine {
         return query(Bytes.utf8(query));
     }
 
+    /** Like {@link #query(Bytes)}, for a query that knows the type of its result. */
+    @Preview
+    public <R> R query(Request<R> query) {
+        return query.decodeResult(query(query.encoded()));
+    }
+
     /** Returns a copy whose queries read as with {@link GetOptions#serializable()}. */
     public Machine serializable() {
-        return new Machine(new Async(async.calls, async.commands, GetOptions.DEFAULTS.serializable()));
+        return new Machine(new Async(async.calls, async.keys, async.commands, GetOptions.DEFAULTS.serializable()));
     }
 
     /** Returns a copy whose queries read as with {@link GetOptions#serializable(Duration)}. */
     public Machine serializable(Duration maxStaleness) {
-        return new Machine(new Async(async.calls, async.commands, GetOptions.DEFAULTS.serializable(maxStaleness)));
+        return new Machine(
+                new Async(async.calls, async.keys, async.commands, GetOptions.DEFAULTS.serializable(maxStaleness)));
     }
 
     /**
      * The calls of {@link Machine} without blocking. Futures behave like those of {@link Kv.Async}. Like an append, a
-     * command blocks while the client's queue is full, or fails with OVERLOADED in a callback.
+     * command blocks while the client's queue is full.
      */
     public static final class Async {
-        private final KvCalls calls;
+        private final Calls calls;
+        private final KvCalls keys;
         private final CommandQueue commands;
         private final GetOptions consistency;
 
-        private Async(KvCalls calls, CommandQueue commands, GetOptions consistency) {
+        private Async(Calls calls, KvCalls keys, CommandQueue commands, GetOptions consistency) {
+            this.keys = keys;
             this.commands = commands;
             this.calls = calls;
             this.consistency = consistency;
@@ -111,7 +159,40 @@ public final class Machine {
 
         /** See {@link Machine#submit(Bytes, String)}. */
         public CompletableFuture<Bytes> submit(Bytes command, String idempotencyKey) {
-            return commands.add(command, idempotencyKey, false);
+            return submit(command, idempotencyKey, false, Sequenced::value);
+        }
+
+        /** See {@link Machine#submit(Request)}. */
+        @Preview
+        public <R> CompletableFuture<R> submit(Request<R> command) {
+            return submit(command, "");
+        }
+
+        /** See {@link Machine#submit(Request, String)}. */
+        @Preview
+        public <R> CompletableFuture<R> submit(Request<R> command, String idempotencyKey) {
+            return submit(
+                    command.encoded(),
+                    idempotencyKey,
+                    false,
+                    applied -> decoded(applied, command).value());
+        }
+
+        /** See {@link Machine#submitSequenced(Request, String)}. */
+        @Preview
+        public <R> CompletableFuture<Sequenced<R>> submitSequenced(Request<R> command, String idempotencyKey) {
+            return submit(command.encoded(), idempotencyKey, false, applied -> decoded(applied, command));
+        }
+
+        private <R> CompletableFuture<R> submit(
+                Bytes command, String idempotencyKey, boolean blocking, Function<Sequenced<Bytes>, R> map) {
+            return calls.application().start(true, () -> commands.add(command, idempotencyKey, blocking), map);
+        }
+
+        /** See {@link Machine#query(Request)}. */
+        @Preview
+        public <R> CompletableFuture<R> query(Request<R> query) {
+            return Calls.mapped(query(query.encoded()), query::decodeResult);
         }
 
         /** See {@link Machine#submit(String)}. */
@@ -125,8 +206,8 @@ public final class Machine {
                     .setQuery(Wire.toWire(query))
                     .setSerializable(consistency.isSerializable())
                     .build();
-            return Calls.mapped(
-                    calls.read(MachineGrpc.getQueryMethod(), request, consistency::headers),
+            return calls.startRead(
+                    () -> keys.read(MachineGrpc.getQueryMethod(), request, consistency::headers),
                     response -> Wire.fromWire(response.getResult()));
         }
 

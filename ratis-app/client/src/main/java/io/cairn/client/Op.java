@@ -1,6 +1,7 @@
 package io.cairn.client;
 
 import io.cairn.api.etcd.RequestOp;
+import io.cairn.api.etcd.TxnResponse;
 import io.cairn.api.log.DeleteLogRequest;
 import io.cairn.api.log.MoveCursorRequest;
 import io.cairn.api.log.TrimRequest;
@@ -8,14 +9,27 @@ import io.cairn.api.machine.SubmitRequest;
 import io.cairn.client.internal.AppendQueues;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
+import io.cairn.common.Codec;
+import io.cairn.common.Preview;
+import io.cairn.common.Request;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** An operation of a {@link Txn}. Operations run in order, and each sees the effects of those before it. */
 public final class Op {
     private final RequestOp wire;
 
+    /** Finds the moves of cursors in this operation; see {@link Txn#moves}. */
+    private final Function<@Nullable TxnResponse, List<Cursor.Move>> moves;
+
     private Op(RequestOp.Builder wire) {
+        this(wire, response -> List.of());
+    }
+
+    private Op(RequestOp.Builder wire, Function<@Nullable TxnResponse, List<Cursor.Move>> moves) {
         this.wire = wire.build();
+        this.moves = moves;
     }
 
     /**
@@ -43,6 +57,12 @@ public final class Op {
     /** Writes one key; returns a {@link Kv.PutResult}. */
     public static Op put(String key, String value) {
         return put(Bytes.utf8(key), Bytes.utf8(value), PutOptions.DEFAULTS);
+    }
+
+    /** Writes one key; returns a {@link Kv.PutResult}. */
+    @Preview
+    public static <V> Op put(String key, V value, Codec<V> codec) {
+        return put(Bytes.utf8(key), codec.encode(value), PutOptions.DEFAULTS);
     }
 
     /** Deletes a range of keys; returns a {@link Kv.DeleteResult}. */
@@ -95,8 +115,8 @@ public final class Op {
                 .setRequestDeleteLog(DeleteLogRequest.newBuilder().setLog(log)));
     }
 
-    static Op move(MoveCursorRequest move) {
-        return new Op(RequestOp.newBuilder().setRequestMoveCursor(move));
+    static Op move(MoveCursorRequest request, Cursor.Move move) {
+        return new Op(RequestOp.newBuilder().setRequestMoveCursor(request), response -> List.of(move));
     }
 
     /** Runs a command of the cluster's {@link Machine}; returns a {@link Kv.SubmitResult}. A rejection undoes the whole transaction. */
@@ -110,9 +130,19 @@ public final class Op {
         return submit(Bytes.utf8(command));
     }
 
+    /** Like {@link #submit(Bytes)}, for a typed command. */
+    @Preview
+    public static Op submit(Request<?> command) {
+        return submit(command.encoded());
+    }
+
     /** Nests a transaction; returns a {@link Kv.TxnResult}. */
     public static Op txn(Txn txn) {
-        return new Op(RequestOp.newBuilder().setRequestTxn(txn.request()));
+        return new Op(RequestOp.newBuilder().setRequestTxn(txn.request()), txn::moves);
+    }
+
+    List<Cursor.Move> moves(@Nullable TxnResponse response) {
+        return moves.apply(response);
     }
 
     RequestOp wire() {

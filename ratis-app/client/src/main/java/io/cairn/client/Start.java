@@ -1,6 +1,7 @@
 package io.cairn.client;
 
 import io.cairn.api.log.ReadRequest;
+import io.cairn.common.Preview;
 import java.time.Instant;
 
 /** Where a read or a follower begins. Immutable. */
@@ -40,10 +41,28 @@ public final class Start {
         return new Start(ReadRequest.newBuilder().setFrom(Log.checkPosition(position)));
     }
 
-    /** At the first record that still exists and whose {@link LogRecord#time} is not before this time. */
+    /**
+     * At the first record whose {@link LogRecord#time} is not before this time, which may be in the future. It fails with TRIMMED or DELETED if
+     * such records were removed; see {@link #skippingRemovedSince}.
+     */
     public static Start time(Instant time) {
         long millis = time.isAfter(Instant.EPOCH) ? time.minusNanos(1).toEpochMilli() + 1 : 0;
-        return new Start(ReadRequest.newBuilder().setSinceMs(millis));
+        return new Start(ReadRequest.newBuilder().setSinceMs(millis).setNotBeforeMs(millis));
+    }
+
+    /** Like {@link #time}, but passes over the records that have been trimmed or deleted so far. */
+    @Preview
+    public static Start skippingRemovedSince(Instant time) {
+        return time(time).skippingRemoved();
+    }
+
+    /** Only for a start at a time; other starts are returned as they are. */
+    Start skippingRemoved() {
+        return wire.hasSinceMs() ? new Start(request().setChecked(Long.MAX_VALUE)) : this;
+    }
+
+    boolean isAfter(Instant time) {
+        return wire.getSinceMs() > time.toEpochMilli() + 1;
     }
 
     /** This many records before the end, or at the oldest record if there are fewer. */

@@ -2,8 +2,12 @@ package io.cairn.client;
 
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
+import io.cairn.api.etcd.TxnResponse;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction: runs one list of operations if all conditions hold, otherwise another, atomically and in one revision.
@@ -16,8 +20,13 @@ import java.util.stream.Stream;
 public final class Txn {
     private final TxnRequest request;
 
-    private Txn(TxnRequest.Builder request) {
+    private final List<Op> success;
+    private final List<Op> failure;
+
+    private Txn(TxnRequest.Builder request, List<Op> success, List<Op> failure) {
         this.request = request.build();
+        this.success = success;
+        this.failure = failure;
     }
 
     /** Starts a transaction. Without conditions, it runs the operations of {@link #then}. */
@@ -26,7 +35,7 @@ public final class Txn {
         for (Compare condition : conditions) {
             request.addCompare(condition.wire());
         }
-        return new Txn(request);
+        return new Txn(request, List.of(), List.of());
     }
 
     /** Adds operations to run if all conditions hold. */
@@ -35,7 +44,7 @@ public final class Txn {
         for (Op op : ops) {
             more.addSuccess(op.wire());
         }
-        return new Txn(more);
+        return new Txn(more, concat(success, ops), failure);
     }
 
     /** Adds operations to run if a condition does not hold. */
@@ -44,7 +53,31 @@ public final class Txn {
         for (Op op : ops) {
             more.addFailure(op.wire());
         }
-        return new Txn(more);
+        return new Txn(more, success, concat(failure, ops));
+    }
+
+    private static List<Op> concat(List<Op> first, Op... more) {
+        return Stream.concat(first.stream(), Stream.of(more)).toList();
+    }
+
+    /**
+     * The moves of cursors.
+     *
+     * @param response selects those in the branches that have run; null for those in all branches
+     */
+    List<Cursor.Move> moves(@Nullable TxnResponse response) {
+        List<Op> ops = response == null
+                ? concat(success, failure.toArray(Op[]::new))
+                : response.getSucceeded() ? success : failure;
+        List<Cursor.Move> moves = new ArrayList<>();
+        for (int i = 0; i < ops.size(); i++) {
+            moves.addAll(ops.get(i)
+                    .moves(
+                            response == null || i >= response.getResponsesCount()
+                                    ? null
+                                    : response.getResponses(i).getResponseTxn()));
+        }
+        return moves;
     }
 
     TxnRequest request() {

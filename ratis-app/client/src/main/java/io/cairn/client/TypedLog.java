@@ -1,6 +1,7 @@
 package io.cairn.client;
 
 import io.cairn.common.Codec;
+import io.cairn.common.Preview;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -32,6 +33,12 @@ public final class TypedLog<V> {
     /** See {@link Log#append(List, String)}. */
     public long append(V record, String idempotencyKey) {
         return log.append(List.of(codec.encode(record)), idempotencyKey);
+    }
+
+    /** See {@link Log#appendSequenced}. */
+    @Preview
+    public Sequenced<Long> appendSequenced(V record, String idempotencyKey) {
+        return log.appendSequenced(List.of(codec.encode(record)), idempotencyKey);
     }
 
     /** See {@link Log#appendAt}. */

@@ -1,12 +1,14 @@
 package io.cairn.client;
 
 import io.cairn.client.internal.Calls;
+import io.cairn.client.internal.Results;
+import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * The cluster's state machine, for commands or queries of one type. Blocks and fails like {@link Machine}. Thread-safe
- * if its codecs are.
+ * if its codecs are. If a command's result cannot be decoded, the call fails with INTERNAL, and {@link CairnException#applied()} is YES.
  *
  * <pre>{@code
  * TypedMachine<Command, Balance> bank = client.machine().typed(JsonCodec.of(Command.class), JsonCodec.of(Balance.class));
@@ -34,7 +36,7 @@ public final class TypedMachine<C, R> {
 
     /** See {@link Machine#submit(io.cairn.common.Bytes, String)}. */
     public R submit(C command, String idempotencyKey) {
-        return results.decode(machine.submit(requests.encode(command), idempotencyKey));
+        return decodeApplied(machine.submit(requests.encode(command), idempotencyKey));
     }
 
     /** Like {@link #submit(Object)}, as a call of {@link Machine.Async}. */
@@ -44,7 +46,11 @@ public final class TypedMachine<C, R> {
 
     /** Like {@link #submit(Object, String)}, as a call of {@link Machine.Async}. */
     public CompletableFuture<R> submitAsync(C command, String idempotencyKey) {
-        return Calls.mapped(machine.async().submit(requests.encode(command), idempotencyKey), results::decode);
+        return Calls.mapped(machine.async().submit(requests.encode(command), idempotencyKey), this::decodeApplied);
+    }
+
+    private R decodeApplied(Bytes result) {
+        return Results.ofCommand(result, results::decode);
     }
 
     /** See {@link Machine#query(io.cairn.common.Bytes)}. */

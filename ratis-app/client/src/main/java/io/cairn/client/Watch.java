@@ -10,15 +10,16 @@ import io.cairn.client.Watches.WatchEvents;
 import io.cairn.client.Watches.WatchListener;
 import io.cairn.client.internal.Connections;
 import io.cairn.client.internal.Errors;
+import io.cairn.common.concurrent.Delays;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A running watch. Thread-safe. */
@@ -27,8 +28,7 @@ public final class Watch implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     /** Runs tasks on the timer thread, so they must not block. The common pool could be starved by other code. */
-    private static final Executor AFTER_PAUSE =
-            CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
+    private static final Executor AFTER_PAUSE = Delays.after(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
 
     /**
      * This header makes a peer that is cut off from the majority end the stream, so that the watch moves to another
@@ -39,13 +39,13 @@ public final class Watch implements AutoCloseable {
 
     private final Connections connections;
     private final WatchCreateRequest request;
+    /** Runs on a network thread. It gets further events only after {@link #requestNext}. */
     private final WatchListener listener;
-    /** Whether {@link #requestNext} has to be called after each call of the listener. */
-    private final boolean pullBased;
     /** First revision not delivered yet; 0 until the cluster has reported where the watch starts. */
     private volatile long next;
 
     private volatile boolean closed;
+    private volatile boolean closedByApplication;
     private volatile @Nullable ClientCall<WatchRequest, WatchResponse> call;
     /** Whether a new login was tried since the cluster last accepted this watch. Prevents an endless login loop. */
     private volatile boolean reauthenticated;
@@ -53,12 +53,11 @@ public final class Watch implements AutoCloseable {
     /** Whether a pulled response is still unconsumed. While it is, no more are requested, even after a reconnect. */
     private boolean full;
 
-    Watch(Connections connections, WatchCreateRequest request, WatchListener listener, boolean pullBased) {
+    Watch(Connections connections, WatchCreateRequest request, Function<Watch, WatchListener> listener) {
         this.connections = connections;
         this.request = request;
-        this.listener = listener;
-        this.pullBased = pullBased;
         this.next = request.getStartRevision();
+        this.listener = listener.apply(this);
     }
 
     void open() {
@@ -89,7 +88,7 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /** Requests the next response of a pull-based watch. */
+    /** Requests the next response. */
     synchronized void requestNext() {
         full = false;
         ClientCall<WatchRequest, WatchResponse> running = call;
@@ -117,9 +116,14 @@ public final class Watch implements AutoCloseable {
         }
     }
 
+    boolean isClosedByApplication() {
+        return closedByApplication;
+    }
+
     /** Ends the watch. A call to the listener in progress still completes. */
     @Override
     public void close() {
+        closedByApplication = true;
         closed = true;
         ClientCall<WatchRequest, WatchResponse> running = call;
         if (running != null) {
@@ -150,10 +154,10 @@ public final class Watch implements AutoCloseable {
             }
             boolean hasEvents = response.getEventsCount() > 0;
             synchronized (Watch.this) {
-                full = pullBased && hasEvents;
+                full = hasEvents;
             }
             deliver(response);
-            if (!pullBased || !hasEvents) {
+            if (!hasEvents) {
                 stream.request(1);
             }
         }

@@ -4,6 +4,7 @@ import io.cairn.api.etcd.Event;
 import io.cairn.api.etcd.Event.EventType;
 import io.cairn.api.etcd.WatchResponse;
 import io.cairn.client.internal.Connections;
+import io.cairn.client.internal.NonBlocking;
 import io.cairn.client.internal.Wire;
 import java.util.List;
 import java.util.Optional;
@@ -17,8 +18,7 @@ public final class Watches {
     }
 
     /**
-     * Receives the events of a watch. Called by one thread at a time, and always on a network thread: it must be short
-     * and must not block on the client. The next events arrive only after it returns.
+     * Receives the events of a watch. Called by one thread at a time, like the callbacks of {@link Kv.Async}, so it may block and call the client. The next events arrive only after it returns.
      */
     public interface WatchListener {
         /** Called with changes. All changes of one revision come in one call. */
@@ -76,7 +76,11 @@ public final class Watches {
      * is closed or the cluster ends it.
      */
     public Watch start(KeyRange range, WatchOptions options, WatchListener listener) {
-        Watch watch = new Watch(connections, options.request(range), listener, false);
+        Watch watch = new Watch(
+                connections,
+                options.request(range),
+                own -> new WatchCallbacks(
+                        own, listener, listener instanceof NonBlocking ? Runnable::run : connections.callbacks()));
         watch.open();
         return watch;
     }
@@ -90,6 +94,6 @@ public final class Watches {
     }
 
     Watch pulled(KeyRange range, WatchOptions options, WatchListener listener) {
-        return new Watch(connections, options.request(range), listener, true);
+        return new Watch(connections, options.request(range), own -> listener);
     }
 }

@@ -159,7 +159,8 @@ class LeaseKeeperIT {
                 77,
                 48,
                 granted,
-                time);
+                time,
+                Runnable::run);
         time.run();
         time.run();
         assertFalse(keeper.lost().isDone());
@@ -172,7 +173,7 @@ class LeaseKeeperIT {
     void shouldRetryRenewalsUntilTheTtlElapses() {
         Virtual time = new Virtual();
         Deque<CompletableFuture<Lease>> responses = new ArrayDeque<>();
-        LeaseKeeper keeper = new LeaseKeeper(responses::remove, 77, 48, time.nanos(), time);
+        LeaseKeeper keeper = new LeaseKeeper(responses::remove, 77, 48, time.nanos(), time, Runnable::run);
         for (int i = 0; i < 4; i++) {
             responses.add(down());
             responses.add(CompletableFuture.completedFuture(new Lease(new Header(1, 1, 1, 1), 77, 48)));
@@ -188,7 +189,7 @@ class LeaseKeeperIT {
     void shouldKnowAtOnceThatItWasPausedForTooLong() {
         Virtual time = new Virtual();
         CompletableFuture<Lease> response = new CompletableFuture<>();
-        LeaseKeeper keeper = new LeaseKeeper(() -> response, 77, 48, time.nanos(), time);
+        LeaseKeeper keeper = new LeaseKeeper(() -> response, 77, 48, time.nanos(), time, Runnable::run);
         time.run();
         assertTrue(keeper.isAlive());
         time.pass(Duration.ofSeconds(32));
@@ -221,7 +222,8 @@ class LeaseKeeperIT {
                 77,
                 TTL_SECONDS,
                 time.nanos(),
-                time);
+                time,
+                Runnable::run);
         keeper.close();
         time.pass(Duration.ofSeconds(TTL_SECONDS));
         time.run();

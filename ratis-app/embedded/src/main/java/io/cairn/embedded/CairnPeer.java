@@ -2,12 +2,19 @@ package io.cairn.embedded;
 
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.client.CairnException;
+import io.cairn.client.Sequenced;
+import io.cairn.client.internal.Results;
 import io.cairn.common.Bytes;
 import io.cairn.common.HostPort;
+import io.cairn.common.Preview;
+import io.cairn.common.Request;
+import io.cairn.common.concurrent.AsyncCalls;
+import io.cairn.common.concurrent.CallbackExecutor;
 import io.cairn.consensus.MemoryPlan;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.propose.ProposalLimits;
 import io.cairn.server.Peer;
 import io.cairn.server.PeerFaults;
 import io.cairn.server.config.ConfigException;
@@ -48,6 +55,7 @@ public final class CairnPeer implements AutoCloseable {
     private final Peer peer;
     private final MirroredRegistry metrics;
     private final Lifetime lifetime;
+    private final AsyncCalls calls;
     private final MachineCalls submits;
     private final MachineCalls queries;
     private volatile boolean closed;
@@ -57,8 +65,12 @@ public final class CairnPeer implements AutoCloseable {
         this.peer = peer;
         this.metrics = metrics;
         this.lifetime = lifetime;
-        this.submits = MachineCalls.submits(metrics);
-        this.queries = MachineCalls.queries(metrics);
+        this.calls = new AsyncCalls(
+                new CallbackExecutor("cairn-" + name() + "-callback"),
+                ProposalLimits.REQUEST_TIMEOUT,
+                MachineCalls::closed);
+        this.submits = MachineCalls.submits(metrics, calls);
+        this.queries = MachineCalls.queries(metrics, calls);
     }
 
     /**
@@ -131,25 +143,52 @@ public final class CairnPeer implements AutoCloseable {
      *
      * @return the local state machine's result. Fails within about 7 seconds with a {@link CairnException}: of kind
      *     REJECTED with the machine's reason as its message, or MACHINE_FAILED with what the machine threw as its
-     *     cause. {@link CairnException#applied} tells whether it is safe to submit the command again. May complete on
-     *     the apply thread, which must not be blocked: chain work with the {@code …Async} methods
+     *     cause. {@link CairnException#applied} tells whether it is safe to submit the command again. Callbacks never run on the peer's own threads, so they may block, call the peer and close it
      */
     public CompletableFuture<Bytes> submit(Bytes command) {
         return submits.run(() -> open().submit(command));
     }
 
     /**
+     * Like {@link #submit(Bytes)}, for a command that knows the type of its result. If the result cannot be decoded, the future fails with
+     * INTERNAL, and {@link CairnException#applied} is YES.
+     */
+    @Preview
+    public <R> CompletableFuture<R> submit(Request<R> command) {
+        Bytes encoded = command.encoded();
+        return submits.run(
+                () -> open().submit(encoded), applied -> Results.ofCommand(applied.result(), command::decodeResult));
+    }
+
+    /** Like {@link #submit(Request)}, but also returns the sequence number of the last record that the command appended. */
+    @Preview
+    public <R> CompletableFuture<Sequenced<R>> submitSequenced(Request<R> command) {
+        Bytes encoded = command.encoded();
+        return submits.run(
+                () -> open().submit(encoded),
+                applied -> new Sequenced<>(
+                        Results.ofCommand(applied.result(), command::decodeResult), applied.sequence()));
+    }
+
+    /** Like {@link #query(Bytes)}, for a query that knows the type of its result. */
+    @Preview
+    public <R> CompletableFuture<R> query(Request<R> query) {
+        Bytes encoded = query.encoded();
+        return queries.run(() -> open().query(encoded), answered -> query.decodeResult(answered.result()));
+    }
+
+    /**
      * Runs {@link StateMachine#query} on this peer, once the peer has applied every command that was acknowledged
      * before this call. Needs a majority, but writes nothing to the Raft log.
      *
-     * @return a future that completes and fails like the result of {@link #submit}
+     * @return a future that completes and fails like the result of {@link #submit(Bytes)}
      */
     public CompletableFuture<Bytes> query(Bytes query) {
         return queries.run(() -> open().query(query));
     }
 
     /**
-     * Like {@link #query}, but on this peer's current local state. Needs no other peer, and may be stale without bound.
+     * Like {@link #query(Bytes)}, but on this peer's current local state. Needs no other peer, and may be stale without bound.
      */
     public CompletableFuture<Bytes> querySerializable(Bytes query) {
         return queries.run(() -> open().querySerializable(query, null));
@@ -170,12 +209,16 @@ public final class CairnPeer implements AutoCloseable {
         return peer;
     }
 
-    /** Transfers leadership, completes in-flight requests, and releases threads, ports and files. Idempotent. */
+    /**
+     * Refuses new calls, waits until the commands in flight have ended and their callbacks have returned, transfers leadership, and releases
+     * threads, ports and files. Idempotent, and may be called from a callback.
+     */
     @Override
     public void close() {
         boolean interrupted = Thread.interrupted();
         lifetime.end();
         lifetime.awaitResignation();
+        calls.drain();
         end(peer::close);
         if (interrupted) {
             Thread.currentThread().interrupt();

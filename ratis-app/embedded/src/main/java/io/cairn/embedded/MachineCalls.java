@@ -6,6 +6,7 @@ import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.AsyncCalls;
 import io.cairn.consensus.TooStaleException;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.metrics.BucketTimer;
@@ -16,6 +17,7 @@ import io.cairn.store.command.Outcome;
 import io.cairn.store.model.MachineFailure;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -25,29 +27,48 @@ import java.util.function.Supplier;
 final class MachineCalls {
     private final boolean writes;
     private final Timer latency;
+    private final AsyncCalls application;
 
-    private MachineCalls(String call, boolean writes, MetricRegistry metrics) {
+    private MachineCalls(String call, boolean writes, MetricRegistry metrics, AsyncCalls application) {
+        this.application = application;
         this.writes = writes;
         this.latency =
                 metrics.register(MetricName.of("cairn_embedded_call_seconds", "call", call), BucketTimer.forCalls());
     }
 
-    static MachineCalls submits(MetricRegistry metrics) {
-        return new MachineCalls("submit", true, metrics);
+    static MachineCalls submits(MetricRegistry metrics, AsyncCalls application) {
+        return new MachineCalls("submit", true, metrics, application);
     }
 
-    static MachineCalls queries(MetricRegistry metrics) {
-        return new MachineCalls("query", false, metrics);
+    static MachineCalls queries(MetricRegistry metrics, AsyncCalls application) {
+        return new MachineCalls("query", false, metrics, application);
     }
 
     /** Runs the call. The returned future fails with a {@link CairnException}, even if the call throws. */
     CompletableFuture<Bytes> run(Supplier<CompletableFuture<Outcome>> call) {
+        return run(call, Outcome.MachineResult::result);
+    }
+
+    <R> CompletableFuture<R> run(Supplier<CompletableFuture<Outcome>> call, Function<Outcome.MachineResult, R> map) {
+        return application.start(writes, () -> timed(call), map);
+    }
+
+    /** The failure of a call that begins while the peer closes. */
+    static CairnException closed() {
+        return new CairnException(
+                Kind.UNAVAILABLE,
+                Applied.NO,
+                "the peer could not complete the call: " + UnavailableException.Reason.STOPPED,
+                null);
+    }
+
+    private CompletableFuture<Outcome.MachineResult> timed(Supplier<CompletableFuture<Outcome>> call) {
         Timer.Context timing = latency.time();
-        CompletableFuture<Bytes> result = new CompletableFuture<>();
+        CompletableFuture<Outcome.MachineResult> result = new CompletableFuture<>();
         CompletableFuture.completedFuture(call).thenCompose(Supplier::get).whenComplete((outcome, failure) -> {
             timing.stop();
             if (outcome instanceof Outcome.MachineResult applied) {
-                result.complete(applied.result());
+                result.complete(applied);
             } else {
                 result.completeExceptionally(failure == null ? refused(outcome) : failed(failure));
             }

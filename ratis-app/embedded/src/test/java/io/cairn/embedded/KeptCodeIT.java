@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -44,8 +45,10 @@ class KeptCodeIT {
                 if (amount > LIMIT) { throw new Rejection("too much"); }
                 Bytes sum = Codec.LONG.encode(Codec.LONG.decode(query(Bytes.utf8(words[0]), transaction)) + amount);
                 transaction.put(Bytes.utf8(words[0]), sum);
+                if (words[0].equals("hold")) { transaction.schedule(command, transaction.time()); }
                 return sum;
             }
+            public void onTimer(Bytes id, Transaction transaction) { transaction.append("released", id); }
             public Bytes query(Bytes name, Keys keys) {
                 return keys.get(name) == null ? Codec.LONG.encode(0L) : keys.get(name);
             }
@@ -194,5 +197,40 @@ class KeptCodeIT {
                 client.machineAdmin()
                         .keys(Bytes.utf8("once"), Bytes.EMPTY, 0, false)
                         .keys());
+    }
+
+    @Test
+    void shouldRunTheTimersThatFailedUnderBadCodeAfterGoingBack() throws IOException {
+        String good = client.machineAdmin().status().code().get(0).checksum();
+        Files.writeString(
+                file,
+                SOURCE.replace("LIMIT", "100")
+                        .replace("transaction.append(\"released\", id);", "id.text().charAt(100);"));
+        client.machineAdmin().reload();
+        submit("hold 7");
+        Await.until("the timer has failed", () -> client.machineAdmin().status().failedTimers() == 1);
+        assertEquals(
+                "hold 7", client.machineAdmin().failedTimers(10).get(0).id().text());
+
+        client.machineAdmin().activate(good);
+
+        Await.until("the timer has run", () -> client.log("released").info().next() == 2);
+        assertEquals(0, client.machineAdmin().retryFailedTimers());
+    }
+
+    @Test
+    void shouldAnswerARepeatedCommandWhileTheStateMachineIsSuspended() {
+        Bytes first = client.machine().submit(Bytes.utf8("repeated 5"), "once");
+        failure(Kind.FAILED_PRECONDITION, () -> submit("recurse"));
+        try {
+            List<CompletableFuture<Bytes>> repeats = Stream.generate(
+                            () -> client.machine().async().submit(Bytes.utf8("repeated 5"), "once"))
+                    .limit(5)
+                    .toList();
+            repeats.forEach(repeat -> assertEquals(first, repeat.join()));
+            failure(Kind.FAILED_PRECONDITION, () -> client.machine().submit(Bytes.utf8("repeated 5"), "new"));
+        } finally {
+            client.machineAdmin().resume("");
+        }
     }
 }

@@ -78,13 +78,13 @@ class ProgramIT {
     @Test
     void shouldLogAFewLinesInAShortTest() throws Exception {
         Files.writeString(directory.resolve("logback.xml"), """
-                <configuration>
-                  <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
-                    <encoder><pattern>LOGGED %level %logger %msg%n</pattern></encoder>
-                  </appender>
-                  <root level="INFO"><appender-ref ref="console"/></root>
-                </configuration>
-                """);
+            <configuration>
+              <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
+                <encoder><pattern>LOGGED %level %logger %msg%n</pattern></encoder>
+              </appender>
+              <root level="INFO"><appender-ref ref="console"/></root>
+            </configuration>
+            """);
         try (ChildProcess program = start(ShortTest.class, "-Dlogback.configurationFile=logback.xml")) {
             assertEquals(0, program.exitCode(Await.LONG), output());
 

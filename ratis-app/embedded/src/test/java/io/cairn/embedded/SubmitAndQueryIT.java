@@ -1,5 +1,6 @@
 package io.cairn.embedded;
 
+import static io.cairn.embedded.SubmitAndQueryIT.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,6 +10,8 @@ import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.AsyncCalls;
+import io.cairn.common.concurrent.CallbackExecutor;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.UnavailableException.Reason;
 import io.cairn.statemachine.Keys;
@@ -93,7 +96,8 @@ class SubmitAndQueryIT {
 
     @Test
     void shouldSayWhetherACommandMayHaveBeenApplied() {
-        MachineCalls submits = MachineCalls.submits(new MetricRegistry());
+        MachineCalls submits = MachineCalls.submits(
+                new MetricRegistry(), new AsyncCalls(new CallbackExecutor("test"), Await.LONG, MachineCalls::closed));
         Map<Reason, Applied> sent = Map.of(
                 Reason.TIMED_OUT,
                 Applied.UNKNOWN,

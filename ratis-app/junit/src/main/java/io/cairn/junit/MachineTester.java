@@ -1,10 +1,14 @@
 package io.cairn.junit;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.Codec;
+import io.cairn.common.Preview;
+import io.cairn.common.Request;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
+import io.cairn.statemachine.TypedKeys;
 import io.cairn.store.View;
 import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
@@ -50,8 +54,8 @@ public final class MachineTester implements AutoCloseable {
     /** The clock's initial time. It is fixed so that tests are repeatable. */
     private static final Instant START = Instant.parse("2020-01-01T00:00:00Z");
 
-    private final Versions.Machine latest;
-    private final byte[] factory;
+    private Versions.Machine latest;
+    private byte[] factory;
     private final OfflinePeer local;
     private Instant time = START;
 
@@ -89,6 +93,57 @@ public final class MachineTester implements AutoCloseable {
     /** Activates the machine's own version. */
     public void finalizeUpgrade() {
         checked(peer -> peer.apply(new Command.Upgrade(ClusterVersion.latest(), latest)));
+    }
+
+    /**
+     * Replaces the code while keeping all data and timers, as {@code cairn machine reload} does. Timers that have failed run again.
+     *
+     * @param machines a factory for the new code. Its class may have another {@link StateMachine#name}, so that both versions can be in one test
+     * @throws IllegalArgumentException if its version is lower than the active one
+     */
+    @Preview
+    public void deploy(MachineFactory machines) {
+        StateMachine next = machines.get();
+        if (next.version() < latest.version()) {
+            throw new IllegalArgumentException("the state machine has version " + next.version() + ", and version "
+                    + latest.version() + " is active");
+        }
+        factory = SecondJvm.serialize(machines);
+        latest = new Versions.Machine(latest.name(), next.version());
+        local.deploy(next, latest);
+        advance(Duration.ZERO);
+    }
+
+    /** Like {@link #submit(Bytes)}, for a command that knows the type of its result. */
+    @Preview
+    public <R> R submit(Request<R> command) {
+        return command.decodeResult(submit(command.encoded()));
+    }
+
+    /** Like {@link #submitAs(String, Bytes)}, for a command that knows the type of its result. */
+    @Preview
+    public <R> R submitAs(String user, Request<R> command) {
+        return command.decodeResult(submitAs(user, command.encoded()));
+    }
+
+    /** Like {@link #query(Bytes)}, for a query that knows the type of its result. */
+    @Preview
+    public <R> R query(Request<R> query) {
+        return query.decodeResult(query(query.encoded()));
+    }
+
+    /** Reads one of the state machine's own keys. */
+    @Preview
+    public <K, V> Optional<V> get(TypedKeys<K, V> keys, K name) {
+        try (View view = local.view()) {
+            return keys.get(view.machineKeys(), name);
+        }
+    }
+
+    /** Like {@link #log(String)}, with the records decoded. */
+    @Preview
+    public <V> List<V> log(String name, Codec<V> codec) {
+        return log(name).stream().map(codec::decode).toList();
     }
 
     /**

@@ -12,6 +12,7 @@ import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
+import io.cairn.store.command.MachineControl;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Versions;
 import io.cairn.store.entry.EntryLimit;
@@ -43,7 +44,7 @@ final class OfflinePeer implements AutoCloseable {
     private static final int ENTRIES_PER_INSTANT_MAX = 1000;
 
     private final CloseStack resources = new CloseStack();
-    private final TracedMachine machine;
+    private TracedMachine machine;
     private final Store store;
     private final List<TracedMachine.Trace> traces = new ArrayList<>();
     private long index;
@@ -71,6 +72,14 @@ final class OfflinePeer implements AutoCloseable {
             resources.close();
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Replaces the code, and schedules the timers that have failed again. */
+    void deploy(StateMachine instance, Versions.Machine id) {
+        machine = new TracedMachine(instance, id.name(), traces::add);
+        store.use(machine);
+        apply(new Command.Upgrade(ClusterVersion.latest(), id));
+        apply(new MachineControl.ResolveFailedTimers(false));
     }
 
     Outcome apply(Command command) {

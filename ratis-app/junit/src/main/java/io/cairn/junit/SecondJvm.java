@@ -95,8 +95,9 @@ final class SecondJvm {
         for (String effect : replay(factory, trace.call())) {
             if (!effect.equals(trace.effect())) {
                 throw new AssertionError(name
-                        + " is not deterministic; does it use a clock, random numbers, a field, or the order of a Set.of or Map.of?"
-                        + "\n  in this JVM: " + trace.call() + " " + trace.effect()
+                        + " is not deterministic; does it use a clock, random numbers, a field, or the order of a"
+                        + " Set.of or Map.of?\n"
+                        + "  in this JVM: " + trace.call() + " " + trace.effect()
                         + "\n  in another:  " + trace.call() + " " + effect);
             }
         }

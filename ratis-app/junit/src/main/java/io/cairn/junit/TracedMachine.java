@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Forwards each call to a state machine, and records it for a replay. Thread-safe if the state machine is. */
 final class TracedMachine implements StateMachine {
     private final StateMachine machine;
+    private final String name;
     private final Consumer<Trace> traces;
 
     /**
@@ -35,6 +36,11 @@ final class TracedMachine implements StateMachine {
     }
 
     TracedMachine(StateMachine machine, Consumer<Trace> traces) {
+        this(machine, machine.name(), traces);
+    }
+
+    TracedMachine(StateMachine machine, String name, Consumer<Trace> traces) {
+        this.name = name;
         this.machine = machine;
         this.traces = traces;
     }
@@ -82,7 +88,7 @@ final class TracedMachine implements StateMachine {
 
     @Override
     public String name() {
-        return machine.name();
+        return name;
     }
 
     @Override

@@ -55,6 +55,7 @@ import io.cairn.server.port.GrpcServices;
 import io.cairn.server.rpc.EtcdVersion;
 import io.cairn.server.rpc.Failures;
 import io.cairn.server.rpc.PeerInfo;
+import io.cairn.server.rpc.RepeatedWrites;
 import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
@@ -102,8 +103,10 @@ final class Services {
                 failures,
                 new SlowRequests(host.consensus().slowRequest(), Clock.SYSTEM),
                 budgets.spools());
-        Proposals proposals = machineHost.explaining(
-                new MeteredProposals(backend.housekeeping().proposals(), host.metrics()));
+        Proposals proposals = machineHost.explaining(new RepeatedWrites(
+                new MeteredProposals(backend.housekeeping().proposals(), host.metrics()),
+                replicated,
+                client -> replies.lane(Workers.Lane.SMALL, client)));
         context = new ServiceContext(peer, proposals, replicated, options.limits(), replies);
         members = new AuthorizedMembers(context, replicated.consensus().members());
         backups = new SnapshotBackups(

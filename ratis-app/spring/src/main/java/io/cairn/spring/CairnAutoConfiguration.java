@@ -6,6 +6,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -23,6 +24,11 @@ public final class CairnAutoConfiguration {
         CairnClient.Builder client = properties.client();
         observer.ifUnique(client::observer);
         return client.build();
+    }
+
+    @Bean
+    ListenerConsumers cairnListenerConsumers(ApplicationContext context) {
+        return new ListenerConsumers(context);
     }
 
     @Bean

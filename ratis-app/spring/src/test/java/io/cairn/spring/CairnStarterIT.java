@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.client.CairnClient;
+import io.cairn.client.ConsumerOptions;
+import io.cairn.client.LogRecord;
 import io.cairn.client.Op;
 import io.cairn.client.Txn;
 import io.cairn.client.admin.Auth;
 import io.cairn.embedded.CairnCluster;
 import io.cairn.junit.CairnTest;
+import io.cairn.testkit.Await;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
@@ -84,13 +87,15 @@ class CairnStarterIT {
             Health health = health(spring);
             assertEquals(Status.UP, health.getStatus());
             assertTrue((long) health.getDetails().get("revision") > 1);
-            assertEquals(
-                    1,
-                    spring.getBean(MeterRegistry.class)
-                            .get("cairn.client.calls")
+            Await.until(
+                    "the put is timed",
+                    () -> spring
+                            .getBean(MeterRegistry.class)
+                            .find("cairn.client.calls")
                             .tags("method", "KV/Put", "outcome", "OK")
-                            .timer()
-                            .count());
+                            .timers()
+                            .stream()
+                            .anyMatch(timer -> timer.count() == 1));
         }
         assertThrows(
                 IllegalStateException.class, () -> client.kv().get("greeting"), "it is closed with the application");
@@ -267,5 +272,55 @@ class CairnStarterIT {
             assertEquals("mailer", heard(spring));
             assertEquals(1, client.kv().getAll("spring/mailer/").size());
         }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Billing {
+        @Bean
+        ConsumerOptions impatient() {
+            return ConsumerOptions.DEFAULTS.maxAttempts(1);
+        }
+
+        @CairnListener(prefix = "${billing.prefix}", cursor = "billing", options = "impatient")
+        Op bill(LogRecord order) {
+            return Op.append("invoices", "" + Integer.parseInt(order.value().text()));
+        }
+
+        @CairnListener(log = "invoices", cursor = "mailing")
+        List<Op> mail(List<LogRecord> invoices) {
+            return invoices.stream()
+                    .map(invoice -> Op.append("mails", invoice.value()))
+                    .toList();
+        }
+    }
+
+    @Test
+    void shouldRunListenersForAsLongAsTheApplication(CairnCluster cluster) {
+        CairnClient client = cluster.client();
+        List.of("1", "poison", "2").forEach(client.log("order/1")::append);
+        ConfigurableApplicationContext spring = start(Billing.class, endpoints(cluster), "billing.prefix=order/");
+        try (spring) {
+            Await.until("both are mailed", () -> client.log("mails").info().next() == 3);
+            assertEquals(2, client.log("dead-letter/billing").info().next());
+        }
+        assertTrue(Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().startsWith("cairn-consumer")));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class WrongListener {
+        @CairnListener(log = "orders", cursor = "wrong")
+        void handle(String order) {}
+    }
+
+    @Test
+    void shouldNotStartWithAListenerThatHasAnotherSignature() {
+        Throwable failure = assertThrows(RuntimeException.class, () -> start(WrongListener.class))
+                .getCause();
+        assertEquals(
+                "the @CairnListener WrongListener.handle must take a LogRecord or a List<LogRecord>",
+                failure.getMessage());
     }
 }

@@ -38,11 +38,14 @@ class ExposedTypesTest {
         assertEquals(
                 Set.of(
                         "io.cairn.common.Bytes",
+                        "io.cairn.common.Codec",
+                        "io.cairn.common.Request",
                         "io.cairn.statemachine.KeyRange",
                         "io.cairn.statemachine.Keys",
                         "io.cairn.statemachine.MutableKeys",
                         "io.cairn.statemachine.StateMachine",
-                        "io.cairn.statemachine.Transaction"),
+                        "io.cairn.statemachine.Transaction",
+                        "io.cairn.statemachine.TypedKeys"),
                 exposed);
     }
 

@@ -37,7 +37,7 @@ public interface StateMachine {
 
     /**
      * Runs a timer that was set with {@link Transaction#schedule}, under the same rules as {@link #apply}. If this
-     * method throws, its changes are undone, the failure is reported to the operator, and the timer is not run again.
+     * method throws, its changes are undone, the failure is reported to the operator, and the timer is kept as failed. Failed timers run again after the code has changed, or when an operator retries them.
      */
     default void onTimer(Bytes id, Transaction transaction) {
         throw new Rejection("this state machine has no timers");

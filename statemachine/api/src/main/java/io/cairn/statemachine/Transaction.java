@@ -1,6 +1,7 @@
 package io.cairn.statemachine;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.Preview;
 import java.time.Instant;
 
 /**
@@ -39,7 +40,7 @@ public interface Transaction extends MutableKeys {
 
     /**
      * Schedules one call of {@link StateMachine#onTimer}, in the first later Raft log entry whose time is not before
-     * {@code at}. Replaces any timer with the same id. Timers are replicated, and are delayed while the cluster is
+     * {@code at}. Replaces any pending or failed timer with the same id. Timers are replicated, and are delayed while the cluster is
      * down, has a CORRUPT alarm or has suspended the state machine. Under NOSPACE, only a timer that adds data is
      * delayed.
      *
@@ -47,6 +48,16 @@ public interface Transaction extends MutableKeys {
      */
     void schedule(Bytes id, Instant at);
 
-    /** Removes a timer if it exists. */
+    /** Removes a pending or failed timer if it exists. */
     void cancel(Bytes id);
+
+    /**
+     * How many bytes of heap this call may keep for the data that it decodes. The limit follows from the smallest {@code --memory-limit} in the
+     * cluster and is the same on every peer, so a command may be rejected because of it. Until the upgrade to Cairn 1.1 is finalized, it is
+     * {@link Long#MAX_VALUE}.
+     */
+    @Preview
+    default long memoryLimit() {
+        return Long.MAX_VALUE;
+    }
 }

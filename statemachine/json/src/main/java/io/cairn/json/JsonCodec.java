@@ -1,74 +1,66 @@
 package io.cairn.json;
 
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.Objects;
-import java.util.Set;
+import io.cairn.common.Preview;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
-import tools.jackson.databind.SerializationContext;
-import tools.jackson.databind.SerializationFeature;
-import tools.jackson.databind.ValueSerializer;
-import tools.jackson.databind.cfg.MapperConfig;
-import tools.jackson.databind.introspect.Annotated;
-import tools.jackson.databind.introspect.AnnotatedClass;
-import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.module.SimpleModule;
 
 /**
- * Converts records, and whatever else Jackson can convert, to and from JSON. Needs no annotations. Thread-safe.
+ * Converts records to and from JSON, without annotations. A value comes back as it was written: a type for which that is not so is refused when
+ * its codec is created, with the name of the component. Thread-safe.
+ *
+ * <p>A component may be a primitive, a string, a big number, an enum, a UUID, a URI, a type of {@code java.time}, {@link Bytes}, a record, a
+ * sealed interface of records, a class whose fields all have a getter and a setter, or an array, list, set, map or {@code Optional} of those.
+ * A component of type {@code Object} may hold strings, booleans, numbers, lists and maps with string keys; its numbers come back as Integer,
+ * Long, BigInteger or Double. A null {@code Optional} comes back empty.
  *
  * <p>A record that implements a sealed interface is wrapped in an object with its simple name as the only key:
- * {@code {"Deposit": {"account": "ana", "amount": 10}}}. Maps are written in the order of their keys, and sets in the
- * order of their elements' JSON, so that every JVM writes the same bytes.
+ * {@code {"Deposit": {"account": "ana", "amount": 10}}}. Maps are written in the order of their keys, and sets in the order of their elements'
+ * JSON, so that every JVM writes the same bytes.
  *
- * <p>Records may gain and lose components over time: a missing component is decoded as null, 0 or false, and an unknown
- * one is ignored.
+ * <p>Records may gain and lose components over time: a missing component is decoded as null, 0 or false, and an unknown one is ignored unless
+ * the codec is {@link #strict}. To rename a component, give it a {@code @JsonAlias} with its old name.
  */
 public final class JsonCodec<V> implements Codec<V> {
-    private static final JsonMapper MAPPER = JsonMapper.builder()
-            .annotationIntrospector(new SealedTypes())
-            .addModule(new SimpleModule().addSerializer(Set.class, new OrderedSets()))
-            .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-            .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-            .build();
-
     private final ObjectReader reader;
+    private final TypeCheck check;
 
-    private JsonCodec(ObjectReader reader) {
+    private JsonCodec(ObjectReader reader, TypeCheck check) {
+        this.check = check;
         this.reader = reader;
     }
 
-    /** Returns the codec for a record, a sealed interface of records, or another type without type parameters. */
-    public static <V> JsonCodec<V> of(Class<V> type) {
-        return new JsonCodec<>(MAPPER.readerFor(type));
-    }
-
     /**
-     * Returns a codec that fails on an unknown component, which in a command is more likely a typing error than a new
-     * one.
+     * Returns the codec for a record, a sealed interface of records, or another type without type parameters.
+     *
+     * @throws IllegalArgumentException if a value of the type would not come back as it was written; the message names the component
      */
-    JsonCodec<V> strict() {
-        return new JsonCodec<>(reader.with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES));
+    public static <V> JsonCodec<V> of(Class<V> type) {
+        return of(JsonMapping.MAPPER.constructType(type));
     }
 
+    static <V> JsonCodec<V> of(JavaType type) {
+        return new JsonCodec<>(JsonMapping.MAPPER.readerFor(type), new TypeCheck(type));
+    }
+
+    /** Returns a codec that fails on an unknown component. It notices a typing error in a command, and stored data whose component was renamed. */
+    @Preview
+    public JsonCodec<V> strict() {
+        return new JsonCodec<>(reader.with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES), check);
+    }
+
+    /** @throws IllegalArgumentException if a component that is declared as {@code Object} or as a superclass holds a value that would not come back */
     @Override
     public Bytes encode(V value) {
-        return write(value);
-    }
-
-    static Bytes write(Object value) {
-        return Bytes.unsafeWrap(MAPPER.writeValueAsBytes(Objects.requireNonNull(value, "value")));
+        // Writing comes first, since it notices a value that contains itself.
+        Bytes json = JsonMapping.write(value);
+        check.checkValue(value);
+        return json;
     }
 
     /**
@@ -76,16 +68,20 @@ public final class JsonCodec<V> implements Codec<V> {
      */
     @Override
     public V decode(Bytes bytes) {
-        V value;
-        try {
-            value = reader.readValue(bytes.unsafeArray());
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException(expected() + ": " + e.getOriginalMessage(), e);
-        }
+        V value = decodeNullable(bytes);
         if (value == null) {
             throw new IllegalArgumentException(expected() + ", not null");
         }
         return value;
+    }
+
+    @Nullable
+    V decodeNullable(Bytes bytes) {
+        try {
+            return reader.readValue(bytes.unsafeArray());
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException(expected() + ": " + e.getOriginalMessage(), e);
+        }
     }
 
     private String expected() {
@@ -93,50 +89,9 @@ public final class JsonCodec<V> implements Codec<V> {
         if (!type.isSealed()) {
             return "expected the JSON of " + type.getSimpleName();
         }
-        return Stream.of(type.getPermittedSubclasses())
-                .map(one -> "{\"" + one.getSimpleName() + "\": {...}}")
+        return Variants.of(type).stream()
+                .map(one -> "{\"" + Variants.nameOf(one) + "\": {...}}")
                 .sorted()
                 .collect(Collectors.joining(" or ", "expected ", ""));
-    }
-
-    private static final class OrderedSets extends ValueSerializer<Object> {
-        @Override
-        public void serialize(Object set, JsonGenerator out, SerializationContext context) {
-            List<Bytes> elements = new ArrayList<>();
-            ((Set<?>) set).forEach(element -> elements.add(Bytes.unsafeWrap(MAPPER.writeValueAsBytes(element))));
-            Collections.sort(elements);
-            out.writeStartArray();
-            elements.forEach(element -> out.writeRawValue(element.text()));
-            out.writeEndArray();
-        }
-    }
-
-    /**
-     * Treats an application's sealed interfaces as if they had {@link JsonTypeInfo}. Jackson finds their subtypes
-     * itself.
-     */
-    private static final class SealedTypes extends JacksonAnnotationIntrospector {
-        private static final long serialVersionUID = 1L;
-
-        private static final JsonTypeInfo.Value WRAPPED =
-                JsonTypeInfo.Value.from(Wrapped.class.getAnnotation(JsonTypeInfo.class));
-
-        @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
-        private interface Wrapped {}
-
-        @Override
-        public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(MapperConfig<?> config, Annotated annotated) {
-            JsonTypeInfo.Value declared = super.findPolymorphicTypeInfo(config, annotated);
-            return declared == null && annotated instanceof AnnotatedClass && isVariant(annotated.getRawType())
-                    ? WRAPPED
-                    : declared;
-        }
-
-        /** Types of the JDK do not count, although String and the numbers implement sealed interfaces. */
-        private static boolean isVariant(Class<?> type) {
-            return !type.getName().startsWith("java.")
-                    && ((type.isInterface() && type.isSealed())
-                            || Stream.of(type.getInterfaces()).anyMatch(SealedTypes::isVariant));
-        }
     }
 }

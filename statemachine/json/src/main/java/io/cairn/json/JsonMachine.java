@@ -2,7 +2,6 @@ package io.cairn.json;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Keys;
-import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 
@@ -11,7 +10,7 @@ import io.cairn.statemachine.Transaction;
  * same rules apply as to any state machine.
  *
  * <p>A command or query that is not valid JSON of its type, or that has an unknown component, is rejected. So is one
- * whose constructor throws.
+ * whose constructor throws, and a command with too many values for the peers' memory.
  *
  * @param <C> the commands: a record, or a sealed interface of records
  * @param <Q> the queries, likewise; {@link Void} if there are none
@@ -20,7 +19,11 @@ public abstract class JsonMachine<C, Q> implements StateMachine {
     private final JsonCodec<C> commands;
     private final JsonCodec<Q> queries;
 
-    /** Takes the classes of the type parameters. */
+    /**
+     * Takes the classes of the type parameters.
+     *
+     * @throws IllegalArgumentException if {@link JsonCodec#of} refuses one of them
+     */
     protected JsonMachine(Class<C> commands, Class<Q> queries) {
         this.commands = JsonCodec.of(commands).strict();
         this.queries = JsonCodec.of(queries).strict();
@@ -36,28 +39,11 @@ public abstract class JsonMachine<C, Q> implements StateMachine {
 
     @Override
     public final Bytes apply(Bytes command, Transaction transaction) {
-        return JsonCodec.write(apply(decode(commands, command), transaction));
+        return JsonMapping.write(apply(Requests.decodeCommand(commands, command, transaction), transaction));
     }
 
     @Override
     public final Bytes query(Bytes query, Keys keys) {
-        return JsonCodec.write(query(decode(queries, query), keys));
-    }
-
-    private static <V> V decode(JsonCodec<V> codec, Bytes json) {
-        try {
-            return codec.decode(json);
-        } catch (IllegalArgumentException malformed) {
-            for (Throwable cause = malformed; cause != null; cause = cause.getCause()) {
-                if (cause instanceof Rejection byConstructor) {
-                    throw byConstructor;
-                }
-                // Jackson wraps even these, which must not become a rejection on one peer only.
-                if (cause instanceof VirtualMachineError error) {
-                    throw error;
-                }
-            }
-            throw new Rejection(String.valueOf(malformed.getMessage()));
-        }
+        return JsonMapping.write(query(Requests.decode(queries, query), keys));
     }
 }

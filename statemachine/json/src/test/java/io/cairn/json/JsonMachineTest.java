@@ -8,11 +8,15 @@ import io.cairn.common.Bytes;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
+import java.lang.reflect.Proxy;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -119,5 +123,23 @@ class JsonMachineTest {
 
         assertEquals("{\"commands\":[{\"Cancel\":{\"order\":1}},{\"Cancel\":{\"order\":2}}]}", json.text());
         assertEquals(batch, JsonCodec.of(Batch.class).decode(json));
+    }
+
+    @Test
+    void shouldRejectACommandWithMoreValuesThanThePeersHaveMemoryFor() {
+        Transaction small = (Transaction) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Transaction.class},
+                (proxy, memoryLimit, none) -> 1L << 20);
+        IntFunction<Bytes> order = items -> JsonCodec.of(Command.class)
+                .encode(new Place(
+                        "",
+                        IntStream.range(0, items).boxed().collect(Collectors.toMap(String::valueOf, i -> i)),
+                        Instant.EPOCH));
+
+        machine.apply(order.apply(30_000), small);
+        assertTrue(assertThrows(Rejection.class, () -> machine.apply(order.apply(35_000), small))
+                .reason()
+                .contains("more than 65536 JSON tokens"));
     }
 }

@@ -23,6 +23,7 @@ import io.cairn.store.command.Command.PublishMember;
 import io.cairn.store.command.Command.SessionWrite;
 import io.cairn.store.command.Command.UserCommand;
 import io.cairn.store.command.Footprint;
+import io.cairn.store.command.Growth;
 import io.cairn.store.command.MachineControl;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Operation.DeleteRange;
@@ -56,9 +57,10 @@ import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.DedupEntry;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
-import io.cairn.store.row.UserDataRows;
+import io.cairn.store.session.IdempotencyKeys;
 import io.cairn.store.session.Sessions;
 import io.cairn.store.timer.Hold;
+import io.cairn.store.timer.MachineTimers;
 import io.cairn.store.timer.Timers;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -88,6 +90,7 @@ public final class Execution {
     private final KvRules keys;
     private final Sessions sessions;
     private final LogRules logs;
+    private final MachineTimers machineTimers;
     private final Timers timers;
     private final MachineRules machineRules;
     private final MachineRunner machine;
@@ -101,6 +104,9 @@ public final class Execution {
     private Overlay.Savepoint savepoint;
     /** The user who sent the current command; empty if unauthenticated. */
     private String user = "";
+
+    /** Whether the current command may add data during a NOSPACE alarm; see {@link Growth#isCursorCommit}. */
+    private boolean usesReserve;
 
     /**
      * What the entry finds besides the rows.
@@ -129,13 +135,14 @@ public final class Execution {
         this.budget = new EntryBudget(entry.limit());
         this.keys = new KvRules(state, budget);
         this.sessions = new Sessions(state, budget::take);
-        this.logs = new LogRules(state, nowMillis, budget::take);
-        this.timers = new Timers(state.userData(), UserDataRows.MACHINE_TIMER, budget::take);
+        this.logs = new LogRules(state, nowMillis, this::versions, budget::take);
+        this.machineTimers = new MachineTimers(state.userData(), budget::take);
+        this.timers = machineTimers.pending();
         this.machineRules = new MachineRules(state, entry.metadata(), entry.machine(), entry.driver());
         this.machine = new MachineRunner(
                 machineRules,
                 attempt,
-                new CommandTransaction.Context(state, logs, timers, nowMillis, budget::take),
+                new CommandTransaction.Context(state, logs, machineTimers, nowMillis, budget::take),
                 budget);
     }
 
@@ -206,11 +213,17 @@ public final class Execution {
         }
         Hold hold = Hold.of(state.userData());
         if (!hold.expiry()) {
-            expire(logs.expiries(), logs::expire);
+            expire(logs.expiries(), nowMillis, logs::expire);
         }
-        expire(logs.sweeps(), logs::sweep);
-        expire(machine.idempotencyKeys().expiries(), machine.idempotencyKeys()::expire);
-        if (hold.timers() || machineRules.obstacle() != null || !timers.mayBeDue(nowMillis)) {
+        expire(logs.sweeps(), nowMillis, logs::sweep);
+        expire(
+                machine.idempotencyKeys().expiries(),
+                nowMillis + IdempotencyKeys.shorteningMillis(state.userData()),
+                machine.idempotencyKeys()::expire);
+        if (machineTimers.resolveNext()
+                || hold.timers()
+                || machineRules.obstacle() != null
+                || !timers.mayBeDue(nowMillis)) {
             return;
         }
         if (hasSpace()) {
@@ -223,11 +236,11 @@ public final class Execution {
                 this::failed);
     }
 
-    private void expire(Timers queue, Consumer<Bytes> action) {
-        if (queue.mayBeDue(nowMillis)) {
+    private void expire(Timers queue, long dueMillis, Consumer<Bytes> action) {
+        if (queue.mayBeDue(dueMillis)) {
             fire(
                     queue,
-                    queue.due(nowMillis, TIMERS_PER_ENTRY_MAX),
+                    queue.due(dueMillis, TIMERS_PER_ENTRY_MAX),
                     action,
                     (timer, outcome) -> LOG.warn("the expiry of {} failed: {}", timer.id(), outcome));
         }
@@ -236,9 +249,17 @@ public final class Execution {
     private void failed(Timers.Timer timer, Outcome outcome) {
         if (outcome instanceof Outcome.Rejected rejected && rejected.reason() == Reason.NO_SPACE) {
             timers.waitForSpace(timer);
+        } else if (versions().hasV11()) {
+            machineTimers.keepFailed(timer);
+            LOG.warn(
+                    "the timer {} failed and changed nothing; it is kept for a retry: {}",
+                    timer.id(),
+                    machine.failed(timer.id(), outcome));
         } else {
-            String failure = machine.dropped(timer.id(), outcome);
-            LOG.warn("the timer {} failed, changed nothing and will not run again: {}", timer.id(), failure);
+            LOG.warn(
+                    "the timer {} failed, changed nothing and will not run again: {}",
+                    timer.id(),
+                    machine.failed(timer.id(), outcome));
         }
     }
 
@@ -276,6 +297,7 @@ public final class Execution {
 
     private Outcome execute(Command command) {
         user = command instanceof UserCommand userCommand ? userCommand.by().user() : "";
+        usesReserve = !clusterMetadata.alarms().isEmpty() && versions().hasV11() && Growth.isCursorCommit(command);
         return atomically(command, () -> runOnce(authorize(command)));
     }
 
@@ -336,7 +358,7 @@ public final class Execution {
 
     private Outcome run(Command command) {
         Reason alarm = AlarmRules.rejection(clusterMetadata, command);
-        if (alarm != null) {
+        if (alarm != null && !(alarm == Reason.NO_SPACE && usesReserve)) {
             throw new CommandRefusedException(alarm);
         }
         if (command instanceof Operation operation) {
@@ -357,9 +379,7 @@ public final class Execution {
             return change(cluster);
         }
         if (command instanceof AuthCommand auth) {
-            Outcome outcome = AuthRules.run(state.meta(), auth, state.revision(), budget::take);
-            access = Access.of(state.meta());
-            return outcome;
+            return change(auth);
         }
         if (command instanceof MachineCommand own) {
             return machine.apply(new Operation.Submit(own.body()), new MachineRunner.Origin(user, own.mayPut(), false));
@@ -368,7 +388,10 @@ public final class Execution {
             return control(control);
         }
         if (command instanceof Command.Upgrade upgrade) {
-            machineRules.upgrade(upgrade);
+            return upgrade(upgrade);
+        }
+        if (command instanceof Command.RetainIdempotencyKeys retain) {
+            machine.idempotencyKeys().retain(retain.millis());
             return new Outcome.Published(state.revision());
         }
         if (command instanceof Command.ReleaseHold) {
@@ -420,9 +443,35 @@ public final class Execution {
         return done.outcome();
     }
 
+    private Outcome change(AuthCommand command) {
+
+        Outcome outcome = AuthRules.run(state.meta(), command, state.revision(), budget::take);
+        access = Access.of(state.meta());
+        if (command instanceof AuthCommand.DeleteUser deleted
+                && outcome instanceof Outcome.AuthChanged
+                && versions().hasV11()) {
+            machine.idempotencyKeys().forget(deleted.name(), nowMillis);
+        }
+        return outcome;
+    }
+
+    private Outcome upgrade(Command.Upgrade command) {
+        int before = versions().machineVersion();
+        machineRules.upgrade(command);
+        if (versions().machineVersion() != before) {
+            machineTimers.resolveFailed(false);
+        }
+        return new Outcome.Published(state.revision());
+    }
+
     private Outcome control(MachineControl command) {
         Suspension before = machineRules.state().suspension();
         machineRules.run(command, budget);
+        if (command instanceof MachineControl.ResolveFailedTimers resolve) {
+            machineTimers.resolveFailed(resolve.discard());
+        } else if (command instanceof MachineControl.ActivateCode) {
+            machineTimers.resolveFailed(false);
+        }
         if (command instanceof MachineControl.Resume && machineRules.state().agreedIndex() == entryId.index()) {
             // A full check may have noticed the same difference, which no longer exists.
             change(new ClusterCommand.SetAlarm(CheckStatus.DISPUTE, false));
@@ -506,6 +555,6 @@ public final class Execution {
     }
 
     private boolean hasSpace() {
-        return !clusterMetadata.alarmed(Alarm.Type.NOSPACE);
+        return usesReserve || !clusterMetadata.alarmed(Alarm.Type.NOSPACE);
     }
 }

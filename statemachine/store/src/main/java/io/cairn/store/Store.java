@@ -41,7 +41,9 @@ import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
+import io.cairn.store.session.IdempotencyKeys;
 import io.cairn.store.timer.Hold;
+import io.cairn.store.timer.MachineTimers;
 import io.cairn.store.timer.Timers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -160,12 +162,13 @@ public final class Store implements ReplicatedState {
             return Timers.NEVER;
         }
         RowTable table = stored().userData();
+        if (MachineTimers.isResolving(table)) {
+            return 0;
+        }
         Hold hold = Hold.of(table);
         long expiry = Math.min(
                 hold.expiry() ? Timers.NEVER : Timers.nextDue(table, UserDataRows.LOG_EXPIRY),
-                Math.min(
-                        Timers.nextDue(table, UserDataRows.LOG_SWEEP),
-                        Timers.nextDue(table, UserDataRows.IDEMPOTENCY_EXPIRY)));
+                Math.min(Timers.nextDue(table, UserDataRows.LOG_SWEEP), IdempotencyKeys.nextExpiry(table)));
         if (hold.timers() || machine.obstacle() != null) {
             return expiry;
         }

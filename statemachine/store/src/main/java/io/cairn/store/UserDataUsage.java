@@ -9,6 +9,7 @@ import io.cairn.store.model.LogInfo;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
+import io.cairn.store.session.IdempotencyKeys;
 import io.cairn.store.timer.Timers;
 import java.util.EnumSet;
 import java.util.Map;
@@ -17,7 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The amount of data in the logs and the state machine. Kept up to date in a dedicated row, as six varints, so that the
+ * The amount of data in the logs and the state machine. Kept up to date in a dedicated row, as six or eight varints, so that the
  * quota counts only live data, and not obsolete data that RocksDB has yet to drop.
  *
  * @param logs the number of logs
@@ -26,9 +27,18 @@ import org.jspecify.annotations.Nullable;
  * @param machineKeys the number of the state machine's own keys
  * @param timers the number of the state machine's pending timers
  * @param machineBytes the total length of the state machine's keys, values and timer rows, and of all idempotency keys
+ * @param failedTimers the number of the state machine's timers that have failed and are kept
+ * @param idempotencyBytes the part of {@code machineBytes} that idempotency keys take, except those from before cluster version 7
  */
 public record UserDataUsage(
-        long logs, long records, long recordBytes, long machineKeys, long timers, long machineBytes) {
+        long logs,
+        long records,
+        long recordBytes,
+        long machineKeys,
+        long timers,
+        long machineBytes,
+        long failedTimers,
+        long idempotencyBytes) {
     public static final UserDataUsage NONE = new UserDataUsage(0, 0, 0, 0, 0, 0);
 
     /** The approximate size of a log's head row and its expiry timer. */
@@ -44,13 +54,24 @@ public record UserDataUsage(
             UserDataRows.LOG_HEAD,
             UserDataRows.MACHINE_KEY,
             UserDataRows.MACHINE_TIMER,
+            UserDataRows.FAILED_TIMER,
+            UserDataRows.IDEMPOTENT_OUTCOME,
             UserDataRows.IDEMPOTENCY_KEY,
             UserDataRows.IDEMPOTENT_RESULT,
             UserDataRows.IDEMPOTENCY_EXPIRY);
 
+    public UserDataUsage(long logs, long records, long recordBytes, long machineKeys, long timers, long machineBytes) {
+        this(logs, records, recordBytes, machineKeys, timers, machineBytes, 0, 0);
+    }
+
+    /** The part of {@link #bytes} that the logs take. */
+    public long logBytes() {
+        return PER_LOG * logs + PER_ROW * records + recordBytes;
+    }
+
     /** The bytes that count against the quota. */
     public long bytes() {
-        return PER_LOG * logs + PER_ROW * (records + machineKeys + timers) + recordBytes + machineBytes;
+        return logBytes() + PER_ROW * (machineKeys + timers + failedTimers) + machineBytes;
     }
 
     static UserDataUsage read(RowTable table) {
@@ -60,15 +81,24 @@ public record UserDataUsage(
 
     private static UserDataUsage decode(ByteReader in) {
         return new UserDataUsage(
-                in.readVarint(), in.readVarint(), in.readVarint(), in.readVarint(), in.readVarint(), in.readVarint());
+                in.readVarint(),
+                in.readVarint(),
+                in.readVarint(),
+                in.readVarint(),
+                in.readVarint(),
+                in.readVarint(),
+                in.remaining() > 0 ? in.readVarint() : 0,
+                in.remaining() > 0 ? in.readVarint() : 0);
     }
 
     private byte[] encode() {
         ByteWriter out = new ByteWriter().writeVarint(logs).writeVarint(records).writeVarint(recordBytes);
-        return out.writeVarint(machineKeys)
-                .writeVarint(timers)
-                .writeVarint(machineBytes)
-                .toArray();
+        out.writeVarint(machineKeys).writeVarint(timers).writeVarint(machineBytes);
+        // Both are 0 before cluster version 7, so Cairn 1.0 can read the row until then.
+        if (failedTimers != 0 || idempotencyBytes != 0) {
+            out.writeVarint(failedTimers).writeVarint(idempotencyBytes);
+        }
+        return out.toArray();
     }
 
     /** Updates the usage row at the end of an entry. Costs a lookup for each changed row that counts. */
@@ -101,8 +131,12 @@ public record UserDataUsage(
         if (UserDataRows.MACHINE_KEY.includes(key)) {
             return new UserDataUsage(0, 0, 0, 1, 0, bytes);
         }
-        boolean isTimer = UserDataRows.MACHINE_TIMER.includes(key) && Timers.isIdKey(key);
-        return new UserDataUsage(0, 0, 0, 0, isTimer ? 1 : 0, bytes);
+        if (UserDataRows.IDEMPOTENT_OUTCOME.includes(key)) {
+            return new UserDataUsage(0, 0, 0, 0, 0, bytes, 0, IdempotencyKeys.sizeOf(key.length() - 1, row.length));
+        }
+        boolean isPending = UserDataRows.MACHINE_TIMER.includes(key) && Timers.isIdKey(key);
+        boolean isFailed = UserDataRows.FAILED_TIMER.includes(key) && Timers.isIdKey(key);
+        return new UserDataUsage(0, 0, 0, 0, isPending ? 1 : 0, bytes, isFailed ? 1 : 0, 0);
     }
 
     private UserDataUsage plus(int sign, UserDataUsage other) {
@@ -112,6 +146,8 @@ public record UserDataUsage(
                 recordBytes + sign * other.recordBytes,
                 machineKeys + sign * other.machineKeys,
                 timers + sign * other.timers,
-                machineBytes + sign * other.machineBytes);
+                machineBytes + sign * other.machineBytes,
+                failedTimers + sign * other.failedTimers,
+                idempotencyBytes + sign * other.idempotencyBytes);
     }
 }

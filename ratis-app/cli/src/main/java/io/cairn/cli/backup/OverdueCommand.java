@@ -12,7 +12,8 @@ import picocli.CommandLine.Option;
         name = "overdue",
         description = {
             "Shows the records and timers that a restored cluster holds back",
-            "Their time passed while no cluster ran. Until you release them, no record expires by age, or no timer fires."
+            "Their time passed while no cluster ran. Until you release them, no record expires by age, or no timer"
+                    + " fires."
         })
 final class OverdueCommand extends ClientCommand {
     @Option(names = "--release", description = "let them expire and fire")

@@ -19,13 +19,16 @@ final class StartOptions {
             description = "resume after the record with this sequence number; fails if later ones were removed or lost")
     private @Nullable Long after;
 
-    @Option(names = "--skip-removed", description = "with --after: pass over records that were trimmed or deleted")
+    @Option(
+            names = "--skip-removed",
+            description = "with --after or --since: pass over records that were trimmed or deleted")
     private boolean skipsRemoved;
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "begin at this time, such as 14:05, 2026-12-24T14:05Z or -10m")
+            description =
+                    "begin at this time, such as 14:05, 2026-12-24T14:05Z or -10m; fails if later records were removed")
     private @Nullable Moment since;
 
     @Option(names = "--last", paramLabel = "COUNT", description = "begin this many records before the end")
@@ -41,16 +44,16 @@ final class StartOptions {
 
     /** @throws CliException if the options do not name one start */
     Start value() {
-        if (count() > 1 || skipsRemoved && after == null) {
+        if (count() > 1 || skipsRemoved && after == null && since == null) {
             throw CliException.badArguments(
-                    "give one of --from, --after, --since and --last; --skip-removed needs --after");
+                    "give one of --from, --after, --since and --last; --skip-removed needs --after or --since");
         }
         if (Stream.of(from, after, last).anyMatch(number -> number != null && number < 0)) {
             throw CliException.badArguments("--from, --after and --last must not be negative");
         }
         if (since != null) {
             if (since instanceof Moment.Time time) {
-                return Start.time(time.instant());
+                return skipsRemoved ? Start.skippingRemovedSince(time.instant()) : Start.time(time.instant());
             }
             throw CliException.badArguments("--since needs a time");
         }

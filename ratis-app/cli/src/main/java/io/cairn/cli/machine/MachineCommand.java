@@ -27,7 +27,9 @@ import picocli.CommandLine.Parameters;
             ResumeCommand.class,
             MachineCommand.Skip.class,
             MachineKeysCommand.class,
-            MachineCommand.Timers.class
+            MachineCommand.Timers.class,
+            MachineCommand.RetryTimers.class,
+            MachineCommand.DiscardTimers.class
         })
 public final class MachineCommand extends CommandGroup {
     private abstract static class Deploy extends ClientCommand {
@@ -88,7 +90,8 @@ public final class MachineCommand extends CommandGroup {
             name = "skip",
             description = {
                 "Skips a call that has stalled, although a member is down",
-                "With all members up, they skip it by themselves. If the member that is down has applied the call, the result that it gave to a client is lost."
+                "With all members up, they skip it by themselves. If the member that is down has applied the call, the"
+                        + " result that it gave to a client is lost."
             })
     static final class Skip extends ClientCommand {
         @Override
@@ -110,6 +113,9 @@ public final class MachineCommand extends CommandGroup {
         @Option(names = "--limit", paramLabel = "N", description = "from 1 to 1000; default: 100")
         private int limit = 100;
 
+        @Option(names = "--failed", description = "list the timers that have failed and wait for a retry")
+        private boolean failed;
+
         @Override
         protected int run(CairnClient client) {
             if (limit < 1 || limit > LIMIT_MAX) {
@@ -117,13 +123,36 @@ public final class MachineCommand extends CommandGroup {
             }
             Table table = new Table("due", "id");
             List<Json> json = new ArrayList<>();
-            for (MachineAdmin.Timer timer : client.machineAdmin().timers(limit)) {
+            MachineAdmin admin = client.machineAdmin();
+            for (MachineAdmin.Timer timer : failed ? admin.failedTimers(limit) : admin.timers(limit)) {
                 table.row(timer.due(), Printable.withSpaces(timer.id().unsafeArray()));
                 json.add(new Json()
                         .put("due", timer.due())
                         .putBytes("id", timer.id().unsafeArray()));
             }
             output(json, table);
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "retry-timers",
+            description = {"Runs the timers that have failed again", "Activating other code does so automatically."})
+    static final class RetryTimers extends ClientCommand {
+        @Override
+        protected int run(CairnClient client) {
+            long count = client.machineAdmin().retryFailedTimers();
+            output(new Json().put("timers", count), "Failed timers that were scheduled again: " + count);
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(name = "discard-timers", description = "Deletes the timers that have failed, without running them")
+    static final class DiscardTimers extends ClientCommand {
+        @Override
+        protected int run(CairnClient client) {
+            long count = client.machineAdmin().discardFailedTimers();
+            output(new Json().put("timers", count), "Failed timers that were discarded: " + count);
             return ExitCode.OK;
         }
     }

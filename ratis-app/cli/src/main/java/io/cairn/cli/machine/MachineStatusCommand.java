@@ -36,11 +36,13 @@ final class MachineStatusCommand extends ClientCommand {
             return "The members are fetching the chosen copy, one at a time.";
         }
         if (!suspension.diverged()) {
-            return "Deploy a fix (cairn machine reload, or activate), or go on with the same code: cairn machine resume";
+            return "Deploy a fix (cairn machine reload, or activate), or go on with the same code: cairn machine"
+                    + " resume";
         }
         boolean deployed = status.code().stream().anyMatch(code -> code.index() > suspension.index());
         return (deployed ? "" : "Deploy a fix (cairn machine reload, or activate). ")
-                + "Compare the copies (cairn machine keys --endpoints=...), and continue from one: cairn machine resume --from MEMBER";
+                + "Compare the copies (cairn machine keys --endpoints=...), and continue from one: cairn machine"
+                + " resume --from MEMBER";
     }
 
     @Override
@@ -117,6 +119,10 @@ final class MachineStatusCommand extends ClientCommand {
         status.droppedTimer()
                 .ifPresent(timer -> lines.add("Timers that failed: " + timer.count() + ". The last was '" + timer.id()
                         + "' at " + timer.time().truncatedTo(ChronoUnit.SECONDS) + ": " + timer.failure()));
+        if (status.failedTimers() > 0) {
+            lines.add("Failed timers that wait for a retry: " + status.failedTimers()
+                    + ". They run again when other code is activated, or after: cairn machine retry-timers");
+        }
         return lines;
     }
 
@@ -144,6 +150,7 @@ final class MachineStatusCommand extends ClientCommand {
                 .putUnlessEmpty("inactive", status.inactive())
                 .put("keys", status.keys())
                 .put("timers", status.timers())
+                .put("failed_timers", status.failedTimers())
                 .put(
                         "code",
                         status.code().stream().map(MachineStatusCommand::json).toList())

@@ -24,7 +24,8 @@ final class ResumeCommand extends ClientCommand {
             names = "--from",
             paramLabel = "MEMBER",
             description =
-                    "if the members' data differs: the member whose copy counts; the others replace theirs, one at a time")
+                    "if the members' data differs: the member whose copy counts; the others replace theirs, one at a"
+                            + " time")
     private String from = "";
 
     @Option(

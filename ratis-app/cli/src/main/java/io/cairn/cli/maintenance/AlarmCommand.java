@@ -21,9 +21,10 @@ public final class AlarmCommand extends CommandGroup {
 
     /** The advice for the CORRUPT alarm. scripts/dev/test/outage.sh follows these steps. */
     public static final String CORRUPT_ADVICE =
-            "start every member and run `cairn check`: if all agree, the alarm clears. If it confirms a majority with the"
-                    + " right data, `cairn alarm disarm` and another `cairn check` repair the others. Otherwise run `cairn backup"
-                    + " save --endpoints=MEMBER DIR` for the member with the right data, and restore all members from that";
+            "start every member and run `cairn check`: if all agree, the alarm clears. If it confirms a majority with"
+                    + " the right data, `cairn alarm disarm` and another `cairn check` repair the others. Otherwise run"
+                    + " `cairn backup save --endpoints=MEMBER DIR` for the member with the right data, and restore all"
+                    + " members from that";
 
     /** Base of both subcommands, which differ only in their request. */
     abstract static class Alarms extends ClientCommand {

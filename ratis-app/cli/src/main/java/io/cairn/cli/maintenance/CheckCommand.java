@@ -97,8 +97,10 @@ public final class CheckCommand extends ClientCommand {
             console()
                     .error(
                             check.members().size() == 1
-                                    ? "Error: the only member has bad data, and nobody to repair it from; restore a backup"
-                                    : "Error: a member has bad data. Unless its note or its log says otherwise, it repairs itself now; then check again");
+                                    ? "Error: the only member has bad data, and nobody to repair it from; restore a"
+                                            + " backup"
+                                    : "Error: a member has bad data. Unless its note or its log says otherwise, it"
+                                            + " repairs itself now; then check again");
             return ExitCode.DAMAGE_FOUND;
         }
         console().error("Error: the check is incomplete, because not every member took part");

@@ -20,8 +20,8 @@ abstract class MembershipChange extends ClientCommand {
     @Option(
             names = "--plan",
             description =
-                    "dry run: have the leader check the change, and print its steps and quorums; exits with 1 if the change would"
-                            + " be rejected")
+                    "dry run: have the leader check the change, and print its steps and quorums; exits with 1 if the"
+                            + " change would be rejected")
     private boolean plan;
 
     @Parameters(

@@ -381,7 +381,7 @@ record ClusterDiagnosis(
                 : new Finding(
                         member,
                         "has raised the alarm " + alarm.type() + ": writes are rejected",
-                        "delete keys and compact, raise the quota, or free disk space; the alarm then clears itself");
+                        "free space as the finding about the quota or the disk advises; the alarm then clears itself");
     }
 
     private void versions(List<Finding> findings) {

@@ -7,6 +7,8 @@ import io.cairn.api.machine.MachineKeysRequest;
 import io.cairn.api.machine.MachineStatusRequest;
 import io.cairn.api.machine.MachineTimersRequest;
 import io.cairn.api.machine.ReloadRequest;
+import io.cairn.api.machine.ResolveFailedTimersRequest;
+import io.cairn.api.machine.ResolveFailedTimersResponse;
 import io.cairn.api.machine.ResumeRequest;
 import io.cairn.api.machine.SkipRequest;
 import io.cairn.api.machine.SkipResponse;
@@ -14,6 +16,7 @@ import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Failover;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
+import io.cairn.common.Preview;
 import io.grpc.Metadata;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,7 +53,7 @@ public final class MachineAdmin {
     /** @param more whether further keys have the prefix */
     public record KeyPage(List<Map.Entry<Bytes, Bytes>> keys, boolean more) {}
 
-    /** A pending timer. */
+    /** A pending or failed timer. */
     public record Timer(Bytes id, Instant due) {}
 
     /** Works without a leader, and while a call of the state machine holds up all writes. */
@@ -137,9 +140,45 @@ public final class MachineAdmin {
      * @param limit from 1 to 1,000
      */
     public List<Timer> timers(int limit) {
+        return timers(limit, false);
+    }
+
+    /**
+     * Returns the timers that have failed and wait for a retry, in the order in which they were due.
+     *
+     * @param limit from 1 to 1,000
+     */
+    @Preview
+    public List<Timer> failedTimers(int limit) {
+        return timers(limit, true);
+    }
+
+    /** Schedules all failed timers again, and returns their number. Activating other code does so too. */
+    @Preview
+    public long retryFailedTimers() {
+        return resolveFailedTimers(false);
+    }
+
+    /** Deletes all failed timers without running them, and returns their number. */
+    @Preview
+    public long discardFailedTimers() {
+        return resolveFailedTimers(true);
+    }
+
+    private long resolveFailedTimers(boolean discard) {
+        return Calls.await(calls.write(
+                MachineAdminGrpc.getResolveFailedTimersMethod(),
+                ResolveFailedTimersRequest.newBuilder().setDiscard(discard).build(),
+                ResolveFailedTimersResponse::getCount));
+    }
+
+    private List<Timer> timers(int limit, boolean failed) {
         return Calls.await(calls.read(
                 MachineAdminGrpc.getTimersMethod(),
-                MachineTimersRequest.newBuilder().setLimit(limit).build(),
+                MachineTimersRequest.newBuilder()
+                        .setLimit(limit)
+                        .setFailed(failed)
+                        .build(),
                 found -> found.getTimersList().stream()
                         .map(timer -> new Timer(Wire.fromWire(timer.getId()), Instant.ofEpochMilli(timer.getDueMs())))
                         .toList()));

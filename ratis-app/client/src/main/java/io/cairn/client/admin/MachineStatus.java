@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param droppedTimer the last timer that failed
  * @param keys the number of the state machine's own keys
  * @param timers the number of its pending timers
+ * @param failedTimers the number of its timers that have failed and wait for a retry
  */
 public record MachineStatus(
         String name,
@@ -29,7 +30,8 @@ public record MachineStatus(
         List<Member> members,
         Optional<DroppedTimer> droppedTimer,
         long keys,
-        long timers) {
+        long timers,
+        long failedTimers) {
     public MachineStatus {
         code = List.copyOf(code);
         members = List.copyOf(members);
@@ -73,7 +75,8 @@ public record MachineStatus(
                 wire.getMembersList().stream().map(MachineStatus::member).toList(),
                 wire.hasDroppedTimer() ? Optional.of(droppedTimer(wire.getDroppedTimer())) : Optional.empty(),
                 wire.getKeys(),
-                wire.getTimers());
+                wire.getTimers(),
+                wire.getFailedTimers());
     }
 
     private static Code code(KeptCode wire) {

@@ -6,6 +6,7 @@ import io.cairn.api.admin.BeginCheckResponse;
 import io.cairn.api.admin.DescribeCheckRequest;
 import io.cairn.api.admin.FinalizeUpgradeRequest;
 import io.cairn.api.admin.FinalizeUpgradeResponse;
+import io.cairn.api.admin.IdempotencyKeysRequest;
 import io.cairn.api.etcd.AlarmMember;
 import io.cairn.api.etcd.AlarmRequest;
 import io.cairn.api.etcd.AlarmRequest.AlarmAction;
@@ -15,6 +16,7 @@ import io.cairn.api.etcd.MaintenanceGrpc;
 import io.cairn.client.Header;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Wire;
+import io.cairn.common.Preview;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +76,40 @@ public final class Maintenance {
             return new Upgrade(
                     VersionInfo.of(wire.getBefore()), VersionInfo.of(wire.getAfter()), wire.getObstaclesList());
         }
+    }
+
+    /**
+     * The idempotency keys of all users.
+     *
+     * @param retention how long a key is remembered at least
+     * @param bytes what the keys and their results count against the quota
+     */
+    @Preview
+    public record IdempotencyKeys(Duration retention, long bytes) {}
+
+    /** Describes the idempotency keys. Needs the root role. */
+    @Preview
+    public IdempotencyKeys idempotencyKeys() {
+        return idempotencyKeys(IdempotencyKeysRequest.newBuilder());
+    }
+
+    /**
+     * Sets how long idempotency keys are remembered. Older keys are removed within a minute, which frees their space; a write that is repeated
+     * with such a key is applied again. Works while the quota is full. Needs the root role.
+     *
+     * @param retention from one second to 24 hours, which is the default
+     */
+    @Preview
+    public IdempotencyKeys retainIdempotencyKeys(Duration retention) {
+        return idempotencyKeys(IdempotencyKeysRequest.newBuilder().setRetentionMs(retention.toMillis()));
+    }
+
+    /** Setting the retention twice does no harm, so it is retried like a read. */
+    private IdempotencyKeys idempotencyKeys(IdempotencyKeysRequest.Builder request) {
+        return Calls.await(async.calls.read(
+                AdminGrpc.getIdempotencyKeysMethod(),
+                request.build(),
+                keys -> new IdempotencyKeys(Duration.ofMillis(keys.getRetentionMs()), keys.getBytes())));
     }
 
     /** The same calls, returning futures. */

@@ -5,9 +5,10 @@ import io.cairn.client.CairnException;
 import io.cairn.client.KeyRange;
 import io.cairn.client.Watch;
 import io.cairn.client.WatchOptions;
+import io.cairn.client.Watches;
 import io.cairn.client.Watches.WatchEvent;
 import io.cairn.client.Watches.WatchEvents;
-import io.cairn.client.Watches.WatchListener;
+import io.cairn.client.internal.NonBlocking;
 import io.cairn.common.Bytes;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,7 +26,7 @@ record KeyDeletion(Watch watch, CompletableFuture<Boolean> seen) {
         return new KeyDeletion(client.watches().start(KeyRange.key(key), options, new Listener(seen)), seen);
     }
 
-    private record Listener(CompletableFuture<Boolean> seen) implements WatchListener {
+    private record Listener(CompletableFuture<Boolean> seen) implements Watches.WatchListener, NonBlocking {
         @Override
         public void events(WatchEvents batch) {
             if (batch.events().stream().anyMatch(WatchEvent::deleted)) {

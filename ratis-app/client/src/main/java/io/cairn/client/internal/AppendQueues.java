@@ -5,6 +5,7 @@ import io.cairn.api.log.AppendResponse;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.client.Sequenced;
 import io.cairn.common.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,18 +82,18 @@ public final class AppendQueues {
         }
     }
 
-    private final WriteQueues<Append, Long> queues;
+    private final WriteQueues<Append, Sequenced<Long>> queues;
 
     public AppendQueues(Duration timeout, Supplier<SessionPool.Series> newSeries, Sender sender) {
         this.queues = new WriteQueues<>(timeout, newSeries, new Appends(sender));
     }
 
-    /** Queues an append, as {@link WriteQueues#add} does. The result is the position of its first record. */
-    public CompletableFuture<Long> add(String log, Append append, boolean blocking) {
+    /** Queues an append, as {@link WriteQueues#add} does. The result has the position of its first record. */
+    public CompletableFuture<Sequenced<Long>> add(String log, Append append, boolean blocking) {
         return queues.add(log, append, blocking);
     }
 
-    private record Appends(Sender sender) implements WriteQueues.Protocol<Append, Long> {
+    private record Appends(Sender sender) implements WriteQueues.Protocol<Append, Sequenced<Long>> {
         @Override
         public long bytes(Append append) {
             long bytes = append.needsOwnRequest() ? WriteQueues.BATCH_BYTES_MAX / REQUESTS_MAX : 0;
@@ -103,7 +104,7 @@ public final class AppendQueues {
         }
 
         @Override
-        public CompletableFuture<List<CompletableFuture<Long>>> send(
+        public CompletableFuture<List<CompletableFuture<Sequenced<Long>>>> send(
                 String log, List<Append> batch, SessionPool.Series series, Deadline deadline) {
             return new Batch(sender, log, batch, series, deadline).send(batch.size());
         }
@@ -112,7 +113,7 @@ public final class AppendQueues {
     private record Batch(
             Sender sender, String log, List<Append> appends, SessionPool.Series series, Deadline deadline) {
         /** Sends at most this many of the first appends. If one of them fails, tries again with fewer. */
-        CompletableFuture<List<CompletableFuture<Long>>> send(int count) {
+        CompletableFuture<List<CompletableFuture<Sequenced<Long>>>> send(int count) {
             List<List<Append>> runs = runs(count);
             return sender.send(runs.stream().map(this::request).toList(), series, deadline)
                     .thenApply(responses -> positions(runs, responses))
@@ -138,24 +139,30 @@ public final class AppendQueues {
             return request.build();
         }
 
-        private static List<CompletableFuture<Long>> positions(
+        private static List<CompletableFuture<Sequenced<Long>>> positions(
                 List<List<Append>> runs, List<AppendResponse> responses) {
-            List<CompletableFuture<Long>> positions = new ArrayList<>();
+            List<CompletableFuture<Sequenced<Long>>> positions = new ArrayList<>();
             for (int i = 0; i < runs.size(); i++) {
-                long position = responses.get(i).getPosition();
+                AppendResponse response = responses.get(i);
+                long position = response.getPosition();
+                long later = runs.get(i).stream()
+                        .mapToLong(append -> append.records().size())
+                        .sum();
                 for (Append append : runs.get(i)) {
-                    positions.add(CompletableFuture.completedFuture(position));
+                    later -= append.records().size();
+                    positions.add(CompletableFuture.completedFuture(new Sequenced<>(
+                            position, response.hasSequence() ? response.getSequence() - later : Sequenced.UNKNOWN)));
                     position += append.records().size();
                 }
             }
             return positions;
         }
 
-        private CompletableFuture<List<CompletableFuture<Long>>> isolate(
+        private CompletableFuture<List<CompletableFuture<Sequenced<Long>>>> isolate(
                 List<List<Append>> runs, @Nullable Throwable failure) {
             if (!(failure instanceof CairnException own
                     && own.applied() == Applied.NO
-                    && OWN_FAILURES.contains(own.kind()))) {
+                    && (OWN_FAILURES.contains(own.kind()) || sparesRepeats(own)))) {
                 return CompletableFuture.failedFuture(failure);
             }
             int sent = runs.stream().mapToInt(List::size).sum();
@@ -171,6 +178,12 @@ public final class AppendQueues {
                                     : runs.subList(0, runs.size() / 2).stream()
                                             .mapToInt(List::size)
                                             .sum());
+        }
+
+        /** A full store and a suspended state machine still answer a repeated append with an idempotency key, but only if it is sent alone. */
+        private boolean sparesRepeats(CairnException failure) {
+            return (failure.kind() == Kind.NO_SPACE || failure.kind() == Kind.FAILED_PRECONDITION)
+                    && appends.stream().anyMatch(append -> !append.key().isEmpty());
         }
 
         /** How many appends fail with the first, because they too expect another position than the log's next. */

@@ -1,6 +1,7 @@
 package io.cairn.client.internal;
 
 import com.google.protobuf.MessageLite;
+import io.cairn.common.concurrent.Delays;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -9,7 +10,6 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -69,13 +69,12 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> {
         if (sent) {
             return;
         }
-        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(() -> {
-                    if (!sent) {
-                        abandoned = true;
-                        cancel();
-                    }
-                });
+        Delays.after(nanos, TimeUnit.NANOSECONDS).execute(() -> {
+            if (!sent) {
+                abandoned = true;
+                cancel();
+            }
+        });
     }
 
     /** Whether the request may have reached a server. */

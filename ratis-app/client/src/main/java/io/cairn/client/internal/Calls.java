@@ -4,6 +4,7 @@ import io.cairn.api.channel.Endpoint;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.common.concurrent.AsyncCalls;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -20,15 +21,37 @@ import org.jspecify.annotations.Nullable;
  * Sends requests, either to any endpoint that works or to a given one. Maps the response itself, so that callers get a
  * future whose cancellation cancels the call.
  */
-public record Calls(Connections connections, Duration requestTimeout, Duration connectTimeout) {
+public record Calls(Connections connections, Duration requestTimeout, Duration connectTimeout, AsyncCalls application) {
+    public Calls(Connections connections, Duration requestTimeout, Duration connectTimeout) {
+        this(
+                connections,
+                requestTimeout,
+                connectTimeout,
+                new AsyncCalls(
+                        connections.callbacks(),
+                        requestTimeout,
+                        () -> new IllegalStateException("the client is closed")));
+    }
+
+    /** Begins a read for the application; see {@link AsyncCalls#start}. Every future that the application gets must come from here or from {@link #startWrite}. */
+    public <A, R> CompletableFuture<R> startRead(Supplier<CompletableFuture<A>> call, Function<A, R> map) {
+        return application.start(false, () -> mapped(call.get(), map), Function.identity());
+    }
+
+    /** Like {@link #startRead}, for a call that could change anything. */
+    public <A, R> CompletableFuture<R> startWrite(Supplier<CompletableFuture<A>> call, Function<A, R> map) {
+        return application.start(true, () -> mapped(call.get(), map), Function.identity());
+    }
+
     /** Reads from any endpoint. Retries on others until the request timeout. */
     public <Q, A, R> CompletableFuture<R> read(MethodDescriptor<Q, A> method, Q request, Function<A, R> map) {
-        return mapped(anywhere(method, request, Metadata::new, Failover.Effect.NONE, requestTimeout), map);
+        return startRead(() -> anywhere(method, request, Metadata::new, Failover.Effect.NONE, requestTimeout), map);
     }
 
     /** Writes through any endpoint. Retries only while it is certain that nothing was applied. */
     public <Q, A, R> CompletableFuture<R> write(MethodDescriptor<Q, A> method, Q request, Function<A, R> map) {
-        return mapped(anywhere(method, request, Metadata::new, Failover.Effect.EACH_TIME, requestTimeout), map);
+        return startWrite(
+                () -> anywhere(method, request, Metadata::new, Failover.Effect.EACH_TIME, requestTimeout), map);
     }
 
     /** Calls any endpoint, and retries as far as the effect allows. */
@@ -65,6 +88,13 @@ public record Calls(Connections connections, Duration requestTimeout, Duration c
             boolean changes,
             Duration timeout,
             Function<A, R> map) {
+        Supplier<CompletableFuture<A>> call = () -> only(endpoint, method, request, changes, timeout);
+        return changes ? startWrite(call, map) : startRead(call, map);
+    }
+
+    /** Like {@link #at}, for the client itself. The result completes on a network thread. */
+    <Q, A> CompletableFuture<A> only(
+            String endpoint, MethodDescriptor<Q, A> method, Q request, boolean changes, Duration timeout) {
         Endpoint target = Endpoint.parse(endpoint);
         CompletableFuture<A> result = new PendingCall<>(changes);
         BiConsumer<Attempt<Q, A>, Status> end = (done, status) -> {
@@ -83,7 +113,7 @@ public record Calls(Connections connections, Duration requestTimeout, Duration c
             }
         };
         send(new Attempt<>(connections.to(target), method, timeout.toNanos(), first), request, result);
-        return mapped(result, map);
+        return result;
     }
 
     private static <Q, A> void send(Attempt<Q, A> attempt, Q request, CompletableFuture<A> result) {

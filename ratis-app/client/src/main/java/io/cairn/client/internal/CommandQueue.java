@@ -4,6 +4,7 @@ import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.machine.SubmitAllRequest;
 import io.cairn.api.machine.SubmitRequest;
 import io.cairn.api.machine.SubmitResult;
+import io.cairn.client.Sequenced;
 import io.cairn.common.Bytes;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -26,7 +27,7 @@ public final class CommandQueue {
                 MethodDescriptor<Q, A> method, Q request, SessionPool.Series series, Deadline deadline);
     }
 
-    private final WriteQueues<SubmitRequest, Bytes> queue;
+    private final WriteQueues<SubmitRequest, Sequenced<Bytes>> queue;
 
     public CommandQueue(Duration timeout, Supplier<SessionPool.Series> newSeries, Sender sender) {
         this.queue = new WriteQueues<>(timeout, newSeries, new Commands(sender));
@@ -37,7 +38,7 @@ public final class CommandQueue {
      *
      * @param idempotencyKey empty for none
      */
-    public CompletableFuture<Bytes> add(Bytes command, String idempotencyKey, boolean blocking) {
+    public CompletableFuture<Sequenced<Bytes>> add(Bytes command, String idempotencyKey, boolean blocking) {
         return queue.add(
                 "",
                 SubmitRequest.newBuilder()
@@ -47,7 +48,7 @@ public final class CommandQueue {
                 blocking);
     }
 
-    private record Commands(Sender sender) implements WriteQueues.Protocol<SubmitRequest, Bytes> {
+    private record Commands(Sender sender) implements WriteQueues.Protocol<SubmitRequest, Sequenced<Bytes>> {
         /** Peers reject the whole request for a longer key. */
         private static final int KEY_BYTES_MAX = 128;
 
@@ -62,12 +63,13 @@ public final class CommandQueue {
         }
 
         @Override
-        public CompletableFuture<List<CompletableFuture<Bytes>>> send(
+        public CompletableFuture<List<CompletableFuture<Sequenced<Bytes>>>> send(
                 String queue, List<SubmitRequest> batch, SessionPool.Series series, Deadline deadline) {
             if (batch.size() == 1) {
                 return sender.write(MachineGrpc.getSubmitMethod(), batch.get(0), series, deadline)
-                        .thenApply(response ->
-                                List.of(CompletableFuture.completedFuture(Wire.fromWire(response.getResult()))));
+                        .thenApply(response -> List.of(CompletableFuture.completedFuture(new Sequenced<>(
+                                Wire.fromWire(response.getResult()),
+                                response.hasSequence() ? response.getSequence() : Sequenced.UNKNOWN))));
             }
             return sender.write(
                             MachineGrpc.getSubmitAllMethod(),
@@ -82,9 +84,11 @@ public final class CommandQueue {
         /**
          * A command that has an error of its own has changed nothing, unless the error says that its result was lost.
          */
-        private static CompletableFuture<Bytes> result(SubmitResult result) {
+        private static CompletableFuture<Sequenced<Bytes>> result(SubmitResult result) {
             if (result.getCode() == Status.Code.OK.value()) {
-                return CompletableFuture.completedFuture(Wire.fromWire(result.getResult()));
+                return CompletableFuture.completedFuture(new Sequenced<>(
+                        Wire.fromWire(result.getResult()),
+                        result.hasSequence() ? result.getSequence() : Sequenced.UNKNOWN));
             }
             Status status = Status.fromCodeValue(result.getCode()).withDescription(result.getMessage());
             return CompletableFuture.failedFuture(Errors.of(status, true, false, ""));

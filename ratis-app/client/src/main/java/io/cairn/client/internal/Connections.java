@@ -6,6 +6,8 @@ import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.CallObserver;
+import io.cairn.client.DropwizardObserver;
+import io.cairn.common.concurrent.CallbackExecutor;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -55,6 +57,7 @@ public final class Connections implements AutoCloseable {
     private final @Nullable CallObserver observer;
     private final @Nullable SslContext tls;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final CallbackExecutor callbacks = new CallbackExecutor("cairn-client-callback");
     private final AtomicInteger current;
     private final AtomicLong triedNanos = new AtomicLong(System.nanoTime());
     private volatile boolean closed;
@@ -82,6 +85,11 @@ public final class Connections implements AutoCloseable {
 
     public List<Endpoint> endpoints() {
         return endpoints;
+    }
+
+    /** Runs the application's code, which must never run on a network thread. */
+    public CallbackExecutor callbacks() {
+        return callbacks;
     }
 
     /** Index of the endpoint that calls use now. */
@@ -168,7 +176,13 @@ public final class Connections implements AutoCloseable {
 
     /** The last one sees a call first. */
     private List<ClientInterceptor> interceptors() {
-        return Stream.of(login, new WriteStreams(), observer == null ? null : new ObservedCalls(observer))
+        return Stream.of(
+                        login,
+                        new WriteStreams(),
+                        observer == null
+                                ? null
+                                : new ObservedCalls(
+                                        observer, observer instanceof DropwizardObserver ? Runnable::run : callbacks))
                 .filter(Objects::nonNull)
                 .toList();
     }

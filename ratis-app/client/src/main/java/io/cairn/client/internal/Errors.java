@@ -115,7 +115,8 @@ public final class Errors {
         return new CairnException(
                 Kind.OTHER_HISTORY,
                 Applied.NO,
-                "the cluster was restored or replaced while it was being read; resume after the last sequence number to learn whether that record was lost",
+                "the cluster was restored or replaced while it was being read; resume after the last sequence number"
+                        + " to learn whether that record was lost",
                 null);
     }
 

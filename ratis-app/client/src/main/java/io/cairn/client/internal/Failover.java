@@ -4,6 +4,7 @@ import io.cairn.api.channel.Endpoint;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
+import io.cairn.common.concurrent.Delays;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -30,8 +31,7 @@ public final class Failover<Q, A> {
     private static final int LAST_ATTEMPT_DIVISOR = 4;
 
     /** Runs tasks on the timer thread, as in {@code Watch}. */
-    private static final Executor AFTER_PAUSE =
-            CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
+    private static final Executor AFTER_PAUSE = Delays.after(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
 
     /** The effect of a duplicate request. */
     public enum Effect {

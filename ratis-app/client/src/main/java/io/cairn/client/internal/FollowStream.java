@@ -8,6 +8,7 @@ import io.cairn.api.log.StoredRecord;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.common.concurrent.Delays;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Context;
@@ -19,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -39,10 +39,9 @@ public final class FollowStream implements AutoCloseable {
     private static final Duration GRACE_MAX = Duration.ofSeconds(5);
 
     /** The pause before the next endpoint: short compared with an election, long compared with connecting. */
-    private static final Executor AFTER_PAUSE =
-            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
+    private static final Executor AFTER_PAUSE = Delays.after(100, TimeUnit.MILLISECONDS);
 
-    private static final Executor AFTER_SECOND = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
+    private static final Executor AFTER_SECOND = Delays.after(1, TimeUnit.SECONDS);
 
     private final Connections connections;
     private final Duration requestTimeout;
@@ -65,9 +64,14 @@ public final class FollowStream implements AutoCloseable {
 
     /** Does not block. */
     public Subscription subscribe(ReadRequest request) {
+        return subscribe(request, "", 0);
+    }
+
+    /** Follows for the consumer of a cursor, and fails once the cursor has another epoch. Does not block. */
+    public Subscription subscribe(ReadRequest request, String cursor, long epoch) {
         lock.lock();
         try {
-            Subscription subscription = new Subscription(++lastId, request);
+            Subscription subscription = new Subscription(++lastId, request, cursor, epoch);
             subscriptions.put(subscription.id, subscription);
             if (call != null) {
                 subscription.create(call);
@@ -122,6 +126,8 @@ public final class FollowStream implements AutoCloseable {
     /** The records of one follower, a page at a time. */
     public final class Subscription {
         private final long id;
+        private final String cursor;
+        private final long epoch;
         private final Condition changed = lock.newCondition();
         private final Deadline acceptedBy = Deadline.after(requestTimeout);
 
@@ -144,7 +150,9 @@ public final class FollowStream implements AutoCloseable {
 
         private @Nullable CairnException failure;
 
-        private Subscription(long id, ReadRequest request) {
+        private Subscription(long id, ReadRequest request, String cursor, long epoch) {
+            this.cursor = cursor;
+            this.epoch = epoch;
             this.id = id;
             this.request = request;
         }
@@ -189,8 +197,12 @@ public final class FollowStream implements AutoCloseable {
             if (page.isEmpty()) {
                 created = current;
                 unacknowledged = false;
-                current.send(
-                        FollowRequest.newBuilder().setId(id).setCreate(request).setWindowed(true));
+                current.send(FollowRequest.newBuilder()
+                        .setId(id)
+                        .setCreate(request)
+                        .setWindowed(true)
+                        .setCursor(cursor)
+                        .setEpoch(epoch));
             }
         }
 
@@ -242,6 +254,16 @@ public final class FollowStream implements AutoCloseable {
                 call.cancel();
             } else if (call.equals(created)) {
                 call.send(FollowRequest.newBuilder().setId(id).setCancel(true));
+            }
+        }
+
+        /** Whether the peer has reported that the cursor has another epoch, even if records are left to take. */
+        public boolean isFenced() {
+            lock.lock();
+            try {
+                return failure != null && failure.kind() == Kind.FENCED;
+            } finally {
+                lock.unlock();
             }
         }
 

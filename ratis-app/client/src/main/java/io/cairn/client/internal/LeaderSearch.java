@@ -63,8 +63,12 @@ public final class LeaderSearch {
     private CompletableFuture<StatusResponse> status(int position) {
         String endpoint = calls.connections().endpoints().get(position).text();
         try {
-            return calls.at(
-                    endpoint, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), status -> status);
+            return calls.only(
+                    endpoint,
+                    MaintenanceGrpc.getStatusMethod(),
+                    StatusRequest.getDefaultInstance(),
+                    false,
+                    calls.requestTimeout());
         } catch (IllegalStateException closed) {
             return CompletableFuture.failedFuture(closed);
         }

@@ -13,9 +13,10 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 
 /** Reports a connection's calls to a {@link CallObserver}. */
-record ObservedCalls(CallObserver observer) implements ClientInterceptor {
+record ObservedCalls(CallObserver observer, Executor executor) implements ClientInterceptor {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         ClientCall<Q, A> call = next.newCall(method, options);
@@ -50,13 +51,9 @@ record ObservedCalls(CallObserver observer) implements ClientInterceptor {
                         @Override
                         public void onClose(Status status, Metadata trailers) {
                             Duration took = Duration.ofNanos(System.nanoTime() - began);
-                            try {
-                                observer.ended(method, status.getCode().name(), took);
-                            } finally {
-                                // The listener must be notified even if the observer throws; otherwise the caller would
-                                // hang.
-                                super.onClose(status, trailers);
-                            }
+                            executor.execute(() ->
+                                    observer.ended(method, status.getCode().name(), took));
+                            super.onClose(status, trailers);
                         }
                     },
                     headers);

@@ -1,5 +1,6 @@
 package io.cairn.client.internal;
 
+import io.cairn.common.concurrent.CallbackFuture;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,8 @@ public final class PendingCall<T> extends CompletableFuture<T> {
 
     /** Whether the call is known to be read-only. */
     static boolean isRead(CompletableFuture<?> call) {
-        return call instanceof PendingCall<?> pending && !pending.write;
+        return call instanceof PendingCall<?> pending && !pending.write
+                || call instanceof CallbackFuture<?, ?> started && !started.isWrite();
     }
 
     /** Chains a step that is cancelled with this call. {@code then} gets its response or unwrapped failure. */

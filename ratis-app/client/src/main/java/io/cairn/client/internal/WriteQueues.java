@@ -3,8 +3,8 @@ package io.cairn.client.internal;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.common.concurrent.Delays;
 import io.grpc.Context;
-import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -47,9 +47,6 @@ final class WriteQueues<W, R> {
      * needed because a program may use each name only once, so that no later write resolves the doubt.
      */
     private static final int IN_DOUBT_MAX = 16_384;
-
-    /** Whether this thread is running the callbacks of writes. */
-    private static final ThreadLocal<Boolean> IN_CALLBACK = ThreadLocal.withInitial(() -> false);
 
     /** One kind of write. */
     interface Protocol<W, R> {
@@ -106,12 +103,9 @@ final class WriteQueues<W, R> {
      * Queues a write, and blocks while there is no space for it.
      *
      * @param blocking whether the calling thread will wait for the result
-     * @throws IllegalStateException if {@code blocking} is set and the calling thread must not block
      */
     CompletableFuture<R> add(String name, W request, boolean blocking) {
-        if (blocking && !mayBlock()) {
-            throw new IllegalStateException("a callback must not wait for a write; use async()");
-        }
+
         Write<W, R> write = new Write<>(
                 request, protocol.bytes(request), blocking, Deadline.after(timeout), new PendingCall<>(true));
         try {
@@ -137,31 +131,16 @@ final class WriteQueues<W, R> {
         }
     }
 
-    /** A network thread or a callback must not block, because the same thread may have to send the next batch. */
-    private static boolean mayBlock() {
-        return !(Thread.currentThread() instanceof FastThreadLocalThread) && !IN_CALLBACK.get();
-    }
-
     private void awaitSpace(Deadline deadline) {
         try {
             while (queuedBytes >= BATCHES_MAX * batchBytes) {
-                if (!mayBlock() || space.awaitNanos(deadline.left().toNanos()) <= 0) {
+                if (space.awaitNanos(deadline.left().toNanos()) <= 0) {
                     throw CallQueue.overloaded();
                 }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CairnException(Kind.CANCELLED, Applied.NO, "interrupted while waiting", e);
-        }
-    }
-
-    private static void asCallback(Runnable task) {
-        boolean nested = IN_CALLBACK.get();
-        IN_CALLBACK.set(true);
-        try {
-            task.run();
-        } finally {
-            IN_CALLBACK.set(nested);
         }
     }
 
@@ -226,8 +205,10 @@ final class WriteQueues<W, R> {
                 if (!expected || awaited == 0 || awaited + waiting.size() == 1 || queuedBytes >= batchBytes) {
                     return CompletableFuture.completedFuture(null);
                 }
-                gathered = new CompletableFuture<>();
-                return gathered.completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS);
+                CompletableFuture<Void> all = new CompletableFuture<>();
+                gathered = all;
+                Delays.after(nanos, TimeUnit.NANOSECONDS).execute(() -> all.complete(null));
+                return all;
             } finally {
                 lock.unlock();
             }
@@ -288,7 +269,7 @@ final class WriteQueues<W, R> {
                         .handle((response, failure) -> {
                             CompletableFuture<Void> ready =
                                     gather(failure == null ? batch : List.of(), System.nanoTime() - since);
-                            asCallback(() -> end(batch, response, Calls.cause(failure)));
+                            end(batch, response, Calls.cause(failure));
                             return ready;
                         })
                         .thenCompose(ready -> ready);

@@ -3,6 +3,7 @@ package io.cairn.client.internal;
 import io.cairn.api.log.LogGrpc;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.client.internal.SessionPool.Session;
+import io.cairn.common.concurrent.Delays;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -13,7 +14,6 @@ import io.grpc.Status;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -33,8 +33,7 @@ final class WriteStreams implements ClientInterceptor {
     static final int REQUEST_BYTES_MAX = 1 << 10;
 
     /** How long a stream accepts writes. It is short, so that a peer that stops need not wait for idle streams. */
-    private static final Executor AFTER_LIFETIME =
-            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
+    private static final Executor AFTER_LIFETIME = Delays.after(100, TimeUnit.MILLISECONDS);
 
     /** A stream has the deadline of its first write. That may shorten a later write's timeout by this fraction. */
     private static final double TIMEOUT_LOSS_MAX = 0.05;

@@ -11,10 +11,10 @@ import io.cairn.api.log.AppendResponse;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.client.Sequenced;
 import io.cairn.client.internal.AppendQueues.Append;
 import io.cairn.common.Bytes;
 import io.cairn.testkit.Await;
-import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,12 +25,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 class AppendQueuesTest {
     private record Sent(
@@ -59,7 +57,8 @@ class AppendQueuesTest {
     }
 
     private CompletableFuture<Long> append(String... records) {
-        return queues.add("l", Append.at(0, Stream.of(records).map(Bytes::utf8).toList()), false);
+        return queues.add("l", Append.at(0, Stream.of(records).map(Bytes::utf8).toList()), false)
+                .thenApply(Sequenced::value);
     }
 
     /** Acknowledges the batch in flight, and returns its records. */
@@ -88,9 +87,9 @@ class AppendQueuesTest {
                 append("a"),
                 append("b", "c"),
                 append("d"),
-                queues.add("l", Append.at(30, List.of(Bytes.utf8("e"))), false),
+                queues.add("l", Append.at(30, List.of(Bytes.utf8("e"))), false).thenApply(Sequenced::value),
                 append("f"));
-        append("cancelled").cancel(true);
+        queues.add("l", Append.at(0, List.of(Bytes.utf8("cancelled"))), false).cancel(true);
 
         assertEquals(List.of("a"), acknowledge(10));
         assertEquals(
@@ -123,7 +122,7 @@ class AppendQueuesTest {
                     random.nextInt(20) == 0 ? "key" + i : "");
             expected.add(ending(alone.apply(List.of(append.request("l").build()))
                     .thenApply(all -> all.get(0).getPosition())));
-            appends.add(queues.add("l", append, false));
+            appends.add(queues.add("l", append, false).thenApply(Sequenced::value));
         }
 
         ModelLog batched = new ModelLog();
@@ -204,12 +203,9 @@ class AppendQueuesTest {
     }
 
     @Test
-    void shouldBlockWhileTheQueueIsFullButNeverANetworkThread() throws Exception {
+    void shouldBlockWhileTheQueueIsFull() throws Exception {
         String batch = "x".repeat(WriteQueues.BATCH_BYTES_MAX - AppendQueues.RECORD_OVERHEAD);
         IntStream.rangeClosed(0, WriteQueues.BATCHES_MAX).forEach(i -> append(batch));
-        FutureTask<String> onNetworkThread = new FutureTask<>(() -> failure(append("a")));
-        new FastThreadLocalThread(onNetworkThread).start();
-        assertEquals("OVERLOADED NO", onNetworkThread.get(30, TimeUnit.SECONDS));
 
         FutureTask<CompletableFuture<Long>> blocked = new FutureTask<>(() -> append("b"));
         Thread caller = new Thread(blocked);
@@ -218,29 +214,6 @@ class AppendQueuesTest {
         acknowledge(1);
 
         assertFalse(Await.result(blocked).isDone());
-    }
-
-    @Test
-    @Timeout(60)
-    void shouldNotBlockACallbackOnTheThreadThatMakesSpace() {
-        CompletableFuture<Long> chained = append("a").thenCompose(position -> append("b"));
-        append("x".repeat(WriteQueues.BATCHES_MAX * WriteQueues.BATCH_BYTES_MAX));
-
-        acknowledge(1);
-
-        assertEquals("OVERLOADED NO", failure(chained));
-    }
-
-    /** The next batch is sent only after the callbacks, so it would wait for ever. */
-    @Test
-    void shouldRefuseABlockingAppendInACallback() {
-        CompletableFuture<Void> chained =
-                append("a").thenRun(() -> queues.add("l", Append.at(0, List.of(Bytes.EMPTY)), true));
-
-        acknowledge(1);
-
-        assertThrows(IllegalStateException.class, () -> Calls.await(chained));
-        assertEquals(0, sent.size());
     }
 
     @Test
@@ -292,7 +265,7 @@ class AppendQueuesTest {
         queues = queues(Await.LONG, (request, series, deadline) -> first);
         CompletableFuture<Long> last = null;
         for (int i = 1; i < 20_000; i++) {
-            last = queues.add("l", Append.at(i, List.of(Bytes.EMPTY)), false);
+            last = queues.add("l", Append.at(i, List.of(Bytes.EMPTY)), false).thenApply(Sequenced::value);
         }
 
         first.completeExceptionally(closed);

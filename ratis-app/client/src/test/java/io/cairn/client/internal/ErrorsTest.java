@@ -31,7 +31,8 @@ class ErrorsTest {
                 "UNAVAILABLE | etcdserver: no leader | NO_LEADER | NO",
                 "UNAVAILABLE | etcdserver: leader changed | NO_LEADER | UNKNOWN",
                 "UNAVAILABLE | etcdserver: request timed out | TIMEOUT | UNKNOWN",
-                "UNAVAILABLE | etcdserver: request timed out, possibly due to previous leader failure | TIMEOUT | UNKNOWN",
+                "UNAVAILABLE | etcdserver: request timed out, possibly due to previous leader failure | TIMEOUT |"
+                        + " UNKNOWN",
                 "UNAVAILABLE | io exception | UNAVAILABLE | UNKNOWN",
                 "UNKNOWN | channel closed | UNAVAILABLE | UNKNOWN",
                 "CANCELLED | RST_STREAM closed stream. HTTP/2 error code: CANCEL | UNAVAILABLE | UNKNOWN",

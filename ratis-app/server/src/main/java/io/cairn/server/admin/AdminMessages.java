@@ -197,6 +197,9 @@ public final class AdminMessages {
                 .setMachineKeys(usage.machineKeys())
                 .setTimers(usage.timers())
                 .setMachineBytes(usage.machineBytes())
+                .setLogQuotaBytes(usage.logBytes())
+                .setMachineQuotaBytes(Math.max(0, usage.bytes() - usage.logBytes() - usage.idempotencyBytes()))
+                .setIdempotencyQuotaBytes(usage.idempotencyBytes())
                 .build();
     }
 

@@ -16,6 +16,8 @@ import io.cairn.api.admin.ExplainRaftLogRequest;
 import io.cairn.api.admin.ExplainRaftLogResponse;
 import io.cairn.api.admin.FinalizeUpgradeRequest;
 import io.cairn.api.admin.FinalizeUpgradeResponse;
+import io.cairn.api.admin.IdempotencyKeysRequest;
+import io.cairn.api.admin.IdempotencyKeysResponse;
 import io.cairn.api.admin.ListSnapshotsRequest;
 import io.cairn.api.admin.ListSnapshotsResponse;
 import io.cairn.api.admin.ListStandingsRequest;
@@ -41,6 +43,7 @@ import io.cairn.api.admin.SetMaintenanceRequest;
 import io.cairn.api.admin.SetMaintenanceResponse;
 import io.cairn.api.admin.SetSpareRequest;
 import io.cairn.api.admin.SetSpareResponse;
+import io.cairn.common.GoDuration;
 import io.cairn.common.Version;
 import io.cairn.consensus.MemberControl;
 import io.cairn.consensus.MemberControl.MemberChange;
@@ -67,9 +70,11 @@ import io.cairn.store.command.ClusterCommand.SpareCommand;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.model.BackupStatus;
+import io.cairn.store.session.IdempotencyKeys;
 import io.cairn.store.timer.Hold;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -267,6 +272,37 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
             audit.changed("what was overdue after a restore was released");
             return ReleaseOverdueResponse.getDefaultInstance();
         });
+    }
+
+    @Override
+    public void idempotencyKeys(IdempotencyKeysRequest request, StreamObserver<IdempotencyKeysResponse> call) {
+        long millis = request.getRetentionMs();
+        CompletableFuture<?> set = CompletableFuture.completedFuture(null);
+        if (request.hasRetentionMs()) {
+            if (millis < TimeUnit.SECONDS.toMillis(1) || millis > IdempotencyKeys.RETENTION.toMillis()) {
+                replies.fail(
+                        call,
+                        Status.INVALID_ARGUMENT
+                                .withDescription("cairn: the retention of idempotency keys must be from 1s to 24h")
+                                .asRuntimeException());
+                return;
+            }
+            Audit audit = Audit.ofCall();
+            set = Caller.ofCall()
+                    .propose(context.proposals(), new Command.RetainIdempotencyKeys(millis))
+                    .thenApply(Replies::accepted)
+                    .thenRun(() -> audit.changed(
+                            "the retention of idempotency keys: " + GoDuration.format(Duration.ofMillis(millis))));
+        }
+        replies.respond(
+                set.thenCompose(done -> context.reads().linearizable()),
+                replies.reader(),
+                call,
+                view -> IdempotencyKeysResponse.newBuilder()
+                        .setRetentionMs(
+                                IdempotencyKeys.retentionMillis(view.machine().table()))
+                        .setBytes(view.usage().idempotencyBytes())
+                        .build());
     }
 
     /**

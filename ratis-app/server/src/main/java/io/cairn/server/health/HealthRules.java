@@ -63,7 +63,7 @@ public final class HealthRules {
      */
     private static final Duration SCRAPE_CACHE_TIME = Duration.ofMillis(200);
 
-    /** How long a timer that failed is reported, unless other code is activated: long enough for someone to look. */
+    /** How long a timer that was dropped before cluster version 7 is reported, unless other code is activated: long enough for someone to look. */
     private static final Duration DROPPED_TIMER_AGE_MAX = Duration.ofDays(1);
 
     private final MetricRegistry metrics;
@@ -249,10 +249,7 @@ public final class HealthRules {
         }
         long used = gauges.usedBytes();
         long quota = gauges.quotaBytes();
-        return when(
-                quota > 0 && used > ALMOST * quota,
-                () -> Rule.QUOTA_ALMOST_USED.ofPeer(
-                        "has " + ByteSize.format(used) + " of data, its quota is " + ByteSize.format(quota)));
+        return when(quota > 0 && used > ALMOST * quota, () -> QuotaUse.finding(used, quota, status.getUserData()));
     }
 
     private static Optional<Finding> clock(PeerStatusResponse status) {
@@ -343,6 +340,12 @@ public final class HealthRules {
 
     private static Optional<Finding> droppedTimer(MachineHealth machine) {
         long age = machine.getDroppedTimerAgeMs();
+        if (machine.getFailedTimers() > 0) {
+            return Optional.of(Rule.TIMER_DROPPED.ofCluster(
+                    "timers of the state machine have failed and wait for a retry: " + machine.getFailedTimers()
+                            + ", the last one " + seconds(age) + " ago",
+                    age));
+        }
         return when(
                 machine.hasDroppedTimerAgeMs() && age < DROPPED_TIMER_AGE_MAX.toMillis(),
                 () -> Rule.TIMER_DROPPED.ofCluster(

@@ -15,23 +15,24 @@ enum Rule {
             "remove the cause; the peer tries again every ten seconds, and its log has the error of each source"),
     DISK_LOW("free disk space; the peer then recovers automatically"),
     RAFT_LOG_ALMOST_FULL("see why it is retained: cairn snapshot explain"),
-    QUOTA_ALMOST_USED(
-            "delete keys and compact, or restart the peers one at a time with a larger --quota-backend-bytes"),
+    QUOTA_ALMOST_USED("restart the peers one at a time with a larger --quota-backend-bytes"),
     CLOCK_SKEWED(
             "synchronize the clocks of all members. The cluster's time is what a majority of the voters' clocks have"
                     + " reached, and never goes back"),
     TIME_STANDS_STILL(
-            "correct the clocks that are behind, or start the members that are down. If a clock was ahead instead, the time goes on once the clocks have reached it"),
+            "correct the clocks that are behind, or start the members that are down. If a clock was ahead instead, the"
+                    + " time goes on once the clocks have reached it"),
     CERTIFICATE_EXPIRING("overwrite the certificate and its key; the peer reloads them"),
     TLS_RELOAD_FAILED("look for 'cannot reload a TLS file' in its log, and correct that file before the peer restarts"),
-    REPAIRED(
-            "read evidence/reason in its data directory, and check its disk and memory; then move or delete evidence. If the state machine is reported as not deterministic, that is the cause instead"),
+    REPAIRED("read evidence/reason in its data directory, and check its disk and memory; then move or delete evidence."
+            + " If the state machine is reported as not deterministic, that is the cause instead"),
     DAMAGED("check its disk and memory, and restore a backup: cairn backup restore --help"),
     CHECK_OVERDUE("run `cairn check`, which says why a member does not take part"),
     MACHINE_SUSPENDED("run `cairn machine status`, which says why and how to go on"),
     MACHINE_STALLED("run `cairn machine status`, which shows the call and the members that the peer waits for"),
     MACHINE_NONDETERMINISTIC("run `cairn machine status` to see the call; fix the code, and deploy it"),
-    TIMER_DROPPED("run `cairn machine status` to see the timer and its failure; fix the code, and deploy it"),
+    TIMER_DROPPED("run `cairn machine status` to see the last failure, and `cairn machine timers --failed` to list the"
+            + " timers; they run again when other code is activated, or after `cairn machine retry-timers`"),
     OVERDUE_HELD("run `cairn backup overdue` to see what waits; save what you need, and then add --release"),
     BACKUP_OVERDUE("check the output of 'cairn backup schedule'" + Rule.UNSCHEDULE),
     ARCHIVE_BEHIND("check the output of 'cairn backup schedule --continuous'" + Rule.UNSCHEDULE);

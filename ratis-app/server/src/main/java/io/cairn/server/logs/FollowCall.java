@@ -27,6 +27,7 @@ import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -197,7 +198,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
             if (follower != null) {
                 throw EtcdError.DUPLICATE_FOLLOWER.exception();
             }
-            create(request.getId(), request.getWindowed(), request.getCreate());
+            create(request);
             return;
         }
         handled++;
@@ -210,8 +211,10 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     }
 
     /** The request counts as handled once the follower has begun, which bounds the reads that a client has waiting. */
-    private void create(long id, boolean windowed, ReadRequest request) {
-        EtcdError invalid = LogRequests.check(request);
+    private void create(FollowRequest created) {
+        long id = created.getId();
+        ReadRequest request = created.getCreate();
+        EtcdError invalid = LogRequests.check(created);
         LogSelector logs = invalid == null ? LogRequests.selector(request) : null;
         Subscriptions.Subscription subscription =
                 logs == null ? null : subscriptions.add(logs, justWritten -> changed(id, justWritten));
@@ -220,10 +223,12 @@ final class FollowCall implements StreamObserver<FollowRequest> {
             reject(id, (invalid != null ? invalid : EtcdError.TOO_MANY_FOLLOWERS).exception());
             return;
         }
-        FollowerState follower = new FollowerState(id, windowed, logs, subscription);
+        FollowerState follower = new FollowerState(created, logs, subscription);
         followers.put(id, follower);
         ReadStart start = LogRequests.start(request);
-        Lane lane = logs.isPrefix() && start instanceof ReadStart.Last ? Lane.SCAN : Lane.SMALL;
+        Lane lane = logs.isPrefix() && (start instanceof ReadStart.Last || start instanceof ReadStart.Time)
+                ? Lane.SCAN
+                : Lane.SMALL;
         context.replies()
                 .query(
                         context.reads().linearizable(),
@@ -315,8 +320,24 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         }
     }
 
+    /** A consumer that waits for records would otherwise not learn that it has lost its cursor. */
+    private void rejectFenced() {
+        List<FollowerState> fenced;
+        try (View view = context.reads().local()) {
+            fenced = followers.values().stream()
+                    .filter(follower -> follower.isFenced(view))
+                    .toList();
+        }
+        for (FollowerState follower : fenced) {
+            if (remove(follower)) {
+                reject(follower.id(), EtcdError.FENCED.exception());
+            }
+        }
+    }
+
     private void sendHeartbeat() {
-        if (call.isReady()) {
+        rejectFenced();
+        if (!ended && call.isReady()) {
             long sequence = subscriptions.sequence();
             Heartbeat.Builder heartbeat = Heartbeat.newBuilder().setSequence(sequence);
             if (sequence > announcedSequence) {

@@ -1,5 +1,6 @@
 package io.cairn.server.logs;
 
+import io.cairn.api.log.FollowRequest;
 import io.cairn.api.log.FollowResponse;
 import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.ResponseWriter;
@@ -7,6 +8,7 @@ import io.cairn.server.rpc.ServiceContext;
 import io.cairn.store.View;
 import io.cairn.store.logs.LogReader;
 import io.cairn.store.model.Bookmark;
+import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogSelector;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +26,8 @@ final class FollowerState {
     /** So much may follow an acknowledgement without another. One for each small page would cost as much as the page. */
     static final int WINDOW_BYTES = 16 << 10;
 
+    private final FollowRequest created;
     private final long id;
-    private final boolean windowed;
     private final LogSelector logs;
     private final Subscriptions.Subscription subscription;
 
@@ -37,9 +39,9 @@ final class FollowerState {
     private boolean unacknowledged;
     private long bytesInWindow;
 
-    FollowerState(long id, boolean windowed, LogSelector logs, Subscriptions.Subscription subscription) {
-        this.id = id;
-        this.windowed = windowed;
+    FollowerState(FollowRequest created, LogSelector logs, Subscriptions.Subscription subscription) {
+        this.created = created;
+        this.id = created.getId();
         this.logs = logs;
         this.subscription = subscription;
     }
@@ -62,6 +64,13 @@ final class FollowerState {
         return atEnd && subscription.isQuiet();
     }
 
+    /** Whether it follows for a cursor that its consumer has lost. The view must be no older than the one that the follower began in. */
+    boolean isFenced(View view) {
+        return bookmark != null
+                && !created.getCursor().isEmpty()
+                && !view.logs().hasEpoch(new CursorId(logs, created.getCursor()), created.getEpoch());
+    }
+
     /** Whether {@link #next} has work to do. */
     boolean isDue() {
         return bookmark != null && !unacknowledged && !isIdle();
@@ -71,7 +80,9 @@ final class FollowerState {
     boolean next(ServiceContext context, Caller caller, ResponseWriter out) {
         long quiet = subscription.rearm();
         Bookmark from = Objects.requireNonNull(bookmark);
-        RecordPage page = new RecordPage(logs, 0, bytes -> {}, out);
+        RecordPage page = new RecordPage(logs, 0, bytes -> {}, out)
+                .notBefore(Math.max(
+                        created.getCreate().getSinceMs(), created.getCreate().getNotBeforeMs()));
         Bookmark reached;
         try (View view = context.reads().local()) {
             caller.check(view, LogRequests.toRead(logs));
@@ -81,7 +92,7 @@ final class FollowerState {
         }
         bookmark = reached;
         bytesInWindow += out.finish().size();
-        boolean continues = windowed && bytesInWindow < WINDOW_BYTES;
+        boolean continues = created.getWindowed() && bytesInWindow < WINDOW_BYTES;
         out.merge(FollowResponse.newBuilder()
                 .setId(id)
                 .setContinues(continues)

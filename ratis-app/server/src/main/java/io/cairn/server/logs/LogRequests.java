@@ -4,6 +4,7 @@ import io.cairn.api.log.AcquireCursorRequest;
 import io.cairn.api.log.AppendRequest;
 import io.cairn.api.log.CursorName;
 import io.cairn.api.log.DeleteLogRequest;
+import io.cairn.api.log.FollowRequest;
 import io.cairn.api.log.ListCursorsRequest;
 import io.cairn.api.log.LogRetention;
 import io.cairn.api.log.MoveCursorRequest;
@@ -58,6 +59,12 @@ public final class LogRequests {
 
     public static @Nullable EtcdError check(MoveCursorRequest request) {
         return check(request.getCursor(), request.getEpoch(), request.getAfter());
+    }
+
+    static @Nullable EtcdError check(FollowRequest created) {
+        return created.getCursor().isEmpty() || LogInfo.isName(created.getCursor())
+                ? check(created.getCreate())
+                : EtcdError.LOG_NAME;
     }
 
     static @Nullable EtcdError check(ReadRequest request) {
@@ -149,7 +156,7 @@ public final class LogRequests {
         return switch (request.getStartCase()) {
             case FROM -> request.getFrom() == 0 ? ReadStart.OLDEST : new ReadStart.Position(request.getFrom());
             case AFTER -> new ReadStart.Resume(new Bookmark(request.getAfter(), request.getChecked()));
-            case SINCE_MS -> new ReadStart.Time(request.getSinceMs());
+            case SINCE_MS -> new ReadStart.Time(request.getSinceMs(), request.getChecked() != 0);
             case LAST -> new ReadStart.Last(request.getLast());
             case START_NOT_SET -> ReadStart.OLDEST;
         };

@@ -19,8 +19,9 @@ public final class LogResponses {
 
     /** @param outcome the outcome of an append */
     public static AppendResponse appended(Outcome outcome) {
-        return AppendResponse.newBuilder()
-                .setPosition(((Outcome.Appended) outcome).first())
+        Outcome.Appended appended = (Outcome.Appended) outcome;
+        AppendResponse.Builder response = AppendResponse.newBuilder().setPosition(appended.first());
+        return (appended.sequence() == Outcome.NO_SEQUENCE ? response : response.setSequence(appended.sequence()))
                 .build();
     }
 

@@ -23,6 +23,8 @@ final class RecordPage implements Predicate<LogView.LogRecord> {
     private final long limit;
     private final LongConsumer counter;
     private final ResponseWriter out;
+    private long notBeforeMillis;
+    private int passedOver;
     private int records;
     private long bytes;
 
@@ -37,12 +39,24 @@ final class RecordPage implements Predicate<LogView.LogRecord> {
         this.out = out;
     }
 
+    /** Makes this page pass over earlier records. They count against its limit, so that the work for one page stays bounded. */
+    RecordPage notBefore(long millis) {
+        notBeforeMillis = millis;
+        return this;
+    }
+
     @Override
     public boolean test(LogView.LogRecord record) {
         String name = logs.isPrefix() ? record.log() : "";
         long size = (long) record.value().length() + name.length();
-        if (records == limit || records > 0 && bytes + size > BYTES_MAX) {
+        int seen = records + passedOver;
+        if (seen == limit || seen > 0 && bytes + size > BYTES_MAX) {
             return false;
+        }
+        bytes += size;
+        if (record.timeMillis() < notBeforeMillis) {
+            passedOver++;
+            return true;
         }
         counter.accept(size);
         out.add(
@@ -55,7 +69,6 @@ final class RecordPage implements Predicate<LogView.LogRecord> {
                         .setValue(WireBytes.toWire(record.value()))
                         .build());
         records++;
-        bytes += size;
         return true;
     }
 

@@ -23,7 +23,7 @@ final class CancellationPoints extends MethodVisitor {
         super(Opcodes.ASM9, next);
     }
 
-    /** Returns the class unchanged if it is too new for ASM, or if a method would become too large. */
+    /** Also adds the {@link AllocationChecks}. Returns the class unchanged if it is too new for ASM, or if a method would become too large. */
     static byte[] addTo(byte[] classFile) {
         try {
             ClassWriter writer = new ClassWriter(0);
@@ -37,8 +37,8 @@ final class CancellationPoints extends MethodVisitor {
                                         String descriptor,
                                         String signature,
                                         String[] exceptions) {
-                                    return new CancellationPoints(
-                                            super.visitMethod(access, name, descriptor, signature, exceptions));
+                                    return new CancellationPoints(new AllocationChecks(
+                                            super.visitMethod(access, name, descriptor, signature, exceptions)));
                                 }
                             },
                             0);

@@ -17,9 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Puts the code of a file into the Raft log, a chunk at a time, and activates it. Thread-safe; never blocks. */
 record CodeUpload(Store store, Proposals proposals) {
-    /** Why the members have too little memory for this code; null if they have enough. */
+    /** Why some member could not run this code; null if all can. */
     @Nullable
     String obstacle(MachineFile file) {
+        if (file.needsV11() && !store.versions().hasV11()) {
+            return file.code() + " uses the API of Cairn 1.1; upgrade all members, then run `cairn upgrade finalize`";
+        }
         // While one jar replaces another, a peer has both on its heap.
         long limit = store.entryLimit().bytes() / 2;
         return file.unpackedBytes() <= limit

@@ -1,5 +1,6 @@
 package io.cairn.server.machine;
 
+import io.cairn.common.Bytes;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.peer.PeerNetwork;
@@ -18,6 +19,7 @@ import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Versions;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.MachineCode;
+import io.cairn.store.model.MachineFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -184,7 +186,24 @@ final class Deployment {
                     + " with that checksum; `cairn machine status` lists them");
         }
         MachineCode code = matching.get(0);
-        return change(code, () -> replicated.propose(new MachineControl.ActivateCode(code, false), Requester.CLUSTER));
+        return change(
+                code,
+                () -> CompletableFuture.runAsync(() -> requireLoadable(code), blocking)
+                        .thenCompose(loaded ->
+                                replicated.propose(new MachineControl.ActivateCode(code, false), Requester.CLUSTER)));
+    }
+
+    /** The cluster may keep code that an earlier version did not validate, or that needs another JDK. */
+    private void requireLoadable(MachineCode code) {
+        Bytes jar;
+        try (View view = replicated.local()) {
+            jar = view.machine().code().jar(code);
+        }
+        try {
+            new CodeCache(null).get(code, () -> jar);
+        } catch (MachineFailure unloadable) {
+            throw new MachineStateException(String.valueOf(unloadable.getMessage()));
+        }
     }
 
     /** Leaves active code alone, since activating it again would end a suspension that it has caused. */

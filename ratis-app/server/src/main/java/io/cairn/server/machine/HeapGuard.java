@@ -1,6 +1,7 @@
 package io.cairn.server.machine;
 
 import com.sun.management.ThreadMXBean;
+import io.cairn.common.ByteSize;
 import java.lang.management.ManagementFactory;
 
 /**
@@ -13,6 +14,9 @@ final class HeapGuard {
 
     /** The heap is measured each time that a call has allocated this much, so it is three quarters full at worst. */
     private static final long STEP_BYTES = HEAP_BYTES / 8;
+
+    /** Smaller allocations are left to {@link #check}, which runs several times before they add up to a step. */
+    private static final long ALLOCATION_BYTES_MIN = 1 << 20;
 
     private static final long UNKNOWN = -1;
 
@@ -38,6 +42,27 @@ final class HeapGuard {
                 measure();
             }
         }
+    }
+
+    /**
+     * Call before a single allocation whose size the code has chosen. If the JVM could not satisfy it, the JVM would exit.
+     *
+     * @throws OutOfMemoryError if it would take more than half of the free heap
+     */
+    static void checkAllocation(long bytes) {
+        if (bytes > ALLOCATION_BYTES_MIN && !fits(bytes)) {
+            if (bytes <= HEAP_BYTES / 2) {
+                System.gc();
+            }
+            if (!fits(bytes)) {
+                throw new OutOfMemoryError(
+                        "an allocation of " + ByteSize.format(bytes) + " does not fit into the heap");
+            }
+        }
+    }
+
+    private static boolean fits(long bytes) {
+        return bytes <= (HEAP_BYTES - used()) / 2;
     }
 
     private void measure() {

@@ -10,10 +10,13 @@ import io.cairn.api.machine.MachineStatusResponse;
 import io.cairn.api.machine.MachineTimersRequest;
 import io.cairn.api.machine.MachineTimersResponse;
 import io.cairn.api.machine.ReloadRequest;
+import io.cairn.api.machine.ResolveFailedTimersRequest;
+import io.cairn.api.machine.ResolveFailedTimersResponse;
 import io.cairn.api.machine.ResumeRequest;
 import io.cairn.api.machine.ResumeResponse;
 import io.cairn.api.machine.SkipRequest;
 import io.cairn.api.machine.SkipResponse;
+import io.cairn.consensus.Requester;
 import io.cairn.server.rpc.Audit;
 import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.MachineStateException;
@@ -21,6 +24,7 @@ import io.cairn.server.rpc.Reads;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.store.View;
+import io.cairn.store.command.MachineControl;
 import io.cairn.store.command.RequiredPermission;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -122,6 +126,26 @@ public final class MachineAdminService extends MachineAdminGrpc.MachineAdminImpl
 
     @Override
     public void timers(MachineTimersRequest request, StreamObserver<MachineTimersResponse> call) {
-        replies.respond(recent(), replies.reader(), call, view -> MachineMessages.timers(view, request.getLimit()));
+        replies.respond(recent(), replies.reader(), call, view -> MachineMessages.timers(view, request));
+    }
+
+    @Override
+    public void resolveFailedTimers(
+            ResolveFailedTimersRequest request, StreamObserver<ResolveFailedTimersResponse> call) {
+        Audit audit = Audit.ofCall();
+        CompletableFuture<Long> resolved = asAdmin(() -> {
+            long count;
+            try (View view = context.reads().local()) {
+                count = view.usage().failedTimers();
+            }
+            return context.proposals()
+                    .propose(new MachineControl.ResolveFailedTimers(request.getDiscard()), Requester.CLUSTER)
+                    .thenApply(Replies::accepted)
+                    .thenApply(done -> count);
+        });
+        replies.later(resolved, call, count -> {
+            audit.changed("the failed timers were " + (request.getDiscard() ? "discarded" : "retried"));
+            return ResolveFailedTimersResponse.newBuilder().setCount(count).build();
+        });
     }
 }

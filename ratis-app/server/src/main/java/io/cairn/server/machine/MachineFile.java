@@ -6,6 +6,7 @@ import io.cairn.statemachine.StateMachine;
 import io.cairn.store.model.MachineCode;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -15,20 +16,31 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
+import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
 /** The state machine in a jar or in a single source file, loaded and ready to be kept by a cluster. Immutable. */
 public final class MachineFile {
+    /** Matches how a class file refers to what Cairn 1.1 has added to the packages that a state machine shares with its peer. */
+    private static final Pattern API_OF_V11 = Pattern.compile(
+            "io/cairn/(common/Request|statemachine/TypedKeys|json/(TypedJsonMachine|Json(Command|Query|Timer|Request)))"
+                    + "|\\A(?=.*io/cairn/statemachine/Transaction).*memoryLimit"
+                    + "|\\A(?=.*io/cairn/statemachine/Rejection).*\\(Ljava/lang/Enum;Ljava/lang/String;\\)V",
+            Pattern.DOTALL);
+
     private final MachineCode code;
     private final Bytes packed;
     private final long unpackedBytes;
     private final StateMachine instance;
+    private final boolean needsV11;
 
-    private MachineFile(String checksum, MachineJar jar) throws IOException {
-        MachineJar.Instance created = jar.instantiate();
+    private MachineFile(String checksum, MachineJar jar, boolean needsV11) throws IOException {
+        this.needsV11 = needsV11;
         packed = jar.pack();
+        // This is what the peers will do with the stored jar, so it fails here if it would fail there.
+        MachineJar.Instance created = MachineJar.unpack(packed).instantiate();
         unpackedBytes = jar.bytes();
         instance = created.machine();
         code = new MachineCode(created.id().name(), created.id().version(), checksum, sha256(packed), packed.length());
@@ -47,7 +59,9 @@ public final class MachineFile {
                 throw new IOException("it changed while it was read");
             }
             return new MachineFile(
-                    hex(sha256(content)), new MachineJar(JsonLibrary.addedTo(own)).declaring(own.keySet()));
+                    hex(sha256(content)),
+                    new MachineJar(JsonLibrary.addedTo(own)).declaring(own.keySet()),
+                    usesApiOfV11(own));
         } catch (IOException | ServiceConfigurationError | LinkageError e) {
             String why = String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
             throw new StartRefusedException("cannot load the state machine " + file + ": " + why, e);
@@ -72,8 +86,23 @@ public final class MachineFile {
         return packed;
     }
 
+    /** Whether the code uses classes or methods that a peer of Cairn 1.0 lacks. */
+    boolean needsV11() {
+        return needsV11;
+    }
+
     long unpackedBytes() {
         return unpackedBytes;
+    }
+
+    /** A jar that has Cairn's own libraries shaded into it does not use everything that they refer to. */
+    private static boolean usesApiOfV11(Map<String, byte[]> files) {
+        return files.entrySet().stream()
+                .filter(file ->
+                        file.getKey().endsWith(".class") && !file.getKey().startsWith("io/cairn/"))
+                .anyMatch(file -> API_OF_V11
+                        .matcher(new String(file.getValue(), StandardCharsets.ISO_8859_1))
+                        .find());
     }
 
     private static Bytes read(Path file) throws IOException {

@@ -39,7 +39,7 @@ record MachineJar(SortedMap<String, byte[]> files) {
     static final int BYTES_MAX = 32 << 20;
 
     /** Loading takes about a second with Jackson, and many times as long on a machine that is busy. */
-    private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(1);
+    static final Duration LOAD_TIMEOUT = Duration.ofMinutes(1);
 
     private static final String CLASS_SUFFIX = ".class";
     private static final String SERVICE_FILE = "META-INF/services/" + StateMachine.class.getName();
@@ -67,7 +67,8 @@ record MachineJar(SortedMap<String, byte[]> files) {
 
     static void checkSize(long bytes) throws IOException {
         if (bytes > BYTES_MAX) {
-            throw new IOException("unpacked, it has more than " + (BYTES_MAX >> 20) + " MiB");
+            throw new IOException(
+                    "unpacked and with the libraries that a peer adds, it has more than " + (BYTES_MAX >> 20) + " MiB");
         }
     }
 

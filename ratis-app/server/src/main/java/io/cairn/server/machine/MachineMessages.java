@@ -13,6 +13,7 @@ import io.cairn.api.machine.MachineMember;
 import io.cairn.api.machine.MachineStatusResponse;
 import io.cairn.api.machine.MachineSuspension;
 import io.cairn.api.machine.MachineTimer;
+import io.cairn.api.machine.MachineTimersRequest;
 import io.cairn.api.machine.MachineTimersResponse;
 import io.cairn.common.Bytes;
 import io.cairn.protocol.MachineFileResponse;
@@ -58,7 +59,8 @@ final class MachineMessages {
     static MachineStatusResponse.Builder status(View view) {
         MachineStatusResponse.Builder status = MachineStatusResponse.newBuilder()
                 .setKeys(view.usage().machineKeys())
-                .setTimers(view.usage().timers());
+                .setTimers(view.usage().timers())
+                .setFailedTimers(view.usage().failedTimers());
         Versions.Machine machine = view.versions().machine();
         if (machine != null) {
             status.setName(machine.name()).setVersion(machine.version());
@@ -155,9 +157,11 @@ final class MachineMessages {
         return page.build();
     }
 
-    static MachineTimersResponse timers(View view, int limit) {
+    static MachineTimersResponse timers(View view, MachineTimersRequest request) {
+        int limit = request.getLimit();
         MachineTimersResponse.Builder response = MachineTimersResponse.newBuilder();
-        for (Timers.Timer timer : view.machine().timers(limit < 1 ? TIMERS_MAX : Math.min(limit, TIMERS_MAX))) {
+        for (Timers.Timer timer :
+                view.machine().timers(request.getFailed(), limit < 1 ? TIMERS_MAX : Math.min(limit, TIMERS_MAX))) {
             response.addTimers(
                     MachineTimer.newBuilder().setId(toWire(timer.id())).setDueMs(timer.dueMillis()));
         }

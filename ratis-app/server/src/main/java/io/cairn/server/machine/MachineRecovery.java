@@ -109,6 +109,7 @@ final class MachineRecovery {
         MachineState state = view.machineState();
         MachineHealth.Builder health = MachineHealth.newBuilder()
                 .setAwaitsCode(state.source() == MachineState.Source.RESTORED)
+                .setFailedTimers(view.usage().failedTimers())
                 .setStalledIndex(store.isStalled() ? journal.stall().index() : 0)
                 .setNondeterministicIndex(
                         difference(state).map(ResultHashes.Difference::index).orElse(0L));
@@ -117,9 +118,9 @@ final class MachineRecovery {
             health.setSuspensionAgeMs(Math.max(0, nowMillis - suspension.timeMillis()));
         }
         MachineRows.DroppedTimers dropped = view.machine().dropped();
-        if (dropped.count() > 0
-                && (state.kept().isEmpty()
-                        || dropped.timeMillis() > state.kept().get(0).timeMillis())) {
+        boolean ofActiveCode = state.kept().isEmpty()
+                || dropped.timeMillis() > state.kept().get(0).timeMillis();
+        if (view.versions().hasV11() ? health.getFailedTimers() > 0 : dropped.count() > 0 && ofActiveCode) {
             health.setDroppedTimerAgeMs(Math.max(0, nowMillis - dropped.timeMillis()));
         }
         return health.build();

@@ -74,7 +74,9 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
     }
 
     public static SubmitResponse response(Outcome outcome) {
-        return SubmitResponse.newBuilder().setResult(result(outcome)).build();
+        long sequence = ((Outcome.MachineResult) outcome).sequence();
+        SubmitResponse.Builder response = SubmitResponse.newBuilder().setResult(result(outcome));
+        return (sequence == Outcome.NO_SEQUENCE ? response : response.setSequence(sequence)).build();
     }
 
     private static ByteString result(Outcome outcome) {
@@ -111,7 +113,9 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
         SubmitAllResponse.Builder response = SubmitAllResponse.newBuilder();
         for (Outcome outcome : ((Outcome.Submitted) submitted).outcomes()) {
             try {
-                response.addResults(SubmitResult.newBuilder().setResult(result(Replies.accepted(outcome))));
+                SubmitResponse one = response(Replies.accepted(outcome));
+                SubmitResult.Builder result = SubmitResult.newBuilder().setResult(one.getResult());
+                response.addResults(one.hasSequence() ? result.setSequence(one.getSequence()) : result);
             } catch (StatusRuntimeException e) {
                 Status status = e.getStatus();
                 response.addResults(SubmitResult.newBuilder()

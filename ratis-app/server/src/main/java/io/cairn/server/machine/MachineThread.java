@@ -7,6 +7,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A thread that runs the code of a state machine. Java cannot stop a thread, so code from a file is rewritten to call
@@ -80,5 +81,21 @@ public final class MachineThread extends Thread {
                 thread.heap.check();
             }
         }
+    }
+
+    /** Called before the state machine creates an array, a collection or a buffer with this many elements. */
+    public static void checkAllocation(int count, int elementBytes) {
+        HeapGuard.checkAllocation((long) count * elementBytes);
+    }
+
+    /** Called before the state machine creates an array of arrays. */
+    public static void checkAllocation(int rows, int columns, int elementBytes) {
+        HeapGuard.checkAllocation(
+                Math.min((long) rows * Math.max(columns, 1), Long.MAX_VALUE / Long.BYTES) * elementBytes);
+    }
+
+    /** Called before the state machine calls {@link String#repeat}. */
+    public static void checkRepeat(@Nullable String text, int count) {
+        checkAllocation(count, text == null ? 0 : text.length());
     }
 }

@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +87,9 @@ final class Queries implements AutoCloseable {
     private final Set<Run> running = new HashSet<>();
     private final Set<Run> abandoned = new HashSet<>();
     private boolean sweeping;
+
+    /** Whether the last sweep found a query that was loading or initializing a class. */
+    private boolean initializing;
 
     private record Call(
             Bytes query, ClientId client, Consumer<View> check, long queuedNanos, CompletableFuture<Outcome> outcome) {}
@@ -146,6 +150,7 @@ final class Queries implements AutoCloseable {
         List<Run> late;
         List<Call> starved;
         synchronized (this) {
+            excludeInitialization(startedBefore);
             late = running.stream()
                     .filter(run -> run.asking && run.startedNanos - startedBefore <= 0)
                     .toList();
@@ -156,6 +161,20 @@ final class Queries implements AutoCloseable {
         }
         late.forEach(Run::timeOut);
         starved.forEach(call -> fail(call, Reason.TOO_MANY_REQUESTS));
+    }
+
+    /**
+     * Restarts the time of all running queries while one of them loads or initializes a class, since the others may be waiting for that
+     * class. Cancelling them would discard the code, so that every later query would start over and time out too.
+     */
+    private void excludeInitialization(long startedBefore) {
+        boolean suspected =
+                initializing || running.stream().anyMatch(run -> run.asking && run.startedNanos - startedBefore <= 0);
+        boolean wasInitializing = initializing;
+        initializing = suspected && running.stream().anyMatch(Run::isInitializing);
+        if (initializing || wasInitializing) {
+            running.forEach(run -> run.startedNanos = clock.nanoTime());
+        }
     }
 
     private synchronized void ended(Run run) {
@@ -297,6 +316,15 @@ final class Queries implements AutoCloseable {
                 timeouts.log(line -> LOG.warn(line, late), "a query of the state machine timed out");
             }
             abandon();
+        }
+
+        /** An initializer gets as long as the creation of the state machine does. */
+        boolean isInitializing() {
+            return asking
+                    && clock.nanoTime() - call.queuedNanos() < MachineJar.LOAD_TIMEOUT.toNanos()
+                    && Stream.of(stack())
+                            .anyMatch(frame -> frame.getMethodName().equals("<clinit>")
+                                    || frame.getClassName().equals(MachineClassLoader.class.getName()));
         }
 
         private synchronized StackTraceElement[] stack() {

@@ -206,6 +206,7 @@ final class MethodRules {
                 entry(AdminGrpc.getReadEntriesMethod(), ADMIN),
                 entry(AdminGrpc.getDescribeOverdueMethod(), ADMIN),
                 entry(AdminGrpc.getReleaseOverdueMethod(), ADMIN),
+                entry(AdminGrpc.getIdempotencyKeysMethod(), ADMIN),
                 entry(AdminGrpc.getNoteBackupMethod(), ADMIN));
     }
 }

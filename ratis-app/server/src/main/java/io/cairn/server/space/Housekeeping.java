@@ -54,6 +54,7 @@ public final class Housekeeping implements AutoCloseable {
                 replica.disk(),
                 this::isDown,
                 () -> replica.raft().configuration().hasVoter(replica.memberId()),
+                () -> store.versions().hasV11(),
                 this::reclaim);
         quota = new Quota(replica.memberId(), quotaBytes, inputs, proposals, Clock.SYSTEM, failStop);
         autoCompactor = compaction.mode() == AutoCompaction.Mode.OFF

@@ -83,6 +83,7 @@ final class Quota implements Proposals, AutoCloseable {
      * @param alarms the active alarms; cheap to call
      * @param down whether this peer, as leader, knows that a member has long been unresponsive
      * @param isVoter whether this peer is a voter
+     * @param hasReserve whether the cluster version lets a cursor commit add data during an alarm
      */
     record Inputs(
             StoreSize size,
@@ -91,6 +92,7 @@ final class Quota implements Proposals, AutoCloseable {
             DiskHeadroom disk,
             LongPredicate down,
             BooleanSupplier isVoter,
+            BooleanSupplier hasReserve,
             Defragmentation defragmentation) {}
 
     Quota(long ownId, long quotaBytes, Inputs inputs, Proposals proposals, Clock clock, FailStop failStop) {
@@ -112,15 +114,10 @@ final class Quota implements Proposals, AutoCloseable {
     @Override
     public CompletableFuture<Outcome> propose(Command command, Requester requester) {
         long growth = Growth.of(command);
-        if (growth > 0) {
-            // Check the disk too, because raising the alarm takes a moment.
-            if (inputs.disk().rejectsWrites()
-                    || inputs.alarms().get().stream().anyMatch(a -> a.type() == Alarm.Type.NOSPACE)) {
-                return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_SPACE));
-            }
-            if (!fits(growth)) {
-                overflowed = true;
-                wakeup.wake();
+        boolean cursorCommit =
+                Growth.isCursorCommit(command) && inputs.hasReserve().getAsBoolean();
+        if (growth > 0 || cursorCommit && Growth.isUnknown(command)) {
+            if (!admits(growth, cursorCommit)) {
                 return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_SPACE));
             }
             admitted.addAndGet(growth);
@@ -131,6 +128,27 @@ final class Quota implements Proposals, AutoCloseable {
             outcome.whenComplete((applied, failure) -> inFlight.addAndGet(-growth));
         }
         return outcome;
+    }
+
+    /**
+     * The store applies a cursor commit during any NOSPACE alarm, so it is limited here: to an alarm that the quota explains, and to a reserve
+     * above the quota.
+     */
+    private boolean admits(long growth, boolean cursorCommit) {
+        // Check the disk too, because raising the alarm takes a moment.
+        if (inputs.disk().rejectsWrites()) {
+            return false;
+        }
+        if (inputs.alarms().get().stream().noneMatch(a -> a.type() == Alarm.Type.NOSPACE)) {
+            if (fits(growth)) {
+                return true;
+            }
+            overflowed = true;
+            wakeup.wake();
+        } else if (rule.isClear(used)) {
+            return false;
+        }
+        return cursorCommit && !rule.exceedsReserve(used, admitted.get() + growth);
     }
 
     /**
@@ -283,6 +301,13 @@ final class Quota implements Proposals, AutoCloseable {
     record QuotaRule(long bytes) {
         /** Usage must fall 10% below the quota, or the alarm would flap with every put. */
         private static final double CLEAR_BELOW = 0.9;
+
+        /** Consumers may write this much more than the quota, since their progress is what lets a retention that waits for cursors free space. */
+        private static final double RESERVE = 0.1;
+
+        boolean exceedsReserve(long used, long more) {
+            return used + more >= (1 + RESERVE) * bytes;
+        }
 
         boolean isFull(long used, long more) {
             return used + more >= bytes;

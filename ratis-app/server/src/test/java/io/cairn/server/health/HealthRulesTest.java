@@ -7,6 +7,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.Finding;
 import io.cairn.api.admin.Follower;
 import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.UserDataSize;
 import io.cairn.consensus.metrics.MetricName;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,7 +80,7 @@ class HealthRulesTest {
         gauge("etcd_mvcc_db_total_size_in_use_in_bytes", 80);
         assertThat(problems()).isEmpty();
         gauge("etcd_mvcc_db_total_size_in_use_in_bytes", 81);
-        assertThat(problems()).containsExactly("has 81 B of data, its quota is 100 B");
+        assertThat(problems()).containsExactly("has 81 B of data, its quota is 100 B (keys and their history 81 B)");
     }
 
     @Test
@@ -154,5 +155,24 @@ class HealthRulesTest {
     void shouldForgetADroppedTimerAfterADay() {
         status.getMachineBuilder().setDroppedTimerAgeMs(Duration.ofDays(1).toMillis());
         assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void shouldNameWhatUsesTheQuotaAndAdviseOnTheLargestShare() {
+        UserDataSize data = UserDataSize.newBuilder()
+                .setLogQuotaBytes(20)
+                .setIdempotencyQuotaBytes(60)
+                .build();
+        Finding finding = QuotaUse.finding(90, 100, data);
+        assertThat(finding.getProblem()).endsWith("(idempotency keys 60 B, logs 20 B, keys and their history 10 B)");
+        assertThat(finding.getAdvice()).contains("cairn idempotency-keys --retention=1h");
+    }
+
+    @Test
+    void shouldReportFailedTimersForAsLongAsTheyAreKept() {
+        status.getMachineBuilder()
+                .setFailedTimers(200)
+                .setDroppedTimerAgeMs(Duration.ofDays(2).toMillis());
+        assertThat(problems()).singleElement().asString().contains("wait for a retry: 200");
     }
 }

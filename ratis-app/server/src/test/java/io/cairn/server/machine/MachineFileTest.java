@@ -1,13 +1,14 @@
 package io.cairn.server.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.consensus.StartRefusedException;
-import io.cairn.json.JsonMachine;
+import io.cairn.json.TypedJsonMachine;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.model.MachineFailure;
@@ -16,9 +17,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
@@ -92,9 +96,10 @@ class MachineFileTest {
 
         StateMachine kept = new CodeCache(null).get(bank.code(), bank::packed);
 
-        assertNotSame(JsonMachine.class, kept.getClass().getSuperclass());
+        assertNotSame(TypedJsonMachine.class, kept.getClass().getSuperclass());
         assertEquals(
-                JsonMachine.class.getName(), kept.getClass().getSuperclass().getName());
+                TypedJsonMachine.class.getName(),
+                kept.getClass().getSuperclass().getName());
         assertThrows(Rejection.class, () -> kept.query(Bytes.utf8("{\"acount\": 1}"), null));
     }
 
@@ -128,8 +133,9 @@ class MachineFileTest {
             })
     void shouldEndCodeThatIsCancelled(String endless) throws Exception {
         StateMachine machine =
-                load("public class A implements StateMachine { Bytes spin(int n) { return n == 0 ? null : spin(n - 1) == null ? spin(n - 1) : null; }"
-                                + " public Bytes apply(Bytes c, Transaction t) { " + endless + " } }")
+                load("public class A implements StateMachine { Bytes spin(int n) { return n == 0 ? null : spin(n - 1)"
+                                + " == null ? spin(n - 1) : null; } public Bytes apply(Bytes c, Transaction t)"
+                                + " { " + endless + " } }")
                         .instance();
         CompletableFuture<Thread> thread = new CompletableFuture<>();
 
@@ -143,5 +149,55 @@ class MachineFileTest {
                         Duration.ofMillis(50)));
 
         Await.termination(Await.result(thread));
+    }
+
+    @Test
+    void shouldRefuseAJarThatIsTooLargeOnlyWithTheLibrariesThatAPeerAdds() throws Exception {
+        Map<String, byte[]> files =
+                MachineSource.compile("A.java", "public class A" + BODY + "io.cairn.json.JsonCodec<String> codec; }");
+        files.put("libraries", new byte[MachineJar.BYTES_MAX - (1 << 20)]);
+        assertRefused("with the libraries that a peer adds, it has more than 32 MiB", jar(files));
+    }
+
+    @Test
+    void shouldKnowWhetherAPeerOfCairn10CouldRunTheCode() throws Exception {
+        assertFalse(load("public class A" + BODY + "Object o = new Rejection(\"no\"); }")
+                .needsV11());
+        assertTrue(load("public class A" + BODY + "Object o = new Rejection(Thread.State.NEW, \"no\"); }")
+                .needsV11());
+        assertTrue(load("public class A" + BODY + "TypedKeys<String, String> keys; }")
+                .needsV11());
+        assertTrue(load("public class A" + BODY + "long m(Transaction t) { return t.memoryLimit(); } }")
+                .needsV11());
+    }
+
+    /** If the JVM itself refused the allocation, a peer would exit. */
+    @Test
+    void shouldRefuseAnAllocationThatDoesNotFitBeforeTheJvmDoes() throws Exception {
+        List<String> allocations = List.of(
+                "new long[n]",
+                "new String[n]",
+                "new long[1000][n]",
+                "new java.util.ArrayList<String>(n)",
+                "new java.util.HashMap<String, String>(n, 0.5f)",
+                "new java.util.PriorityQueue<String>(n, null)",
+                "java.util.Arrays.copyOf(new long[0], n)",
+                "\"sixteen letters \".repeat(n)");
+        String cases = IntStream.range(0, allocations.size())
+                .mapToObj(i -> "case " + i + " -> " + allocations.get(i) + ";")
+                .collect(Collectors.joining());
+        StateMachine machine = load("public class A" + BODY
+                        + "public Bytes query(Bytes q, Keys k) { String[] w = q.text().split(\" \"); int n ="
+                        + " Integer.parseInt(w[1]); Object o = switch (Integer.parseInt(w[0])) { " + cases
+                        + " default -> null; }; return q; } }")
+                .instance();
+
+        for (int i = 0; i < allocations.size(); i++) {
+            machine.query(Bytes.utf8(i + " 10"), null);
+            Bytes huge = Bytes.utf8(i + " 2000000000");
+            String message = assertThrows(OutOfMemoryError.class, () -> machine.query(huge, null))
+                    .getMessage();
+            assertTrue(message.endsWith("does not fit into the heap"), allocations.get(i) + ": " + message);
+        }
     }
 }

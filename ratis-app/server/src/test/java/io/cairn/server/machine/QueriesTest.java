@@ -51,6 +51,9 @@ class QueriesTest {
         @Override
         public Bytes query(Bytes query, Keys keys) {
             started.put(query.text(), keys);
+            if (query.text().startsWith("table")) {
+                return SlowToInitialize.TABLE;
+            }
             try {
                 while (query.text().equals("greedy")) {
                     keys.get(Bytes.unsafeWrap(new byte[1000]));
@@ -152,5 +155,31 @@ class QueriesTest {
     @Test
     void shouldFailAQueryThatReadsTooMuchEvenIfItCatchesTheException() throws ExecutionException {
         assertTrue(text(ask("ana", "greedy")).startsWith("it read more than 4"));
+    }
+
+    private static final class SlowToInitialize {
+        static final Bytes TABLE = Initialization.awaitEnd();
+    }
+
+    private static final class Initialization {
+        static final CompletableFuture<Void> BEGUN = new CompletableFuture<>();
+        static final CompletableFuture<Bytes> ENDED = new CompletableFuture<>();
+
+        static Bytes awaitEnd() {
+            BEGUN.complete(null);
+            return ENDED.join();
+        }
+    }
+
+    @Test
+    void shouldNotCountTheInitializationOfAClassAgainstTheQueriesThatNeedIt() throws ExecutionException {
+        CompletableFuture<Outcome> first = block("ana", "table");
+        Await.result(Initialization.BEGUN);
+        CompletableFuture<Outcome> second = block("bo", "table again");
+
+        time.advance(Queries.TIMEOUT.multipliedBy(3));
+        Initialization.ENDED.complete(Bytes.utf8("ready"));
+
+        assertEquals("ready ready", text(first) + " " + text(second));
     }
 }

@@ -14,14 +14,19 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.store.command.ClusterCommand.SetAlarm;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Command.Compact;
+import io.cairn.store.command.Operation;
 import io.cairn.store.command.Operation.DeleteRange;
 import io.cairn.store.command.Operation.Put;
 import io.cairn.store.command.Operation.Txn;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.model.Alarm;
+import io.cairn.store.model.CursorId;
+import io.cairn.store.model.LogSelector;
 import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -101,7 +106,15 @@ class QuotaTest {
     private final Quota quota = new Quota(
             ME,
             QUOTA,
-            new Quota.Inputs(size, () -> compacted, () -> alarms, disk, gone::contains, () -> voter, this::defragment),
+            new Quota.Inputs(
+                    size,
+                    () -> compacted,
+                    () -> alarms,
+                    disk,
+                    gone::contains,
+                    () -> voter,
+                    () -> true,
+                    this::defragment),
             this::apply,
             time,
             (what, cause) -> stops.add(what));
@@ -200,7 +213,14 @@ class QuotaTest {
                 ME,
                 QUOTA,
                 new Quota.Inputs(
-                        size, () -> compacted, () -> alarms, disk, gone::contains, () -> voter, this::defragment),
+                        size,
+                        () -> compacted,
+                        () -> alarms,
+                        disk,
+                        gone::contains,
+                        () -> voter,
+                        () -> true,
+                        this::defragment),
                 (command, requester) -> new CompletableFuture<>(),
                 time,
                 (what, cause) -> stops.add(what));
@@ -372,7 +392,14 @@ class QuotaTest {
                 ME,
                 QUOTA,
                 new Quota.Inputs(
-                        size, () -> compacted, () -> alarms, disk, gone::contains, () -> voter, this::defragment),
+                        size,
+                        () -> compacted,
+                        () -> alarms,
+                        disk,
+                        gone::contains,
+                        () -> voter,
+                        () -> true,
+                        this::defragment),
                 (command, requester) -> CompletableFuture.failedFuture(
                         new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS)),
                 time,
@@ -383,5 +410,22 @@ class QuotaTest {
                     .getCause();
             assertEquals(UnavailableException.Reason.TOO_MANY_REQUESTS, ((UnavailableException) rejection).reason());
         }
+    }
+
+    @Test
+    void shouldAdmitACursorCommitWithinTheReserveOnlyIfTheQuotaIsWhatIsFull() throws InterruptedException {
+        Command commit = new Operation.Txn(
+                List.of(),
+                List.of(new Operation.MoveCursor(new CursorId(LogSelector.log("l"), "c"), 1, 2), PUT),
+                List.of());
+        alarms.add(new Alarm(ME + 1, Alarm.Type.NOSPACE, false));
+        Map<Long, Boolean> admitted = new TreeMap<>();
+        for (long bytes : List.of(QUOTA / 2, QUOTA, QUOTA + QUOTA / 10)) {
+            used = bytes;
+            quota.poll();
+            assertTrue(quota.propose(PUT, Requester.LOCAL).isCompletedExceptionally());
+            admitted.put(bytes, !quota.propose(commit, Requester.LOCAL).isCompletedExceptionally());
+        }
+        assertEquals(List.of(false, true, false), List.copyOf(admitted.values()));
     }
 }

@@ -89,6 +89,8 @@ final class BatchEncoder {
             out.writeByte(Tag.TICK);
         } else if (command instanceof Command.ReleaseHold) {
             out.writeByte(Tag.RELEASE_HOLD);
+        } else if (command instanceof Command.RetainIdempotencyKeys retain) {
+            out.writeByte(Tag.RETAIN_IDEMPOTENCY_KEYS).writeVarint(retain.millis());
         } else if (command instanceof AuthCommand auth) {
             AuthCodec.write(out, auth);
         } else {

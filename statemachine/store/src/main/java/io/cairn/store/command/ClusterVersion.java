@@ -9,18 +9,27 @@ public final class ClusterVersion {
     /** The version of Cairn 1.0, and of an empty store. Lower numbers belong to builds that were never released, whose backups are converted. */
     public static final int OLDEST = 6;
 
-    /** The version of Cairn 1.1, which adds spares. */
-    private static final int SPARES = 7;
+    /**
+     * The version of Cairn 1.1. It adds spares, keeps failed timers, reports sequence numbers, identifies writes with an idempotency key by
+     * their SHA-256, remembers the time of removed records, and lets a cursor be committed during a NOSPACE alarm.
+     */
+    public static final int V1_1 = 7;
 
     private ClusterVersion() {}
 
     /** The highest version that this build can run at. */
     public static int latest() {
-        return SPARES;
+        return V1_1;
     }
 
     /** The version from which a command may enter the Raft log. */
     public static int requiredBy(Command command) {
-        return command instanceof ClusterCommand.SpareCommand ? SPARES : OLDEST;
+        if (command instanceof Command.UserCommand user) {
+            return requiredBy(user.command());
+        }
+        boolean added = command instanceof ClusterCommand.SpareCommand
+                || command instanceof MachineControl.ResolveFailedTimers
+                || command instanceof Command.RetainIdempotencyKeys;
+        return added ? V1_1 : OLDEST;
     }
 }

@@ -16,6 +16,7 @@ public sealed interface Command
                 Operation.LogWrite,
                 Operation.CursorWrite,
                 Command.ReleaseHold,
+                Command.RetainIdempotencyKeys,
                 Operation.Submit,
                 Operation.SubmitAll,
                 MachineControl,
@@ -102,6 +103,9 @@ public sealed interface Command
 
     /** Ends the {@link io.cairn.store.timer.Hold} of a restore. */
     record ReleaseHold() implements Command {}
+
+    /** Sets how long idempotency keys are remembered, including those that exist already. */
+    record RetainIdempotencyKeys(long millis) implements Command {}
 
     /**
      * Raises the active versions; see {@link Versions#raisedTo}. Every member must support them.

@@ -53,4 +53,31 @@ public final class Growth {
         }
         return bytes;
     }
+
+    /**
+     * Whether the command moves a cursor, and writes only if it does. Such a command may add data while the store is full, because it
+     * lets a retention that waits for the cursor free space.
+     */
+    public static boolean isCursorCommit(Command command) {
+        if (command instanceof UserCommand userCommand) {
+            return isCursorCommit(userCommand.command());
+        }
+        if (command instanceof SessionWrite sessionWrite) {
+            return isCursorCommit(sessionWrite.write());
+        }
+        return command instanceof Txn txn
+                && txn.success().stream().anyMatch(Operation.MoveCursor.class::isInstance)
+                && txn.failure().stream().allMatch(Operation.Range.class::isInstance);
+    }
+
+    /** Whether the command contains one for the state machine, whose growth is known only when it is applied. */
+    public static boolean isUnknown(Command command) {
+        if (command instanceof UserCommand userCommand) {
+            return isUnknown(userCommand.command());
+        }
+        if (command instanceof SessionWrite sessionWrite) {
+            return isUnknown(sessionWrite.write());
+        }
+        return command instanceof Operation operation && operation.contains(Operation.Submit.class::isInstance);
+    }
 }

@@ -39,4 +39,7 @@ public sealed interface MachineControl extends Command {
 
     /** Ends the suspension that began at the given entry. If the data differed, a copy must have been chosen. */
     record Resume(long suspension) implements MachineControl {}
+
+    /** Schedules all timers that have failed again, or discards them. */
+    record ResolveFailedTimers(boolean discard) implements MachineControl {}
 }

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * suspend  = 72 index:varint reason count (key rangeEnd)*
  * choose   = 73 suspension:varint fingerprint:fixed64
  * resume   = 74 suspension:varint
+ * retry    = 75
+ * discard  = 76
  * </pre>
  */
 final class MachineControlCodec {
@@ -41,6 +43,8 @@ final class MachineControlCodec {
             out.writeByte(Tag.CHOOSE_COPY).writeVarint(choose.suspension()).writeFixed64(choose.fingerprint());
         } else if (command instanceof Resume resume) {
             out.writeByte(Tag.RESUME).writeVarint(resume.suspension());
+        } else if (command instanceof MachineControl.ResolveFailedTimers resolve) {
+            out.writeByte(resolve.discard() ? Tag.DISCARD_TIMERS : Tag.RETRY_TIMERS);
         }
         return out;
     }
@@ -58,6 +62,8 @@ final class MachineControlCodec {
             case Tag.SUSPEND -> new Suspend(in.readVarint(), in.readText(), Footprint.read(in));
             case Tag.CHOOSE_COPY -> new ChooseCopy(in.readVarint(), in.readFixed64());
             case Tag.RESUME -> new Resume(in.readVarint());
+            case Tag.RETRY_TIMERS, Tag.DISCARD_TIMERS ->
+                new MachineControl.ResolveFailedTimers(tag == Tag.DISCARD_TIMERS);
             default -> null;
         };
     }

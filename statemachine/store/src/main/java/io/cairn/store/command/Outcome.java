@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of a command, computed identically on every peer. */
 public sealed interface Outcome {
+    /** Takes the place of a sequence number before {@link ClusterVersion#V1_1}, when sessions and idempotency keys cannot remember one. */
+    long NO_SEQUENCE = -1;
+
     /** The store's revision after the command (inside a transaction: after the operation). */
     long revision();
 
@@ -31,8 +34,15 @@ public sealed interface Outcome {
 
     record Compacted(long revision) implements Outcome {}
 
-    /** @param first position of the first appended record */
-    record Appended(long revision, long first) implements Outcome {}
+    /**
+     * @param first the position of the first appended record
+     * @param sequence the sequence number of the last one, or {@link #NO_SEQUENCE}
+     */
+    record Appended(long revision, long first, long sequence) implements Outcome {
+        public Appended(long revision, long first) {
+            this(revision, first, NO_SEQUENCE);
+        }
+    }
 
     /** @param log the state of the log after a trim or a change of its retention, or before its deletion */
     record Trimmed(long revision, LogInfo log) implements Outcome {}
@@ -58,8 +68,16 @@ public sealed interface Outcome {
     /** The cursor cannot go on without missing records. The command changed nothing. */
     record Gap(long revision, LogGap gap) implements Outcome {}
 
-    /** The result from the application's state machine. */
-    record MachineResult(long revision, Bytes result) implements Outcome {}
+    /**
+     * The result from the application's state machine.
+     *
+     * @param sequence the sequence number of the last record that the command appended, 0 if it appended none, or {@link #NO_SEQUENCE}
+     */
+    record MachineResult(long revision, Bytes result, long sequence) implements Outcome {
+        public MachineResult(long revision, Bytes result) {
+            this(revision, result, NO_SEQUENCE);
+        }
+    }
 
     /**
      * A write to a log or a cursor was rejected, or the state machine threw a {@link io.cairn.statemachine.Rejection} or another throwable. The command changed

@@ -31,6 +31,7 @@ final class Tag {
     static final int SUBMIT_WITH_KEY = 66;
     static final int SUBMIT_ALL = 67;
     static final int RELEASE_HOLD = 68;
+    static final int RETAIN_IDEMPOTENCY_KEYS = 69;
 
     static final int DELETE_LOG = 80;
     static final int ACQUIRE_CURSOR = 81;
@@ -43,6 +44,8 @@ final class Tag {
     static final int SUSPEND = 72;
     static final int CHOOSE_COPY = 73;
     static final int RESUME = 74;
+    static final int RETRY_TIMERS = 75;
+    static final int DISCARD_TIMERS = 76;
 
     static final int ADD_MEMBER = 30;
     static final int CLAIM_MEMBER = 31;

@@ -47,6 +47,11 @@ public record Versions(int cluster, @Nullable Machine machine) {
         }
     }
 
+    /** Whether the rules of {@link ClusterVersion#V1_1} apply. Until then, every entry must have the effect that it has in Cairn 1.0. */
+    public boolean hasV11() {
+        return cluster >= ClusterVersion.V1_1;
+    }
+
     /** See {@code Transaction.version}. */
     public int machineVersion() {
         return machine == null ? 1 : machine.version();

@@ -60,16 +60,19 @@ final class Chunks {
      *
      * @param offset the offset of the first record that is kept
      * @param through the sequence number of the last record that is gone
+     * @param timeMillis the time of that record
      */
-    record Cut(long offset, long through) {}
+    record Cut(long offset, long through, long timeMillis) {}
 
     /** @param before a position after the log's first, and at most its next */
     Cut remove(LogHead log, long before) {
         if (before == log.next()) {
+            long timeMillis = timeOf(log.lastSequence());
             drop(log, before, log.nextOffset(), log.lastSequence());
-            return new Cut(log.nextOffset(), log.lastSequence());
+            return new Cut(log.nextOffset(), log.lastSequence(), timeMillis);
         }
         Chunk chunk = Chunk.at(table, log, before);
+        long timeMillis = before > chunk.first() ? chunk.timeMillis() : timeOf(chunk.previous());
         if (chunk.first() > log.first()) {
             drop(log, chunk.first(), chunk.offset(), chunk.previous());
         }
@@ -78,7 +81,13 @@ final class Chunks {
             // Otherwise a trimmed record would stay in the tables, and in backups, as long as its neighbors.
             put(log, kept);
         }
-        return new Cut(kept.offset(), kept.previous());
+        return new Cut(kept.offset(), kept.previous(), timeMillis);
+    }
+
+    /** The time of the chunk that ends with this sequence number. */
+    private long timeOf(long lastSequence) {
+        ChunkIndex row = ChunkIndex.load(table, lastSequence);
+        return row == null ? 0 : row.timeMillis();
     }
 
     /** Deletes the whole chunks before a position. */

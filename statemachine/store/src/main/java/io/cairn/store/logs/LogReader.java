@@ -48,7 +48,11 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader {
                     after, Math.min(end, Math.max(after, resume.bookmark().checked())));
         }
         if (start instanceof ReadStart.Time time) {
-            return new Bookmark(before(time.millis()), end);
+            long after = before(time.millis());
+            if (!time.skipsRemoved() && time.millis() > 0) {
+                checkRemovalsSince(time.millis(), after, examined);
+            }
+            return new Bookmark(after, end);
         }
         return new Bookmark(
                 start instanceof ReadStart.Last last
@@ -97,6 +101,9 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader {
 
     /** Returns the sequence number up to which removals were checked. */
     abstract long checkRemovals(Bookmark reader);
+
+    /** See {@link Removals#checkSince}. */
+    abstract void checkRemovalsSince(long millis, long after, Runnable examined);
 
     /** Returns the sequence number after which to continue. */
     abstract long visit(long after, Predicate<LogRecord> visitor);

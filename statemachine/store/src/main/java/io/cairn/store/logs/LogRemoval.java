@@ -10,14 +10,16 @@ import io.cairn.store.model.LogSelector;
  *
  * @param through the sequence number of the log's last record that is gone
  * @param gap what a reader that missed these records is told
+ * @param timeMillis the time of that record; 0 if it was removed before cluster version 7, or if there is none
  */
-record LogRemoval(long through, LogGap gap) {
+record LogRemoval(long through, LogGap gap, long timeMillis) {
     static LogRemoval read(ByteReader in) {
-        return new LogRemoval(in.readVarint(), LogGap.read(in));
+        return new LogRemoval(in.readVarint(), LogGap.read(in), in.remaining() > 0 ? in.readVarint() : 0);
     }
 
     ByteWriter write(ByteWriter out) {
-        return gap.write(out.writeVarint(through));
+        gap.write(out.writeVarint(through));
+        return timeMillis == 0 ? out : out.writeVarint(timeMillis);
     }
 
     /**

@@ -10,6 +10,7 @@ import io.cairn.store.command.Operation.Retain;
 import io.cairn.store.command.Operation.Trim;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Records;
+import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Overlay;
 import io.cairn.store.entry.AbortException;
 import io.cairn.store.model.LogGap;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /** Applies one entry's writes to logs and cursors, and enforces the logs' retention. */
 public final class LogRules {
@@ -41,10 +43,12 @@ public final class LogRules {
     private final IdempotencyKeys keys;
     private final Timers expiries;
     private final long nowMillis;
+    private final Supplier<Versions> versions;
     private final Set<String> changed = new HashSet<>();
 
     /** @param budget a callback that is charged with the heap bytes that a row is about to use; may throw */
-    public LogRules(Overlay state, long nowMillis, LongConsumer budget) {
+    public LogRules(Overlay state, long nowMillis, Supplier<Versions> versions, LongConsumer budget) {
+        this.versions = versions;
         this.state = state;
         this.table = state.userData();
         this.rows = new LogRows(table, budget);
@@ -89,8 +93,7 @@ public final class LogRules {
     public Outcome write(LogWrite write, String user) {
         LogHead log = LogHead.load(table, write.log());
         if (write instanceof Append append) {
-            return new Outcome.Appended(
-                    state.revision(), append.key().isEmpty() ? append(log, append) : appendOnce(log, append, user));
+            return appendOnce(log, append, user);
         }
         if (write instanceof Trim trim) {
             require(trim.before() <= log.next(), log);
@@ -121,11 +124,11 @@ public final class LogRules {
     }
 
     /**
-     * Appends for the state machine, and returns the record's position.
+     * Appends for the state machine.
      *
      * @throws Rejection if the record is larger than the log's retention
      */
-    public long append(String name, Bytes record) {
+    public Outcome.Appended append(String name, Bytes record) {
         LogHead log = LogHead.load(table, name);
         if (!fits(record, log)) {
             throw new Rejection(tooLarge(log));
@@ -134,18 +137,16 @@ public final class LogRules {
     }
 
     /** A repeated append gets its first position even if it would now fail, so the key is looked at first. */
-    private long appendOnce(LogHead log, Append append, String user) {
-        IdempotencyKeys.Use use = IdempotencyKeys.Use.of(user, append);
-        Bytes first = keys.result(use);
-        if (first != null) {
-            return LogRows.suffix(first);
+    private Outcome appendOnce(LogHead log, Append append, String user) {
+        Outcome.Appended outcome = keys.firstOutcome(user, append, state.revision());
+        if (outcome == null) {
+            outcome = append(log, append);
+            keys.remember(user, append, outcome, nowMillis);
         }
-        long position = append(log, append);
-        keys.remember(use, UserDataRows.sortable(position), nowMillis);
-        return position;
+        return outcome;
     }
 
-    private long append(LogHead log, Append append) {
+    private Outcome.Appended append(LogHead log, Append append) {
         require(append.expected() == 0 || append.expected() == log.next(), log);
         require(append.expectedSequence() == 0 || append.expectedSequence() == log.lastSequence(), log);
         if (log.retention().bytes() > 0
@@ -169,14 +170,16 @@ public final class LogRules {
                 + " retains";
     }
 
-    private long append(LogHead before, Records records) {
+    private Outcome.Appended append(LogHead before, Records records) {
         LogHead log = chunks.append(before, records, nowMillis);
         if (before.isEmpty()) {
             scheduleExpiry(log);
         }
         save(RetentionCheck.of(log, nowMillis, false).exceedsSize() ? trimToRetention(log) : log);
         changed.add(log.name());
-        return before.next();
+
+        return new Outcome.Appended(
+                state.revision(), before.next(), versions.get().hasV11() ? log.lastSequence() : Outcome.NO_SEQUENCE);
     }
 
     private LogHead retain(LogHead before) {
@@ -216,25 +219,31 @@ public final class LogRules {
     /** @param before the new first position: after the log's first, and at most its next */
     private LogHead trim(LogHead log, long before) {
         Chunks.Cut cut = chunks.remove(log, before);
-        LogRemoval trim = new LogRemoval(cut.through(), new LogGap(LogGap.Kind.TRIMMED, log.name(), before));
+        LogRemoval trim =
+                new LogRemoval(cut.through(), new LogGap(LogGap.Kind.TRIMMED, log.name(), before), timeOf(cut));
         cursors.removed(trim);
         return log.from(before, cut.offset(), Removals.trimmed(rows, log, trim));
     }
 
     private void delete(LogHead log, boolean forced) {
         LogGap gap = new LogGap(LogGap.Kind.DELETED, log.name(), 0);
+        long lastMillis = Removals.lastTrimmedMillis(table, log);
         if (!log.isEmpty()) {
             if (!forced) {
                 requireConsumed(log);
             }
-            chunks.remove(log, log.next());
+            lastMillis = timeOf(chunks.remove(log, log.next()));
         }
         // The cursors already know of the records that were trimmed.
-        cursors.removed(new LogRemoval(log.isEmpty() ? 0 : log.lastSequence(), gap));
-        Removals.deleted(rows, log, new LogRemoval(log.lastSequence(), gap));
+        cursors.removed(new LogRemoval(log.isEmpty() ? 0 : log.lastSequence(), gap, 0));
+        Removals.deleted(rows, log, new LogRemoval(log.lastSequence(), gap, lastMillis));
         expiries.cancel(Bytes.utf8(log.name()));
         rows.delete(LogHead.key(log.name()));
         changed.add(log.name());
+    }
+
+    private long timeOf(Chunks.Cut cut) {
+        return versions.get().hasV11() ? cut.timeMillis() : 0;
     }
 
     private void requireConsumed(LogHead log) {

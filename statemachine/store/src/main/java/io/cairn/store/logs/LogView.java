@@ -62,6 +62,12 @@ public final class LogView {
                 .toList();
     }
 
+    /** Whether the cursor exists, and has been neither acquired nor reset since it got this epoch. Costs one lookup. */
+    public boolean hasEpoch(CursorId cursor, long epoch) {
+        CursorRow row = CursorRow.load(table.get(), cursor);
+        return row != null && row.epoch() == epoch;
+    }
+
     /** Returns a reader of these logs. It is not thread-safe. */
     public LogReader reader(LogSelector logs) {
         RowTable rows = table.get();

@@ -92,6 +92,12 @@ final class PrefixReader extends LogReader {
     }
 
     @Override
+    void checkRemovalsSince(long millis, long after, Runnable examined) {
+        Removals.checkSince(table, UserDataRows.LOG_TRIM, prefix, millis, after, examined);
+        Removals.checkSince(table, UserDataRows.LOG_DELETION, prefix, millis, after, examined);
+    }
+
+    @Override
     public Backlog backlog(long after, int rowsMax) {
         AtomicLong records = new AtomicLong();
         AtomicLong oldestMillis = new AtomicLong();

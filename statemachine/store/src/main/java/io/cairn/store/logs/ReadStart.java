@@ -13,8 +13,12 @@ public sealed interface ReadStart {
     /** At a position, which only a single log has. */
     record Position(long position) implements ReadStart {}
 
-    /** At the first record that exists and was appended at or after this time, in milliseconds since the epoch. */
-    record Time(long millis) implements ReadStart {}
+    /**
+     * At the first record that was appended at or after this time, in milliseconds since the epoch.
+     *
+     * @param skipsRemoved whether to pass over such records that were trimmed or deleted, instead of failing
+     */
+    record Time(long millis, boolean skipsRemoved) implements ReadStart {}
 
     /** This many records before the end, or at the oldest record if there are fewer. */
     record Last(long records) implements ReadStart {}

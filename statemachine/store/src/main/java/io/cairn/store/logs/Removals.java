@@ -69,6 +69,31 @@ final class Removals {
         return kind.key(UserDataRows.sortable(sequence));
     }
 
+    /** The time of the log's last record that was trimmed; 0 if there is none, or if it is not known. */
+    static long lastTrimmedMillis(RowTable table, LogHead log) {
+        byte[] row = log.lastTrim() == 0 ? null : table.row(key(UserDataRows.LOG_TRIM, log.lastTrim()));
+        return row == null ? 0 : MetaRows.parse(row, LogRemoval::read).timeMillis();
+    }
+
+    /**
+     * Checks the removals of one kind for a reader that begins at a time.
+     *
+     * @param after a sequence number up to which all records are older than that time
+     * @param examined called for each removal; may throw
+     * @throws GapException if a record of these logs from that time on was removed
+     */
+    static void checkSince(
+            RowTable table, UserDataRows kind, LogSelector logs, long millis, long after, Runnable examined) {
+        table.scan(LogRows.after(kind, after), (key, row) -> {
+            examined.run();
+            LogRemoval removal = MetaRows.parse(row, LogRemoval::read);
+            if (removal.timeMillis() >= millis && logs.matches(removal.gap().log())) {
+                throw new GapException(removal.gap());
+            }
+            return true;
+        });
+    }
+
     /** @throws GapException if the reader of this log cannot go on */
     static void check(RowTable table, LogHead log, Bookmark reader) {
         LogSelector logs = LogSelector.log(log.name());

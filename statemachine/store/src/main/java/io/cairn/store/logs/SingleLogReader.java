@@ -4,7 +4,9 @@ import io.cairn.store.logs.LogReader.Backlog;
 import io.cairn.store.logs.LogView.LogRecord;
 import io.cairn.store.model.Bookmark;
 import io.cairn.store.model.LogGap;
+import io.cairn.store.model.LogSelector;
 import io.cairn.store.row.RowTable;
+import io.cairn.store.row.UserDataRows;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,16 @@ final class SingleLogReader extends LogReader {
     long checkRemovals(Bookmark reader) {
         Removals.check(table, log, reader);
         return end();
+    }
+
+    @Override
+    void checkRemovalsSince(long millis, long after, Runnable examined) {
+        if (Removals.lastTrimmedMillis(table, log) >= millis) {
+            throw new GapException(new LogGap(LogGap.Kind.TRIMMED, log.name(), log.first()));
+        }
+        if (!log.exists() || log.id() > after) {
+            Removals.checkSince(table, UserDataRows.LOG_DELETION, LogSelector.log(log.name()), millis, after, examined);
+        }
     }
 
     @Override

@@ -4,15 +4,18 @@ import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.MutableKeys;
 import io.cairn.statemachine.Transaction;
+import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Overlay;
 import io.cairn.store.entry.CommandRefusedException;
 import io.cairn.store.entry.EntryBudget;
+import io.cairn.store.entry.EntryLimit;
 import io.cairn.store.logs.LogRules;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
+import io.cairn.store.timer.MachineTimers;
 import io.cairn.store.timer.Timers;
 import java.time.Instant;
 import java.util.SortedSet;
@@ -37,7 +40,7 @@ public final class CommandTransaction implements Transaction {
      * @param budget a callback that is charged with the heap bytes that a change is about to use; may throw a
      *     {@link CommandRefusedException}
      */
-    public record Context(Overlay state, LogRules logs, Timers timers, long nowMillis, LongConsumer budget) {}
+    public record Context(Overlay state, LogRules logs, MachineTimers timers, long nowMillis, LongConsumer budget) {}
 
     private final Context entry;
     private final Versions versions;
@@ -45,9 +48,12 @@ public final class CommandTransaction implements Transaction {
     private final MachineCall call;
     private final Shared shared;
     private final MutableKeys keys;
+    private final EntryLimit limit;
     private final SortedSet<String> logs = new TreeSet<>();
+    private long lastSequence;
 
-    CommandTransaction(Context entry, Versions versions, String user, MachineCall call) {
+    CommandTransaction(Context entry, Versions versions, String user, MachineCall call, EntryLimit limit) {
+        this.limit = limit;
         this.entry = entry;
         this.versions = versions;
         this.user = user;
@@ -84,9 +90,10 @@ public final class CommandTransaction implements Transaction {
     @Override
     public long append(String log, Bytes record) {
         LogInfo.checkName(log);
-        long position = call.get(() -> entry.logs().append(log, record));
+        Outcome.Appended appended = call.get(() -> entry.logs().append(log, record));
         logs.add(log);
-        return position;
+        lastSequence = appended.sequence();
+        return appended.first();
     }
 
     @Override
@@ -102,6 +109,11 @@ public final class CommandTransaction implements Transaction {
     @Override
     public int version() {
         return versions.machineVersion();
+    }
+
+    @Override
+    public long memoryLimit() {
+        return versions.hasV11() ? limit.readBytes() : Long.MAX_VALUE;
     }
 
     @Override
@@ -124,6 +136,11 @@ public final class CommandTransaction implements Transaction {
     @Override
     public void cancel(Bytes id) {
         call.execute(() -> entry.timers().cancel(id));
+    }
+
+    /** The sequence number of the last record that was appended; 0 if there is none. */
+    long lastSequence() {
+        return lastSequence;
     }
 
     boolean putsSharedKey() {

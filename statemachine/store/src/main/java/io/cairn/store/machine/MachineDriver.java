@@ -58,7 +58,8 @@ public interface MachineDriver {
         }
         if (own == null) {
             throw new FaultException(
-                    "the Raft log has a command for a state machine, and this peer was started without its state machine");
+                    "the Raft log has a command for a state machine, and this peer was started without its state"
+                            + " machine");
         }
         return own;
     }

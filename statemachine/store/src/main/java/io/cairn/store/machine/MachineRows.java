@@ -79,9 +79,12 @@ public record MachineRows(RowTable table) {
         return new OwnKeyReader(table);
     }
 
-    /** The timers that are due first. */
-    public List<Timers.Timer> timers(int limit) {
-        return new Timers(new TableOverlay(table), UserDataRows.MACHINE_TIMER, bytes -> {})
+    /** The pending timers that are due first, or the failed ones that were. */
+    public List<Timers.Timer> timers(boolean failed, int limit) {
+        return new Timers(
+                        new TableOverlay(table),
+                        failed ? UserDataRows.FAILED_TIMER : UserDataRows.MACHINE_TIMER,
+                        bytes -> {})
                 .due(Timers.NEVER - 1, limit);
     }
 

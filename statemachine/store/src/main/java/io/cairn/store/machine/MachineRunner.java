@@ -72,28 +72,21 @@ public final class MachineRunner {
         if (obstacle != null) {
             throw new CommandRefusedException(obstacle);
         }
-        Bytes result = command.key().isEmpty() ? null : keys.result(IdempotencyKeys.Use.of(origin.user(), command));
-        if (result == null) {
-            result = run(
-                    new Call(Call.Kind.COMMAND, command.body()),
-                    origin,
-                    returned -> remember(command, origin, returned));
-        }
-        return new Outcome.MachineResult(entry.state().revision(), result);
-    }
-
-    private void remember(Submit command, Origin origin, Bytes result) {
-        if (!command.key().isEmpty()) {
-            keys.remember(IdempotencyKeys.Use.of(origin.user(), command), result, entry.nowMillis());
-        }
+        Outcome first = keys.firstOutcome(origin.user(), command, entry.state().revision());
+        return first != null
+                ? first
+                : run(
+                        new Call(Call.Kind.COMMAND, command.body()),
+                        origin,
+                        outcome -> keys.remember(origin.user(), command, outcome, entry.nowMillis()));
     }
 
     public void fire(Bytes timer, boolean mayGrow) {
         run(new Call(Call.Kind.TIMER, timer), new Origin("", mayGrow, false), returned -> {});
     }
 
-    /** Records a timer that failed and will not run again, and returns the description of its failure. */
-    public String dropped(Bytes timer, Outcome outcome) {
+    /** Records the last timer that failed, and returns the description of its failure. */
+    public String failed(Bytes timer, Outcome outcome) {
         String failure = outcome instanceof Outcome.Failed failed
                 ? MachineFailure.describe(failed.cause())
                 : "it was refused as " + ((Outcome.Rejected) outcome).reason();
@@ -103,15 +96,17 @@ public final class MachineRunner {
     }
 
     /** @param withResult makes further changes that belong to the call */
-    private Bytes run(Call call, Origin origin, Consumer<Bytes> withResult) {
+    private Outcome run(Call call, Origin origin, Consumer<Outcome.MachineResult> withResult) {
         StateMachine own = machine();
         effects.begins(call);
         MachineCall access = new MachineCall(attempt, new ReadBudget(budget.limit()));
-        CommandTransaction transaction = new CommandTransaction(entry, rules.versions(), origin.user(), access);
+        CommandTransaction transaction =
+                new CommandTransaction(entry, rules.versions(), origin.user(), access, budget.limit());
         try (TableOverlay.Step changes = table.step()) {
             Bytes result = access.run(call, () -> invoke(own, call, transaction));
             budget.take(result.length());
-            withResult.accept(result);
+            long sequence = rules.versions().hasV11() ? transaction.lastSequence() : Outcome.NO_SEQUENCE;
+            withResult.accept(new Outcome.MachineResult(0, result, sequence));
             // Replacing or deleting the machine's own data needs no space, since it has no history.
             long freed = call.kind() == Call.Kind.TIMER ? Timers.sizeOf(call.subject()) : 0;
             if (!origin.mayGrow() && (transaction.putsSharedKey() || changes.growth() > freed)) {
@@ -119,7 +114,7 @@ public final class MachineRunner {
             }
             transaction.commit();
             effects.returned(result, changes, transaction, origin.inTransaction());
-            return result;
+            return new Outcome.MachineResult(entry.state().revision(), result, sequence);
         }
     }
 

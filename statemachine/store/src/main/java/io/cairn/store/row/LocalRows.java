@@ -26,6 +26,7 @@ public final class LocalRows {
     private static boolean isLocalUserData(Bytes key) {
         return UserDataRows.MACHINE_NOTE.includes(key)
                 || UserDataRows.IDEMPOTENT_RESULT.includes(key)
+                || UserDataRows.IDEMPOTENT_OUTCOME.includes(key)
                 || UserDataRows.USAGE.includes(key);
     }
 }

@@ -40,6 +40,8 @@ public enum UserDataRows {
     MACHINE_KEY('k'),
     /** The state machine's timers; see {@link Timers}. */
     MACHINE_TIMER('t'),
+    /** The state machine's timers that have failed; see {@code MachineTimers}. */
+    FAILED_TIMER('f'),
     /** The chunks of the state machine's jars; see {@code CodeRows}. */
     MACHINE_CODE('c'),
     /** Which code runs, whether it is suspended, and what it has written; see {@code MachineRows}. */
@@ -48,8 +50,10 @@ public enum UserDataRows {
     MACHINE_NOTE('n'),
     /** The idempotency keys of recent commands and appends; see {@code IdempotencyKeys}. */
     IDEMPOTENCY_KEY('i'),
-    /** Their results. */
+    /** The results of the keys that were used before cluster version 7. */
     IDEMPOTENT_RESULT('o'),
+    /** The results of later keys, with their sequence numbers. */
+    IDEMPOTENT_OUTCOME('p'),
     /** The timers that remove idempotency keys; see {@link Timers}. */
     IDEMPOTENCY_EXPIRY('x');
 

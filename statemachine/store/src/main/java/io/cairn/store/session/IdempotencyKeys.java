@@ -2,13 +2,20 @@ package io.cairn.store.session;
 
 import io.cairn.common.Bytes;
 import io.cairn.store.command.Operation;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.engine.MetaRows;
 import io.cairn.store.entry.AbortException;
 import io.cairn.store.entry.EntryBudget;
+import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.FaultException;
+import io.cairn.store.row.RowTable;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.timer.Timers;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
@@ -17,45 +24,48 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the results of commands and appends that have an idempotency key. Each user has keys of their own, for the
- * state machine and for each log. A write that fails leaves nothing behind, so it may be repeated with the same key.
+ * Remembers the outcomes of commands and appends that have an idempotency key. Each user has keys of their own, for the state machine and
+ * for each log. A write that fails leaves nothing behind, so it may be repeated with the same key.
  *
  * <pre>
- * key     user key log?     varint: the CRC-32C of the command or the records
- * result  user key log?     the result
+ * key        user key log?   digest deletion:varint     digest: the first 16 bytes of the SHA-256 of the command or the records
+ * outcome    user key log?   sequence:varint result
+ * key        user ""         deletion:varint            identifies the last deletion of the user, for as long as keys are retained
+ * expiry     "r"             varint: the retention in milliseconds, if it was set
  * </pre>
+ *
+ * Before cluster version 7, the key's row is the CRC-32C as a varint, and a result row takes the place of the outcome.
  */
 public final class IdempotencyKeys {
     /** Enough for a UUID with a prefix, or a hash in hexadecimal. */
     public static final int KEY_BYTES_MAX = 128;
 
-    /** Long enough for a client to come back after an outage or a night. */
+    /** The default and longest retention: long enough for a client to come back after an outage or a night. */
     public static final Duration RETENTION = Duration.ofHours(24);
 
     /** Expiries are rounded up to this, so that an idle cluster does not write an entry for each key. */
     private static final long EXPIRY_STEP_MILLIS = Duration.ofMinutes(1).toMillis();
+
+    private static final int DIGEST_BYTES = 16;
+    private static final Bytes RETENTION_KEY = UserDataRows.IDEMPOTENCY_EXPIRY.key(Bytes.utf8("r"));
 
     /**
      * A write with an idempotency key.
      *
      * @param noun what the write is called in an error
      */
-    public record Use(Bytes name, ByteBuffer content, String noun) {
-        public static Use of(String user, Operation.Submit command) {
-            return new Use(
-                    Bytes.unsafeWrap(name(user, command.key()).toArray()),
-                    command.body().asReadOnlyBuffer(),
-                    "another command");
+    private record Use(String user, Bytes name, ByteBuffer content, String noun) {
+        static Use of(String user, Operation.Submit command) {
+            return new Use(user, nameOf(user, command.key()), command.body().asReadOnlyBuffer(), "another command");
         }
 
-        public static Use of(String user, Operation.Append append) {
-            Bytes name = Bytes.unsafeWrap(
-                    name(user, append.key()).writeText(append.log()).toArray());
-            return new Use(name, append.records().packed(), "other records");
-        }
-
-        private static ByteWriter name(String user, String key) {
-            return new ByteWriter().writeText(user).writeText(key);
+        static Use of(String user, Operation.Append append) {
+            byte[] name = new ByteWriter()
+                    .writeText(user)
+                    .writeText(append.key())
+                    .writeText(append.log())
+                    .toArray();
+            return new Use(user, Bytes.unsafeWrap(name), append.records().packed(), "other records");
         }
 
         private byte[] checksum() {
@@ -63,7 +73,25 @@ public final class IdempotencyKeys {
             crc.update(content.duplicate());
             return new ByteWriter(Long.BYTES).writeVarint(crc.getValue()).toArray();
         }
+
+        private Bytes digest() {
+            try {
+                MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+                sha256.update(content.duplicate());
+                return Bytes.unsafeWrap(Arrays.copyOf(sha256.digest(), DIGEST_BYTES));
+            } catch (NoSuchAlgorithmException e) {
+                throw new FaultException("this JDK has no SHA-256", e);
+            }
+        }
     }
+
+    /**
+     * What a successful write has returned.
+     *
+     * @param result the result of a command, or the position of an append as eight bytes
+     * @param sequence as in its outcome
+     */
+    private record First(Bytes result, long sequence) {}
 
     private final TableOverlay table;
     private final Timers expiries;
@@ -77,29 +105,151 @@ public final class IdempotencyKeys {
     }
 
     /**
-     * Returns the result of the first write with this key; null if there was none.
+     * Returns the outcome of the first command with this key; null if there was none.
      *
-     * @throws AbortException if that was another write
+     * @throws AbortException if that was another command
      */
-    public @Nullable Bytes result(Use use) {
-        byte[] first = table.row(UserDataRows.IDEMPOTENCY_KEY.key(use.name));
-        if (first == null) {
-            return null;
-        }
-        if (!Arrays.equals(first, use.checksum())) {
-            throw AbortException.rejecting("the idempotency key was already used for " + use.noun);
-        }
-        byte[] result = Objects.requireNonNull(table.row(UserDataRows.IDEMPOTENT_RESULT.key(use.name)));
-        budget.accept(result.length);
-        return Bytes.unsafeWrap(result);
+    public Outcome.@Nullable MachineResult firstOutcome(String user, Operation.Submit command, long revision) {
+        First first = command.key().isEmpty() ? null : first(Use.of(user, command));
+        return first == null ? null : new Outcome.MachineResult(revision, first.result, first.sequence);
     }
 
-    public void remember(Use use, Bytes result, long nowMillis) {
+    /** The same for an append. */
+    public Outcome.@Nullable Appended firstOutcome(String user, Operation.Append append, long revision) {
+        First first = append.key().isEmpty() ? null : first(Use.of(user, append));
+        return first == null
+                ? null
+                : new Outcome.Appended(
+                        revision, ByteBuffer.wrap(first.result.unsafeArray()).getLong(), first.sequence);
+    }
+
+    private @Nullable First first(Use use) {
+        byte[] key = table.row(UserDataRows.IDEMPOTENCY_KEY.key(use.name));
+        if (key == null) {
+            return null;
+        }
+        boolean hasDigest = key.length > DIGEST_BYTES;
+        ByteReader in = new ByteReader(key);
+        boolean same = hasDigest ? in.readBytes().equals(use.digest()) : Arrays.equals(key, use.checksum());
+        if ((hasDigest ? in.readVarint() : 0) < lastDeletion(use.user)) {
+            return null;
+        }
+        if (!same) {
+            throw AbortException.rejecting("the idempotency key was already used for " + use.noun);
+        }
+        byte[] row = Objects.requireNonNull(table.row(resultKind(key).key(use.name)));
+        First first = hasDigest
+                ? MetaRows.parse(row, outcome -> {
+                    long sequence = outcome.readVarint();
+                    return new First(outcome.readBytes(), sequence);
+                })
+                : new First(Bytes.unsafeWrap(row), Outcome.NO_SEQUENCE);
+        budget.accept(first.result.length());
+        return first;
+    }
+
+    private static UserDataRows resultKind(byte @Nullable [] keyRow) {
+        return keyRow != null && keyRow.length > DIGEST_BYTES
+                ? UserDataRows.IDEMPOTENT_OUTCOME
+                : UserDataRows.IDEMPOTENT_RESULT;
+    }
+
+    /** Does nothing unless the command has a key. */
+    public void remember(String user, Operation.Submit command, Outcome.MachineResult outcome, long nowMillis) {
+        if (!command.key().isEmpty()) {
+            remember(Use.of(user, command), new First(outcome.result(), outcome.sequence()), nowMillis);
+        }
+    }
+
+    /** Does nothing unless the append has a key. */
+    public void remember(String user, Operation.Append append, Outcome.Appended outcome, long nowMillis) {
+        if (!append.key().isEmpty()) {
+            remember(
+                    Use.of(user, append),
+                    new First(UserDataRows.sortable(outcome.first()), outcome.sequence()),
+                    nowMillis);
+        }
+    }
+
+    /** An outcome has a sequence number exactly if the cluster version allows the newer rows. */
+    private void remember(Use use, First first, long nowMillis) {
         Bytes name = use.name;
         budget.accept(2 * EntryBudget.changeOf(name));
-        table.put(UserDataRows.IDEMPOTENCY_KEY.key(name), use.checksum());
-        table.put(UserDataRows.IDEMPOTENT_RESULT.key(name), result.unsafeArray());
+        if (first.sequence == Outcome.NO_SEQUENCE) {
+            table.put(UserDataRows.IDEMPOTENCY_KEY.key(name), use.checksum());
+            table.put(UserDataRows.IDEMPOTENT_RESULT.key(name), first.result.unsafeArray());
+        } else {
+            long deletion = lastDeletion(use.user);
+            if (deletion != 0) {
+                // A deleted user with the same name may have left a result in the older format.
+                table.delete(UserDataRows.IDEMPOTENT_RESULT.key(name));
+            }
+            table.put(
+                    UserDataRows.IDEMPOTENCY_KEY.key(name),
+                    new ByteWriter()
+                            .writeBytes(use.digest())
+                            .writeVarint(deletion)
+                            .toArray());
+            table.put(
+                    UserDataRows.IDEMPOTENT_OUTCOME.key(name),
+                    new ByteWriter()
+                            .writeVarint(first.sequence)
+                            .writeBytes(first.result)
+                            .toArray());
+        }
+        scheduleExpiry(name, nowMillis);
+    }
+
+    /** The timers are always set for the longest retention; a shorter one makes them due earlier. */
+    private void scheduleExpiry(Bytes name, long nowMillis) {
         expiries.schedule(name, ((nowMillis + RETENTION.toMillis()) / EXPIRY_STEP_MILLIS + 1) * EXPIRY_STEP_MILLIS);
+    }
+
+    /** Makes the keys of a deleted user count as unused, so that a new user with the same name does not get their results. */
+    public void forget(String user, long nowMillis) {
+        Bytes name = nameOf(user, "");
+        long deletion = Math.max(lastDeletion(user) + 1, nowMillis);
+        table.put(
+                UserDataRows.IDEMPOTENCY_KEY.key(name),
+                new ByteWriter().writeVarint(deletion).toArray());
+        // One step later, so that it outlives all of these keys.
+        scheduleExpiry(name, nowMillis + EXPIRY_STEP_MILLIS);
+    }
+
+    private long lastDeletion(String user) {
+        byte[] row = user.isEmpty() ? null : table.row(UserDataRows.IDEMPOTENCY_KEY.key(nameOf(user, "")));
+        return row == null ? 0 : MetaRows.parse(row, ByteReader::readVarint);
+    }
+
+    private static Bytes nameOf(String user, String key) {
+        return Bytes.unsafeWrap(new ByteWriter().writeText(user).writeText(key).toArray());
+    }
+
+    /** The approximate bytes of the four rows of a key, given the lengths of its name and of its outcome's row. */
+    public static long sizeOf(int nameBytes, int outcomeBytes) {
+        return 4L * nameBytes + outcomeBytes + DIGEST_BYTES + 2 * (2 + Long.BYTES);
+    }
+
+    /** How long keys are remembered at least, in milliseconds. */
+    public static long retentionMillis(RowTable table) {
+        byte[] row = table.row(RETENTION_KEY);
+        return row == null ? RETENTION.toMillis() : MetaRows.parse(row, ByteReader::readVarint);
+    }
+
+    /** @param millis at most {@link #RETENTION} */
+    public void retain(long millis) {
+        table.put(RETENTION_KEY, new ByteWriter().writeVarint(millis).toArray());
+    }
+
+    /** No key expires before this time; {@link Timers#NEVER} if there is none. */
+    public static long nextExpiry(RowTable table) {
+        long due = Timers.nextDue(table, UserDataRows.IDEMPOTENCY_EXPIRY);
+        return due == Timers.NEVER ? due : due - shorteningMillis(table);
+    }
+
+    /** The timers of {@link #expiries} are due this much earlier than they say. */
+    public static long shorteningMillis(RowTable table) {
+        return RETENTION.toMillis() - retentionMillis(table);
     }
 
     public Timers expiries() {
@@ -109,7 +259,8 @@ public final class IdempotencyKeys {
     /** Runs a timer of {@link #expiries}. */
     public void expire(Bytes name) {
         budget.accept(2 * EntryBudget.changeOf(name));
-        table.delete(UserDataRows.IDEMPOTENCY_KEY.key(name));
-        table.delete(UserDataRows.IDEMPOTENT_RESULT.key(name));
+        Bytes key = UserDataRows.IDEMPOTENCY_KEY.key(name);
+        table.delete(resultKind(table.row(key)).key(name));
+        table.delete(key);
     }
 }

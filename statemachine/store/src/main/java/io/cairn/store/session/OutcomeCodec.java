@@ -33,6 +33,8 @@ final class OutcomeCodec {
     private static final int CURSOR = 17;
     private static final int FENCED = 18;
     private static final int GAP = 19;
+    private static final int APPENDED_WITH_SEQUENCE = 20;
+    private static final int RESULT_WITH_SEQUENCE = 21;
 
     // Only the backups of unreleased builds have these.
     private static final int OLD_TRIMMED = 6;
@@ -102,7 +104,7 @@ final class OutcomeCodec {
             out.writeVarint(txn.outcomes().size());
             txn.outcomes().forEach(inner -> write(out, inner));
         } else if (outcome instanceof Outcome.Appended appended) {
-            out.writeByte(APPENDED).writeVarint(appended.revision()).writeVarint(appended.first());
+            write(out, appended);
         } else if (outcome instanceof Outcome.Trimmed trimmed) {
             write(out.writeByte(TRIMMED).writeVarint(trimmed.revision()), trimmed.log());
         } else if (outcome instanceof Outcome.WrongPosition wrong) {
@@ -118,7 +120,7 @@ final class OutcomeCodec {
         } else if (outcome instanceof Outcome.Gap gap) {
             gap.gap().write(out.writeByte(GAP).writeVarint(gap.revision()));
         } else if (outcome instanceof Outcome.MachineResult applied) {
-            out.writeByte(RESULT).writeVarint(applied.revision()).writeBytes(applied.result());
+            write(out, applied);
         } else if (outcome instanceof Outcome.Failed failed) {
             write(out, failed);
         } else if (outcome instanceof Outcome.Rejected rejected) {
@@ -134,6 +136,26 @@ final class OutcomeCodec {
             out.writeByte(ALREADY_APPLIED).writeVarint(applied.revision());
         } else {
             throw new IllegalArgumentException("no operation has the outcome " + outcome.getClass());
+        }
+    }
+
+    private static void write(ByteWriter out, Outcome.Appended appended) {
+        boolean sequenced = appended.sequence() != Outcome.NO_SEQUENCE;
+        out.writeByte(sequenced ? APPENDED_WITH_SEQUENCE : APPENDED)
+                .writeVarint(appended.revision())
+                .writeVarint(appended.first());
+        if (sequenced) {
+            out.writeVarint(appended.sequence());
+        }
+    }
+
+    private static void write(ByteWriter out, Outcome.MachineResult applied) {
+        boolean sequenced = applied.sequence() != Outcome.NO_SEQUENCE;
+        out.writeByte(sequenced ? RESULT_WITH_SEQUENCE : RESULT)
+                .writeVarint(applied.revision())
+                .writeBytes(applied.result());
+        if (sequenced) {
+            out.writeVarint(applied.sequence());
         }
     }
 
@@ -165,6 +187,8 @@ final class OutcomeCodec {
             case RANGE -> new Outcome.Range(revision, readKeys(in), in.readByte() != 0, in.readVarint());
             case TXN -> new Outcome.Txn(revision, in.readByte() != 0, in.readList(() -> read(in)));
             case APPENDED -> new Outcome.Appended(revision, in.readVarint());
+            case APPENDED_WITH_SEQUENCE -> new Outcome.Appended(revision, in.readVarint(), in.readVarint());
+            case RESULT_WITH_SEQUENCE -> new Outcome.MachineResult(revision, in.readBytes(), in.readVarint());
             case TRIMMED -> new Outcome.Trimmed(revision, readLog(in, Retention::read));
             case OLD_TRIMMED -> new Outcome.Trimmed(revision, readLog(in, Retention::readBounds));
             case CURSOR -> new Outcome.Cursor(revision, in.readVarint(), in.readVarint());

@@ -1,6 +1,8 @@
 package io.cairn.store.session;
 
 import io.cairn.common.Bytes;
+import io.cairn.statemachine.Rejection;
+import io.cairn.store.command.Command;
 import io.cairn.store.command.Command.OpenSession;
 import io.cairn.store.command.Command.RequestId;
 import io.cairn.store.command.Command.SessionWrite;
@@ -11,6 +13,7 @@ import io.cairn.store.engine.Overlay;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.row.LocalRows;
+import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,16 @@ public final class Sessions {
     static final int OUTCOME_BYTES_MAX = 4096;
 
     private static final Bytes NEXT = Bytes.utf8("session.next");
+
+    private static final Map<Class<?>, Class<?>> WRITE_KINDS = Map.of(
+            Outcome.Put.class, Operation.Put.class,
+            Outcome.Deleted.class, Operation.DeleteRange.class,
+            Outcome.Txn.class, Operation.Txn.class,
+            Outcome.Appended.class, Operation.Append.class,
+            Outcome.Trimmed.class, Operation.LogWrite.class,
+            Outcome.Cursor.class, Operation.CursorWrite.class,
+            Outcome.MachineResult.class, Operation.Submit.class,
+            Outcome.Submitted.class, Operation.SubmitAll.class);
 
     private final Overlay state;
     private final LongConsumer budget;
@@ -68,7 +81,14 @@ public final class Sessions {
         }
         if (id.sequence() == row.sequence()) {
             Outcome first = row.outcome() == null ? localOutcome(id) : row.outcome();
-            return first == null ? new Outcome.AlreadyApplied(state.revision()) : first;
+            if (first == null) {
+                return new Outcome.AlreadyApplied(state.revision());
+            }
+            return isOutcomeOf(write.write(), first)
+                    ? first
+                    : new Outcome.Failed(
+                            state.revision(),
+                            new Rejection("the request id was already used for another kind of write"));
         }
         if (((Operation) write.write()).contains(Operation.Submit.class::isInstance)) {
             return submit(write, user, apply);
@@ -91,6 +111,13 @@ public final class Sessions {
         state.meta().put(key(id.slot()), row);
         state.meta().put(localKey(id.slot()), new Row(id.nonce(), user, id.sequence(), kept(outcome)).encode());
         return outcome;
+    }
+
+    /** Any write can fail, so only the outcome of a success tells what kind of write it was. */
+    private static boolean isOutcomeOf(Command write, Outcome outcome) {
+        Class<?> kind = WRITE_KINDS.get(outcome.getClass());
+        return kind == null
+                || kind.isInstance(write) && !(outcome instanceof Outcome.Trimmed && write instanceof Operation.Append);
     }
 
     /** Leaves out each result that is too large, but never how a command ended. */

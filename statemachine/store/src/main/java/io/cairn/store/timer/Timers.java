@@ -38,6 +38,7 @@ public final class Timers {
     /** The kinds of rows that decide when the next timer is due. */
     private static final Set<UserDataRows> SCHEDULING = EnumSet.of(
             UserDataRows.MACHINE_TIMER,
+            UserDataRows.FAILED_TIMER,
             UserDataRows.LOG_EXPIRY,
             UserDataRows.LOG_SWEEP,
             UserDataRows.IDEMPOTENCY_EXPIRY,

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.cairn.store.Fixture;
 import io.cairn.store.View;
+import io.cairn.store.command.ClusterCommand;
+import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Operation.AcquireCursor;
 import io.cairn.store.command.Operation.DeleteCursor;
@@ -14,6 +16,7 @@ import io.cairn.store.command.Operation.Retain;
 import io.cairn.store.command.Operation.Trim;
 import io.cairn.store.command.Operation.Txn;
 import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Alarm;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogSelector;
@@ -195,5 +198,26 @@ class CursorRulesTest {
         assertEquals(
                 "the cluster has 1024 cursors; delete those that are unused", Fixture.rejection(tryAcquire(PREFIX)));
         assertInstanceOf(Outcome.Cursor.class, tryAcquire(new CursorId(LogSelector.log("l"), "c0")));
+    }
+
+    @Test
+    void shouldCommitWithWritesDuringANoSpaceAlarmOnceTheUpgradeIsFinalized() {
+        fixture.apply(
+                Fixture.append("o/1", 0, "a"),
+                new ClusterCommand.SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, true), true));
+        long epoch = acquire(SINGLE);
+        Outcome noSpace = new Outcome.Rejected(1, Outcome.Reason.NO_SPACE);
+        assertEquals(noSpace, bill(SINGLE, epoch, sequence("o/1", 1)));
+
+        fixture.apply(new Command.Upgrade(ClusterVersion.V1_1, null));
+
+        assertInstanceOf(Outcome.Txn.class, bill(SINGLE, epoch, sequence("o/1", 1)));
+        assertEquals(noSpace, fixture.applyOne(Fixture.append("invoices", 0, "i")));
+        assertEquals(
+                noSpace,
+                fixture.applyOne(new Txn(
+                        List.of(),
+                        List.of(new MoveCursor(SINGLE, epoch, 2)),
+                        List.of(Fixture.append("invoices", 0, "i")))));
     }
 }

@@ -161,7 +161,7 @@ class LogReaderTest {
             due = due.subList(Math.max(0, due.size() - last), due.size());
         } else if (random.nextBoolean()) {
             long since = fixture.timeMillis + 1 - random.nextInt(60);
-            start = new ReadStart.Time(since);
+            start = new ReadStart.Time(since, true);
             due = due.stream().filter(stored -> stored.timeMillis >= since).toList();
         }
         Bookmark bookmark = view.reader(logs).seek(start, () -> {});

@@ -6,17 +6,25 @@ import io.cairn.common.Bytes;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Fixture;
+import io.cairn.store.UserDataUsage;
+import io.cairn.store.command.AuthCommand;
+import io.cairn.store.command.ClusterCommand;
 import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Operation.Submit;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Versions;
+import io.cairn.store.model.Alarm;
+import io.cairn.store.model.PasswordHash;
 import io.cairn.store.model.Principal;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.session.IdempotencyKeys;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,7 +72,7 @@ class IdempotencyKeysTest {
         fixture.timeMillis += Duration.ofMinutes(1).toMillis();
         fixture.apply(new Command.Tick());
 
-        assertEquals(0, fixture.rows(UserDataRows.IDEMPOTENCY_KEY) + fixture.rows(UserDataRows.IDEMPOTENT_RESULT));
+        assertEquals(0, fixture.rows(UserDataRows.IDEMPOTENCY_KEY) + fixture.rows(UserDataRows.IDEMPOTENT_OUTCOME));
         assertEquals("call 2", result(PAY));
     }
 
@@ -88,5 +96,60 @@ class IdempotencyKeysTest {
         assertEquals("not now", result(PAY));
         rejects = false;
         assertEquals("call 1", result(PAY));
+    }
+
+    /** Appending its CRC to any text gives bytes with one and the same CRC. */
+    private static Submit withFixedChecksum(String text) {
+        byte[] bytes = Bytes.utf8(text).toByteArray();
+        CRC32C crc = new CRC32C();
+        crc.update(bytes);
+        ByteBuffer body = ByteBuffer.allocate(bytes.length + Integer.BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put(bytes)
+                .putInt((int) crc.getValue());
+        return new Submit(Bytes.unsafeWrap(body.array()), PAY.key());
+    }
+
+    @Test
+    void shouldRejectOtherBytesWithTheSameChecksum() {
+        result(withFixedChecksum("pay ana"));
+        assertEquals("the idempotency key was already used for another command", result(withFixedChecksum("pay bob")));
+    }
+
+    @Test
+    void shouldNotGiveANewUserTheResultsOfADeletedOneWithTheSameName() {
+        Command pay = new Command.UserCommand(new Principal("ana", 0), PAY);
+        for (int user = 1; user <= 3; user++) {
+            fixture.apply(new AuthCommand.AddUser("ana", true, PasswordHash.NONE));
+            assertEquals("call " + user, result(pay));
+            assertEquals("call " + user, result(pay));
+            assertEquals(new Outcome.AuthChanged(1), fixture.applyOne(new AuthCommand.DeleteUser("ana")));
+        }
+    }
+
+    @Test
+    void shouldFreeExistingKeysWhenTheRetentionIsShortenedEvenWithoutSpace() {
+        result(PAY);
+        UserDataUsage usage = fixture.store.usage();
+        assertEquals(usage.machineBytes(), usage.idempotencyBytes(), 20);
+        fixture.apply(
+                new ClusterCommand.SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, true), true),
+                new Command.RetainIdempotencyKeys(Duration.ofMinutes(10).toMillis()));
+
+        fixture.timeMillis += Duration.ofMinutes(10).toMillis();
+        assertEquals("call 1", result(PAY));
+        fixture.timeMillis = fixture.store.nextDueMillis();
+        fixture.apply(new Command.Tick());
+
+        assertEquals(Duration.ofMinutes(11).toMillis(), fixture.timeMillis);
+        assertEquals(0, fixture.store.usage().idempotencyBytes());
+    }
+
+    @Test
+    void shouldKeepTheKeysOfAUserWhoseDeletionIsRejected() {
+        Command pay = new Command.UserCommand(new Principal("unknown", 0), PAY);
+        result(pay);
+        fixture.apply(new AuthCommand.DeleteUser("unknown"));
+        assertEquals("call 1", result(pay));
     }
 }

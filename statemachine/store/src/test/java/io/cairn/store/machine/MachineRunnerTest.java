@@ -22,6 +22,7 @@ import io.cairn.store.command.Command.SessionWrite;
 import io.cairn.store.command.Command.Tick;
 import io.cairn.store.command.Command.Upgrade;
 import io.cairn.store.command.Command.UserCommand;
+import io.cairn.store.command.MachineControl;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Operation.Submit;
 import io.cairn.store.command.Operation.Txn;
@@ -428,7 +429,8 @@ class MachineRunnerTest {
         var submitted = (Outcome.Submitted) fixture.applyOne(
                 new Operation.SubmitAll(List.of(new Submit(A), new Submit(B), new Submit(A), new Submit(B))));
 
-        assertEquals(List.of(new Outcome.MachineResult(1, A), new Outcome.MachineResult(1, B)), submitted.outcomes());
+        assertEquals(
+                List.of(new Outcome.MachineResult(1, A, 0), new Outcome.MachineResult(1, B, 0)), submitted.outcomes());
     }
 
     @Test
@@ -465,7 +467,94 @@ class MachineRunnerTest {
         fixture.apply(batch);
 
         assertEquals(
-                new Outcome.Submitted(1, List.of(new Outcome.AlreadyApplied(1), new Outcome.MachineResult(1, A))),
+                new Outcome.Submitted(1, List.of(new Outcome.AlreadyApplied(1), new Outcome.MachineResult(1, A, 0))),
                 fixture.applyOne(batch));
+    }
+
+    private void failTimers(int count) {
+        activate();
+        submit(transaction -> IntStream.range(0, count)
+                .forEach(i -> transaction.schedule(Bytes.utf8("t" + i), Instant.ofEpochMilli(2000 + i))));
+        BiConsumer<Bytes, Transaction> working = timer;
+        timer = (id, transaction) -> {
+            throw new IllegalStateException("a bug");
+        };
+        assertEquals(List.of(), firedWhenIdle());
+        assertEquals(count, fixture.store.usage().failedTimers());
+        timer = working;
+    }
+
+    private List<String> firedWhenIdle() {
+        List<String> fired = firedBy(100_000);
+        while (fixture.store.nextDueMillis() <= fixture.timeMillis) {
+            fired = firedBy(100_000);
+        }
+        return fired;
+    }
+
+    @Test
+    void shouldKeepFailedTimersAndRunThemOnceInOrderOnRequest() {
+        failTimers(1500);
+        assertEquals(List.of(), firedWhenIdle());
+
+        fixture.apply(new MachineControl.ResolveFailedTimers(false));
+
+        assertEquals(IntStream.range(0, 1500).mapToObj(i -> "t" + i).toList(), firedWhenIdle());
+        assertEquals(
+                0, fixture.store.usage().failedTimers() + fixture.store.usage().timers());
+    }
+
+    @Test
+    void shouldTryATimerThatFailsAgainOnlyOnceForEachRetry() {
+        failTimers(300);
+        List<Bytes> tried = new ArrayList<>();
+        timer = (id, transaction) -> {
+            tried.add(id);
+            throw new IllegalStateException("still a bug");
+        };
+        fixture.apply(new MachineControl.ResolveFailedTimers(false));
+        firedWhenIdle();
+        assertEquals(300, tried.size());
+        assertEquals(300, fixture.store.usage().failedTimers());
+    }
+
+    @Test
+    void shouldForgetAFailedTimerThatIsCancelledOrScheduledAgain() {
+        failTimers(3);
+        submit(transaction -> {
+            transaction.cancel(Bytes.utf8("t0"));
+            transaction.schedule(Bytes.utf8("t1"), Instant.ofEpochMilli(200_000));
+        });
+        fixture.apply(new MachineControl.ResolveFailedTimers(false));
+        assertEquals(List.of("t2"), firedWhenIdle());
+    }
+
+    @Test
+    void shouldDiscardFailedTimersOnRequest() {
+        failTimers(300);
+        fixture.apply(new MachineControl.ResolveFailedTimers(true));
+        assertEquals(List.of(), firedWhenIdle());
+        assertEquals(0, fixture.store.usage().failedTimers());
+    }
+
+    @Test
+    void shouldReportTheSequenceNumberOfTheLastRecordThatACommandAppended() {
+        activate();
+        Outcome outcome = submit(transaction -> {
+            transaction.append("a", A);
+            transaction.append("b", B);
+        });
+        assertEquals(new Outcome.MachineResult(1, A, fixture.read("b", 1).get(0).sequence()), outcome);
+    }
+
+    @Test
+    void shouldRejectARequestIdThatWasUsedForAnotherKindOfWrite() {
+        activate();
+        fixture.apply(new OpenSession(7), new SessionWrite(new RequestId(0, 7, 1), Fixture.append("a", 0, "r")));
+        for (Command other : List.of(new Submit(A), Fixture.put("k", "v"), new Operation.Trim("a", 2))) {
+            assertEquals(
+                    "the request id was already used for another kind of write",
+                    Fixture.rejection(fixture.applyOne(new SessionWrite(new RequestId(0, 7, 1), other))));
+        }
     }
 }

@@ -87,11 +87,10 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     void start(Channel channel) {
         List<Message> requests;
         try {
-            requests = switch (route.format()) {
-                case MESSAGES -> ProtoJson.requests(route, body());
-                case VERBATIM -> List.of(MachineBodies.request(route, body()));
-                case EVENTS -> List.of(RecordEvents.request(exchange.request()));
-            };
+            requests = parse().stream()
+                    .map(request ->
+                            MachineBodies.withKey(request, exchange.request().headers()))
+                    .toList();
         } catch (StatusRuntimeException rejected) {
             end(rejected.getStatus());
             return;
@@ -99,12 +98,19 @@ final class GatewayCall extends ClientCall.Listener<Response> {
         context.run(() -> call(channel, requests));
     }
 
+    private List<Message> parse() {
+        return switch (route.format()) {
+            case MESSAGES -> ProtoJson.requests(route, body());
+            case VERBATIM -> List.of(MachineBodies.request(route, body()));
+            case EVENTS -> List.of(RecordEvents.request(exchange.request()));
+        };
+    }
+
     private void call(Channel channel, List<Message> requests) {
         ClientCall<Message, Response> started = channel.newCall(route.spoolingMethod(), options());
         call = started;
         started.start(this, headers());
-        requests.forEach(request -> started.sendMessage(
-                MachineBodies.withKey(request, exchange.request().headers())));
+        requests.forEach(started::sendMessage);
         if (route.endsWithBody()) {
             started.halfClose();
         }

@@ -33,7 +33,8 @@ final class RecordEvents {
             if (!id.matches()) {
                 throw invalid("Last-Event-ID is not the ID of an event");
             }
-            read.setAfter(Long.parseLong(id.group(1)))
+            read.setNotBeforeMs(Math.max(read.getSinceMs(), read.getNotBeforeMs()))
+                    .setAfter(Long.parseLong(id.group(1)))
                     .setChecked(id.group(2) == null ? 0 : Long.parseLong(id.group(2)));
         }
         return FollowRequest.newBuilder().setCreate(read).build();

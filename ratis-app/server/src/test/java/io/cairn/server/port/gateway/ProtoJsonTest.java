@@ -52,7 +52,9 @@ class ProtoJsonTest {
         for (String body : List.of(
                 "{\"key\":\"Zm9vPz4=\",\"range_end\":\"Zw==\",\"limit\":\"7\",\"sort_order\":\"DESCEND\"}",
                 "{\"key\":\"Zm9vPz4\",\"rangeEnd\":\"Zw\",\"limit\":7,\"sortOrder\":2}",
-                " \n{\"key\":\"Zm9vPz4=\",\"range_end\":\"Zw==\",\"bogus\":{\"a\":[1]},\"limit\":7,\"sort_order\":2} {")) {
+                " \n"
+                        + "{\"key\":\"Zm9vPz4=\",\"range_end\":\"Zw==\",\"bogus\":{\"a\":[1]},\"limit\":7,\"sort_order\":2}"
+                        + " {")) {
             assertEquals(List.of(expected), range(body), body);
         }
         assertEquals(List.of(RangeRequest.getDefaultInstance()), range(""));

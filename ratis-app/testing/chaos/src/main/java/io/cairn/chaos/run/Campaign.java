@@ -102,7 +102,8 @@ final class Campaign {
         List<String> summary() {
             List<String> lines = new ArrayList<>();
             lines.add(String.format(
-                    "%d runs, %d failed, %d inconclusive, at most %d clean runs in a row; %d operations and %d history entries checked; faults %s",
+                    "%d runs, %d failed, %d inconclusive, at most %d clean runs in a row; %d operations and %d history"
+                            + " entries checked; faults %s",
                     runs, failures, inconclusiveRuns, longestStreak, operations, entries, injected));
             if (!reached.isEmpty()) {
                 lines.add("peers crashed at " + reached.size() + " crash points: " + reached);

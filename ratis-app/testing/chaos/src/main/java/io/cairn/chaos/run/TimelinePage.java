@@ -71,8 +71,8 @@ final class TimelinePage {
                 + ".refused{fill:#999}.fault{fill:#d33;opacity:.15}.leader{fill:#36c}.events{stroke:#84c}</style>");
         page.add("<h1>seed " + verdict.plan().seed() + ": "
                 + escaped(verdict.plan().faults().toString()) + "</h1>");
-        page.add(
-                "<p>Green: acknowledged, grey: rejected, orange: outcome unknown. Hover over a bar for details.</p><ul>");
+        page.add("<p>Green: acknowledged, grey: rejected, orange: outcome unknown. Hover over a bar for"
+                + " details.</p><ul>");
         verdict.violations().stream().limit(VIOLATIONS_MAX).forEach(v -> page.add("<li>" + escaped(v)));
         page.add("</ul><svg width=" + (int) (x(end) + LEFT) + " height=" + height + ">");
         page.addAll(shapes);
@@ -107,7 +107,8 @@ final class TimelinePage {
         double to = x(seconds(fault.ended()));
         shapes.add(String.format(
                 Locale.ROOT,
-                "<rect class=fault x=%.1f y=16 width=%.1f height=100%%><title>%s</title></rect><text x=%.1f y=28>%s</text>",
+                "<rect class=fault x=%.1f y=16 width=%.1f height=100%%><title>%s</title></rect><text x=%.1f"
+                        + " y=28>%s</text>",
                 from,
                 Math.max(2, to - from),
                 escaped(fault.detail()),
@@ -131,7 +132,8 @@ final class TimelinePage {
             double x = x(seconds(sample.at()));
             shapes.add(String.format(
                     Locale.ROOT,
-                    "<rect class=%s x=%.1f y=%d width=4 height=%d><title>term %d, revision %d, applied %d, log %d bytes</title></rect>",
+                    "<rect class=%s x=%.1f y=%d width=4 height=%d><title>term %d, revision %d, applied %d, log %d"
+                            + " bytes</title></rect>",
                     sample.leads() ? "leader" : "refused",
                     x,
                     y(row),

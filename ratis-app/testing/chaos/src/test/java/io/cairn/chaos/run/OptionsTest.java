@@ -19,7 +19,8 @@ class OptionsTest {
     @Test
     void shouldReadEveryFlag() {
         String line =
-                "--runs 3 --seed 42 --minutes 7 --faults wipe,loss --rate 50 --peers 5 --secure --keys-only --restarts 2 --mutant reply-before-commit";
+                "--runs 3 --seed 42 --minutes 7 --faults wipe,loss --rate 50 --peers 5 --secure --keys-only --restarts"
+                        + " 2 --mutant reply-before-commit";
         Options options = Options.of(HOME, DIRECTORY, line.split(" "));
         assertEquals(
                 new Options(

@@ -1,0 +1,37 @@
+package io.cairn.cli.maintenance;
+
+import io.cairn.cli.command.ClientCommand;
+import io.cairn.cli.text.ExitCode;
+import io.cairn.cli.text.Json;
+import io.cairn.client.CairnClient;
+import io.cairn.client.admin.Maintenance.IdempotencyKeys;
+import io.cairn.common.ByteSize;
+import io.cairn.common.GoDuration;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "idempotency-keys",
+        description = {
+            "Shows the space that idempotency keys use, and sets how long they are remembered",
+            "A shorter retention also removes the existing keys that are older, within a minute. A write that is"
+                    + " repeated with such a key is applied again."
+        })
+public final class IdempotencyKeysCommand extends ClientCommand {
+    @Option(names = "--retention", paramLabel = "DURATION", description = "from 1s to 24h; a new cluster has 24h")
+    private @Nullable Duration retention;
+
+    @Override
+    protected int run(CairnClient client) {
+        IdempotencyKeys keys = retention == null
+                ? client.maintenance().idempotencyKeys()
+                : client.maintenance().retainIdempotencyKeys(retention);
+        output(
+                new Json().put("retention_ms", keys.retention().toMillis()).put("bytes", keys.bytes()),
+                "Idempotency keys are remembered for " + GoDuration.format(keys.retention()) + ", and use "
+                        + ByteSize.format(keys.bytes()));
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,362 @@
+package io.cairn.client;
+
+import io.cairn.client.CairnException.Kind;
+import io.cairn.common.Preview;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A thread that processes the records of a {@link Cursor} in order. The operations that its handler returns take effect exactly once, since
+ * they are committed together with the cursor. The handler itself may run more than once for a record, so effects outside Cairn need
+ * {@link LogRecord#sequence} as their idempotency key. {@link LogSource#consume(String, RecordHandler)} starts a consumer. Thread-safe.
+ *
+ * <ul>
+ *   <li>If the handler throws, or the cluster rejects its operations, the record is retried with a backoff. After
+ *       {@link ConsumerOptions#maxAttempts} it is appended to the dead-letter log as a {@link DeadLetter}, and the consumer goes on.
+ *   <li>Failures that are no fault of the record are logged and retried without limit. Examples are an outage, a full quota, a suspended state
+ *       machine, a missing permission, and records that were trimmed before the cursor reached them.
+ *   <li>The consumer that starts last takes the cursor. The others become standbys, and one of them takes over if records wait for
+ *       {@link ConsumerOptions#takeoverTimeout} without a commit. That is also how a consumer continues after its cursor was reset.
+ * </ul>
+ *
+ * <p>The thread keeps the JVM running until the consumer or its client is closed, or the cursor is deleted.
+ */
+@Preview
+public final class CursorConsumer implements AutoCloseable {
+    private static final Logger LOG = System.getLogger(CursorConsumer.class.getName());
+
+    /** How long closing waits for the handler, before it interrupts it. Kubernetes gives a process as long to stop. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+
+    /** How often a standby looks at the cursor within its takeover timeout. */
+    private static final int POLLS_PER_TAKEOVER = 10;
+
+    /** Bounds the search through the causes of an exception, which can form a cycle. */
+    private static final int CAUSES_MAX = 32;
+
+    /** The failures of a commit that the handler's operations cause. */
+    private static final Set<Kind> RECORD_FAILURES = EnumSet.of(
+            Kind.REJECTED,
+            Kind.MACHINE_FAILED,
+            Kind.WRONG_POSITION,
+            Kind.INVALID_REQUEST,
+            Kind.TOO_LARGE,
+            Kind.NOT_FOUND,
+            Kind.COMPACTED,
+            Kind.FUTURE_REVISION);
+
+    /** Besides the transient ones, the failures of the handler's own calls that say nothing about the record. */
+    private static final Set<Kind> OUTAGES =
+            EnumSet.of(Kind.NO_SPACE, Kind.CORRUPT, Kind.FAILED_PRECONDITION, Kind.PERMISSION_DENIED);
+
+    /** Processes one record. */
+    @FunctionalInterface
+    public interface RecordHandler {
+        /** Returns the operations to commit together with the cursor, which may be none. The next record sees their effects. */
+        List<Op> handle(LogRecord record) throws Exception;
+    }
+
+    /** Processes the records that are available, up to {@link ConsumerOptions#batchSize}. */
+    @FunctionalInterface
+    public interface BatchHandler {
+        /** Returns the operations to commit together with the cursor. If a batch fails, its records are passed again in batches of one. */
+        List<Op> handle(List<LogRecord> records) throws Exception;
+    }
+
+    private final LogSource source;
+    private final String name;
+    private final ConsumerOptions options;
+    private final String deadLetterLog;
+    private final boolean batches;
+    private final BatchHandler handler;
+    private final Thread thread;
+    private final CountDownLatch stopping = new CountDownLatch(1);
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    private volatile @Nullable Cursor current;
+    private volatile Runnable ended = () -> {};
+
+    // The remaining fields are confined to the thread.
+    private long failingSequence;
+    private int attempts;
+    private int outages;
+    private boolean hasAcquired;
+    private long committedNanos;
+
+    /** Doubles whenever a commit is fenced, so that two consumers whose handler is slow do not keep taking the cursor from each other. */
+    private Duration takeoverTimeout;
+
+    CursorConsumer(LogSource source, String name, ConsumerOptions options, boolean batches, BatchHandler handler) {
+        this.source = source;
+        this.name = name;
+        this.options = options;
+        this.deadLetterLog = options.deadLetterLogOf(name);
+        this.batches = batches;
+        this.handler = handler;
+        this.takeoverTimeout = options.takeoverTimeout;
+        if (source.includes(deadLetterLog) && options.maxAttempts != Integer.MAX_VALUE) {
+            throw new IllegalArgumentException(
+                    "the consumer " + name + " would consume its own dead-letter log " + deadLetterLog);
+        }
+        this.thread = new Thread(this::run, "cairn-consumer-" + name);
+    }
+
+    void start(Runnable whenEnded) {
+        ended = whenEnded;
+        thread.setDaemon(false);
+        thread.start();
+    }
+
+    /** Whether this consumer has the cursor, as far as it knows. False for a standby. */
+    public boolean isActive() {
+        return current != null;
+    }
+
+    /** Completes when the consumer has stopped. It fails if the cursor was deleted or has an invalid name, or if the handler threw an {@link Error}. */
+    public CompletableFuture<Void> stopped() {
+        return stopped.copy();
+    }
+
+    private void run() {
+        try {
+            while (!isStopping()) {
+                acquireAndConsume();
+            }
+            ended.run();
+            stopped.complete(null);
+        } catch (RuntimeException | Error e) {
+            LOG.log(Level.ERROR, "the consumer " + name + " has stopped", e);
+            ended.run();
+            stopped.completeExceptionally(e);
+        }
+    }
+
+    /** After any failure the cursor is acquired again, which settles a commit whose outcome is unknown. */
+    private void acquireAndConsume() {
+        try {
+            consume();
+        } catch (InterruptedException e) {
+            stopping.countDown();
+        } catch (CairnException e) {
+            if (e.kind() == Kind.NOT_FOUND || e.kind() == Kind.INVALID_REQUEST || e.kind() == Kind.UNIMPLEMENTED) {
+                throw e;
+            }
+            if (e.kind() == Kind.FENCED) {
+                standBy();
+            } else if (!isStopping()) {
+                LOG.log(Level.WARNING, "the consumer " + name + " cannot go on, and will try again: " + e);
+                pause(options.backoff(++outages));
+            }
+        }
+    }
+
+    private void consume() throws InterruptedException {
+        // Acquiring would create a deleted cursor anew, and all records would take effect a second time.
+        if (hasAcquired && source.cursorInfo(name).isEmpty()) {
+            throw deleted();
+        }
+        try (Cursor cursor = source.cursor(name)) {
+            hasAcquired = true;
+            current = cursor;
+            while (!isStopping()) {
+                List<LogRecord> records = new ArrayList<>(List.of(cursor.next()));
+                while (records.size() < options.batchSize
+                        && cursor.poll(Duration.ZERO).map(records::add).isPresent()) {
+                    // Takes the records that have already arrived.
+                }
+                if (!batches || records.size() == 1 || attempt(cursor, records, true) != null) {
+                    processEach(cursor, records);
+                }
+            }
+        } finally {
+            current = null;
+        }
+    }
+
+    private void processEach(Cursor cursor, List<LogRecord> records) {
+        for (int i = 0; i < records.size(); i++) {
+            LogRecord record = records.get(i);
+            // A record without operations needs no commit of its own, unless a batch that ended with it has failed.
+            process(cursor, record, i == records.size() - 1);
+            if (isStopping()) {
+                return;
+            }
+        }
+    }
+
+    private void process(Cursor cursor, LogRecord record, boolean last) {
+        attempts = record.sequence() == failingSequence ? attempts : 0;
+        for (Exception failure = attempt(cursor, List.of(record), last);
+                failure != null && !isStopping();
+                failure = attempt(cursor, List.of(record), true)) {
+            failingSequence = record.sequence();
+            attempts = Math.min(attempts + 1, Integer.MAX_VALUE - 1);
+            if (attempts >= options.maxAttempts) {
+                commitDeadLetter(cursor, record, failure);
+                return;
+            }
+            LOG.log(
+                    Level.WARNING,
+                    "the consumer " + name + " failed on " + describe(record) + ", attempt " + attempts + ": "
+                            + failure);
+            if (!pause(options.backoff(attempts))) {
+                return;
+            }
+            if (cursor.isFenced()) {
+                throw new CairnException(Kind.FENCED, CairnException.Applied.NO, "the cursor was taken or reset", null);
+            }
+        }
+    }
+
+    /**
+     * Returns the failure if the records have caused one, and null after a success.
+     *
+     * @param mustCommit whether to move the cursor even if there are no operations
+     * @throws CairnException for any other failure
+     */
+    private @Nullable Exception attempt(Cursor cursor, List<LogRecord> records, boolean mustCommit) {
+        Op[] operations;
+        try {
+            operations = handler.handle(List.copyOf(records)).toArray(Op[]::new);
+        } catch (Exception e) {
+            throwIfOutage(e);
+            return e;
+        }
+        try {
+            if (operations.length > 0 || mustCommit || isStopping() || isCommitDue()) {
+                commit(cursor, records.get(records.size() - 1), operations);
+            }
+            return null;
+        } catch (CairnException e) {
+            if (e.applied() != CairnException.Applied.NO || !RECORD_FAILURES.contains(e.kind())) {
+                throw e;
+            }
+            return e;
+        }
+    }
+
+    /** The handler may have wrapped the failure of a call, as {@code Future.get} does. */
+    private static void throwIfOutage(Exception failure) {
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++, cause = cause.getCause()) {
+            if (cause instanceof CairnException known && (known.isTransient() || OUTAGES.contains(known.kind()))) {
+                throw known;
+            }
+        }
+    }
+
+    /** A standby sees only commits, so a slow handler commits even if it returns no operations. */
+    private boolean isCommitDue() {
+        return System.nanoTime() - committedNanos >= options.takeoverTimeout.toNanos() / POLLS_PER_TAKEOVER;
+    }
+
+    private void commit(Cursor cursor, LogRecord last, Op... operations) {
+        try {
+            cursor.commit(last, operations);
+        } catch (CairnException e) {
+            if (e.kind() == Kind.FENCED) {
+                takeoverTimeout = takeoverTimeout.multipliedBy(2);
+            }
+            throw e;
+        }
+        outages = 0;
+        committedNanos = System.nanoTime();
+        takeoverTimeout = options.takeoverTimeout;
+    }
+
+    private void commitDeadLetter(Cursor cursor, LogRecord record, Exception failure) {
+        try {
+            commit(cursor, record, Op.append(deadLetterLog, new DeadLetter(record, failure.toString(), true).encode()));
+        } catch (CairnException e) {
+            if (e.kind() != Kind.TOO_LARGE) {
+                throw e;
+            }
+            commit(
+                    cursor,
+                    record,
+                    Op.append(deadLetterLog, new DeadLetter(record, failure.toString(), false).encode()));
+        }
+        LOG.log(
+                Level.ERROR,
+                "the consumer " + name + " has moved " + describe(record) + " to " + deadLetterLog,
+                failure);
+    }
+
+    private static String describe(LogRecord record) {
+        return "record " + record.position() + " of " + record.log();
+    }
+
+    /** Returns when records have waited for the takeover timeout without a commit. This needs no lease, which a full quota would refuse. */
+    private void standBy() {
+        LOG.log(Level.INFO, "the consumer " + name + " has lost its cursor, and stands by");
+        long after = -1;
+        int polls = 0;
+        while (polls < POLLS_PER_TAKEOVER && pause(takeoverTimeout.dividedBy(POLLS_PER_TAKEOVER))) {
+            Optional<Cursor.Info> info;
+            try {
+                info = source.cursorInfo(name);
+            } catch (CairnException outage) {
+                polls = 0;
+                continue;
+            }
+            Cursor.Info cursor = info.orElseThrow(this::deleted);
+            polls = cursor.after() == after && cursor.lag() > 0 ? polls + 1 : 0;
+            after = cursor.after();
+        }
+    }
+
+    private CairnException deleted() {
+        return new CairnException(
+                Kind.NOT_FOUND, CairnException.Applied.NO, "the cursor " + name + " was deleted", null);
+    }
+
+    private boolean isStopping() {
+        return stopping.getCount() == 0;
+    }
+
+    /** Returns false if the consumer is stopping. */
+    private boolean pause(Duration time) {
+        try {
+            return !stopping.await(time.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            stopping.countDown();
+            return false;
+        }
+    }
+
+    /** Begins to stop. Closing the cursor ends a wait for records, but does not prevent a commit. */
+    void stop() {
+        stopping.countDown();
+        Cursor cursor = current;
+        if (cursor != null) {
+            cursor.close();
+        }
+    }
+
+    /**
+     * Waits until the handler has returned and its operations are committed. After 30 seconds it interrupts the handler instead, and the record
+     * is processed again by the next consumer. If the handler itself calls this, it returns at once. The cursor stays in the cluster.
+     */
+    @Override
+    public void close() {
+        stop();
+        if (Thread.currentThread().equals(thread)) {
+            return;
+        }
+        try {
+            thread.join(STOP_TIMEOUT.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,95 @@
+package io.cairn.junit.examples;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import io.cairn.common.Codec;
+import io.cairn.json.JsonCodec;
+import io.cairn.json.JsonCommand;
+import io.cairn.json.JsonTimer;
+import io.cairn.json.TypedJsonMachine;
+import io.cairn.junit.MachineTester;
+import io.cairn.statemachine.Rejection;
+import io.cairn.statemachine.Transaction;
+import io.cairn.statemachine.TypedKeys;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The examples of docs/guides/typed-machines.md and docs/guides/change-data.md. */
+class ReservationsTest {
+    /** The next version of {@link Reservations}, which has renamed a component and rewrites its keys. */
+    public static final class Migrating extends TypedJsonMachine {
+        static final TypedKeys<String, Holder> SEATS = new TypedKeys<>(
+                "seat/", Codec.STRING, JsonCodec.of(Holder.class).strict());
+
+        public Migrating() {
+            super(StartMigration.class, Migrate.class);
+        }
+
+        public record Holder(@JsonAlias("customer") String guest) {}
+
+        public record StartMigration() implements JsonCommand<Void> {
+            @Override
+            public Void apply(Transaction transaction) {
+                new Migrate("").schedule(transaction, transaction.time());
+                return null;
+            }
+        }
+
+        public record Migrate(String after) implements JsonTimer {
+            @Override
+            public void onTimer(Transaction transaction) {
+                List<String> done = new ArrayList<>();
+                SEATS.scanAfter(transaction, after, (seat, holder) -> {
+                    SEATS.put(transaction, seat, holder);
+                    return done.add(seat) && done.size() < 10;
+                });
+                if (done.size() == 10) {
+                    new Migrate(done.get(9))
+                            .schedule(transaction, transaction.time().plusMillis(10));
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldHoldSellAndExpireSeats() {
+        try (MachineTester seats = MachineTester.of(Reservations::new)) {
+            Instant until = seats.submit(new Reservations.Hold("1A", "ana"));
+            assertEquals(seats.time().plusSeconds(300), until);
+            assertEquals(
+                    Optional.of("TAKEN"),
+                    assertThrows(Rejection.class, () -> seats.submit(new Reservations.Hold("1A", "bo")))
+                            .code());
+            seats.submit(new Reservations.Hold("1B", "bo"));
+            assertEquals("bo", seats.submit(new Reservations.Buy("1B")).customer());
+
+            seats.advance(Duration.ofMinutes(5));
+
+            assertEquals(List.of("1B"), seats.query(new Reservations.Held()));
+            assertEquals(List.of("1A"), seats.log("expired", Codec.STRING));
+        }
+    }
+
+    @Test
+    void shouldReadAndMigrateTheDataOfTheOlderCode() {
+        TypedKeys<String, String> stored = new TypedKeys<>("seat/", Codec.STRING, Codec.STRING);
+        try (MachineTester seats = MachineTester.of(Reservations::new)) {
+            IntStream.range(0, 25).forEach(seat -> seats.submit(new Reservations.Hold("" + seat, "ana")));
+
+            seats.deploy(Migrating::new);
+            assertEquals("ana", seats.get(Migrating.SEATS, "7").orElseThrow().guest());
+            seats.submit(new Migrating.StartMigration());
+            seats.advance(Duration.ofSeconds(1));
+
+            IntStream.range(0, 25)
+                    .forEach(seat -> assertEquals(Optional.of("{\"guest\":\"ana\"}"), seats.get(stored, "" + seat)));
+        }
+    }
+}

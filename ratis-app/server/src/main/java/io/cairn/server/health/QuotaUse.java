@@ -1,0 +1,53 @@
+package io.cairn.server.health;
+
+import io.cairn.api.admin.Finding;
+import io.cairn.api.admin.UserDataSize;
+import io.cairn.common.ByteSize;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One kind of data that counts against the quota.
+ *
+ * @param advice how an operator frees its space
+ */
+record QuotaUse(String name, long bytes, String advice) {
+    /** Lists what uses the space, largest first, and advises on the largest. */
+    static Finding finding(long used, long quota, UserDataSize data) {
+        List<QuotaUse> uses = Stream.of(
+                        new QuotaUse(
+                                "keys and their history",
+                                used
+                                        - data.getLogQuotaBytes()
+                                        - data.getMachineQuotaBytes()
+                                        - data.getIdempotencyQuotaBytes(),
+                                "delete keys and compact"),
+                        new QuotaUse(
+                                "logs",
+                                data.getLogQuotaBytes(),
+                                "trim logs or set their retention (cairn log list), and look for cursors that hold"
+                                        + " records back (cairn log cursor list)"),
+                        new QuotaUse(
+                                "the state machine",
+                                data.getMachineQuotaBytes(),
+                                "submit commands that delete the state machine's keys (cairn machine keys)"),
+                        new QuotaUse(
+                                "idempotency keys",
+                                data.getIdempotencyQuotaBytes(),
+                                "shorten the retention of idempotency keys, for example with `cairn idempotency-keys"
+                                        + " --retention=1h`"))
+                .sorted(Comparator.comparingLong(QuotaUse::bytes).reversed())
+                .toList();
+        String shares = uses.stream()
+                .filter(use -> use.bytes > 0)
+                .map(use -> use.name + " " + ByteSize.format(use.bytes))
+                .collect(Collectors.joining(", "));
+        Finding finding = Rule.QUOTA_ALMOST_USED.ofPeer("has " + ByteSize.format(used) + " of data, its quota is "
+                + ByteSize.format(quota) + " (" + shares + ")");
+        return finding.toBuilder()
+                .setAdvice(uses.get(0).advice + ", or " + finding.getAdvice())
+                .build();
+    }
+}

@@ -1,0 +1,69 @@
+package io.cairn.json;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.Rejection;
+import io.cairn.statemachine.Transaction;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+
+/** Decodes what clients send to a state machine. Bad input becomes a {@link Rejection}. */
+final class Requests {
+    /** The least heap that a value takes: an empty object is two tokens, and a number one. */
+    private static final int TOKEN_BYTES = 16;
+
+    /** A command up to this size fits even the lowest limit, since it has at most one token for each byte. */
+    private static final int UNCHECKED_BYTES_MAX = 64 << 10;
+
+    private Requests() {}
+
+    /** A command such as a list of empty objects takes many times its size once it is decoded. Filling the heap would suspend the state machine. */
+    static <V> V decodeCommand(JsonCodec<V> codec, Bytes json, Transaction transaction) {
+        if (json.length() > UNCHECKED_BYTES_MAX) {
+            long tokensMax = memoryLimit(transaction) / TOKEN_BYTES;
+            if (json.length() > tokensMax && hasMoreTokens(json, tokensMax)) {
+                throw new Rejection("the command has more than " + tokensMax
+                        + " JSON tokens; split it, or raise --memory-limit on all peers");
+            }
+        }
+        return decode(codec, json);
+    }
+
+    private static long memoryLimit(Transaction transaction) {
+        try {
+            return transaction.memoryLimit();
+        } catch (NoSuchMethodError onCairn10) {
+            // This library is stored with the state machine, so it runs on older peers during an upgrade. Newer ones
+            // have no limit until then.
+            return Long.MAX_VALUE;
+        }
+    }
+
+    private static boolean hasMoreTokens(Bytes json, long limit) {
+        try (JsonParser parser = JsonMapping.MAPPER.createParser(json.unsafeArray())) {
+            long tokens = 0;
+            while (tokens <= limit && parser.nextToken() != null) {
+                tokens++;
+            }
+            return tokens > limit;
+        } catch (JacksonException reportedWhenDecoded) {
+            return false;
+        }
+    }
+
+    static <V> V decode(JsonCodec<V> codec, Bytes json) {
+        try {
+            return codec.decode(json);
+        } catch (IllegalArgumentException malformed) {
+            for (Throwable cause = malformed; cause != null; cause = cause.getCause()) {
+                if (cause instanceof Rejection byConstructor) {
+                    throw byConstructor;
+                }
+                // Jackson wraps even these, which must not become a rejection on one peer only.
+                if (cause instanceof VirtualMachineError error) {
+                    throw error;
+                }
+            }
+            throw new Rejection(String.valueOf(malformed.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.cairn.json;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import java.util.List;
+import java.util.stream.Stream;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.jsontype.TypeSerializer;
+
+/** A variant is a class that implements an application's sealed interface. It is wrapped in an object with its simple name as the only key. */
+final class Variants {
+    private Variants() {}
+
+    /** Types of the JDK do not count, although String and the numbers implement sealed interfaces. */
+    static boolean isVariant(Class<?> type) {
+        return !type.getName().startsWith("java.")
+                && ((type.isInterface() && type.isSealed())
+                        || Stream.of(type.getInterfaces()).anyMatch(Variants::isVariant));
+    }
+
+    /** The classes that implement a sealed interface, directly or through others. Any other type is its own only variant. */
+    static List<Class<?>> of(Class<?> type) {
+        return type.isInterface() && type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses())
+                        .flatMap(permitted -> of(permitted).stream())
+                        .distinct()
+                        .toList()
+                : List.of(type);
+    }
+
+    /** The key of the object that wraps the variant. */
+    static String nameOf(Class<?> variant) {
+        JsonTypeName declared = variant.getAnnotation(JsonTypeName.class);
+        return declared == null ? variant.getSimpleName() : declared.value();
+    }
+
+    /** Jackson writes the name only where the declared type has variants, which is not known for the elements of a list that a machine returns. */
+    @SuppressWarnings("unchecked")
+    static ValueSerializer<?> named(Class<?> type, ValueSerializer<?> serializer) {
+        return isVariant(type) && !(serializer instanceof AlwaysNamed)
+                ? new AlwaysNamed(type, (ValueSerializer<Object>) serializer)
+                : serializer;
+    }
+
+    private static final class AlwaysNamed extends ValueSerializer<Object> {
+        private final Class<?> type;
+        private final ValueSerializer<Object> plain;
+
+        AlwaysNamed(Class<?> type, ValueSerializer<Object> plain) {
+            this.type = type;
+            this.plain = plain;
+        }
+
+        @Override
+        public void resolve(SerializationContext context) {
+            plain.resolve(context);
+        }
+
+        @Override
+        public ValueSerializer<?> createContextual(SerializationContext context, BeanProperty property) {
+            return named(type, plain.createContextual(context, property));
+        }
+
+        @Override
+        public void serialize(Object value, JsonGenerator out, SerializationContext context) {
+            TypeSerializer name = context.findTypeSerializer(context.constructType(type));
+            if (name == null) {
+                plain.serialize(value, out, context);
+            } else {
+                plain.serializeWithType(value, out, context, name);
+            }
+        }
+
+        @Override
+        public void serializeWithType(
+                Object value, JsonGenerator out, SerializationContext context, TypeSerializer name) {
+            plain.serializeWithType(value, out, context, name);
+        }
+    }
+}
