@@ -196,7 +196,7 @@ stalls() {
   expect_failure "doctor" 'have failed and wait for a retry: 1' cairn doctor
   expect "the failed timers" 'Z +arm nothing$' cairn machine timers --failed
   expect "a retry" 'scheduled again: 1$' cairn machine retry-timers
-  eventually shows 'Timers that failed: 2'
+  eventually shows 'in the life of the cluster: 2'
   expect "discarding it" 'discarded: 1$' cairn machine discard-timers
   eventually quietly cairn doctor
 

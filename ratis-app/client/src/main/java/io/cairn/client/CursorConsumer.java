@@ -121,7 +121,7 @@ public final class CursorConsumer implements AutoCloseable {
         return current != null;
     }
 
-    /** Completes when the consumer has stopped. It fails if the cursor was deleted or has an invalid name, or if the handler threw an {@link Error}. */
+    /** Completes when the consumer has stopped. It fails if the cursor was deleted or has an invalid name, or if the handler ran out of memory. */
     public CompletableFuture<Void> stopped() {
         return stopped.copy();
     }
@@ -195,7 +195,7 @@ public final class CursorConsumer implements AutoCloseable {
 
     private void process(Cursor cursor, LogRecord record, boolean last) {
         attempts = record.sequence() == failingSequence ? attempts : 0;
-        for (Exception failure = attempt(cursor, List.of(record), last);
+        for (Throwable failure = attempt(cursor, List.of(record), last);
                 failure != null && !isStopping();
                 failure = attempt(cursor, List.of(record), true)) {
             failingSequence = record.sequence();
@@ -223,13 +223,20 @@ public final class CursorConsumer implements AutoCloseable {
      * @param mustCommit whether to move the cursor even if there are no operations
      * @throws CairnException for any other failure
      */
-    private @Nullable Exception attempt(Cursor cursor, List<LogRecord> records, boolean mustCommit) {
+    private @Nullable Throwable attempt(Cursor cursor, List<LogRecord> records, boolean mustCommit) {
         Op[] operations;
         try {
             operations = handler.handle(List.copyOf(records)).toArray(Op[]::new);
-        } catch (Exception e) {
+        } catch (OutOfMemoryError e) {
+            throw e;
+        } catch (Exception | Error e) {
             throwIfOutage(e);
             return e;
+        } finally {
+            // Only closing stops the consumer, and an interrupt that the handler has left would fail the commit.
+            if (Thread.interrupted() && isStopping()) {
+                Thread.currentThread().interrupt();
+            }
         }
         try {
             if (operations.length > 0 || mustCommit || isStopping() || isCommitDue()) {
@@ -245,7 +252,7 @@ public final class CursorConsumer implements AutoCloseable {
     }
 
     /** The handler may have wrapped the failure of a call, as {@code Future.get} does. */
-    private static void throwIfOutage(Exception failure) {
+    private static void throwIfOutage(Throwable failure) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++, cause = cause.getCause()) {
             if (cause instanceof CairnException known && (known.isTransient() || OUTAGES.contains(known.kind()))) {
@@ -273,7 +280,7 @@ public final class CursorConsumer implements AutoCloseable {
         takeoverTimeout = options.takeoverTimeout;
     }
 
-    private void commitDeadLetter(Cursor cursor, LogRecord record, Exception failure) {
+    private void commitDeadLetter(Cursor cursor, LogRecord record, Throwable failure) {
         try {
             commit(cursor, record, Op.append(deadLetterLog, new DeadLetter(record, failure.toString(), true).encode()));
         } catch (CairnException e) {

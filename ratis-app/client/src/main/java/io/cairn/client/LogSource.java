@@ -94,7 +94,13 @@ public abstract sealed class LogSource permits Log, Logs {
      */
     @Preview
     public final CursorConsumer consume(String cursor, ConsumerOptions options, CursorConsumer.RecordHandler handler) {
-        return calls.start(new CursorConsumer(this, cursor, options, false, records -> handler.handle(records.get(0))));
+        return calls.start(new CursorConsumer(
+                this,
+                cursor,
+                options,
+                false,
+                records -> Objects.requireNonNull(
+                        handler.handle(records.get(0)), "the handler returned null instead of List.of()")));
     }
 
     /** Like {@link #consume(String, ConsumerOptions, CursorConsumer.RecordHandler)}, but with one commit for many records, which is much faster. */

@@ -182,7 +182,10 @@ class ConsumerIT {
                 QUICK,
                 records -> records.stream()
                         .map(record -> switch (record.value().text()) {
-                            case "throws" -> throw new IllegalStateException("cannot\nparse");
+                            case "throws" -> {
+                                Thread.currentThread().interrupt();
+                                throw new AssertionError("cannot\nparse");
+                            }
                             case "rejected" -> Op.submit("no");
                             default -> copy(record).get(0);
                         })
@@ -198,7 +201,7 @@ class ConsumerIT {
         assertEquals(
                 new DeadLetter(
                         log.read(Start.position(2)).findFirst().orElseThrow(),
-                        "java.lang.IllegalStateException: cannot parse",
+                        "java.lang.AssertionError: cannot parse",
                         true),
                 letters.get(0));
         assertEquals(

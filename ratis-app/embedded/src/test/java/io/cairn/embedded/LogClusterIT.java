@@ -127,7 +127,14 @@ class LogClusterIT {
         Txn bill = Txn.when(lock.guard())
                 .then(Op.append("invoices", "i"), Op.put("billing-position", "44"), Op.append("invoices", "j"));
         Kv.TxnResult billed = client.kv().commit(bill);
-        assertEquals(new Kv.AppendResult(billed.header(), 2), billed.results().get(2));
+        long sequence = client.log("invoices")
+                .read(Start.position(2))
+                .findFirst()
+                .orElseThrow()
+                .sequence();
+        assertEquals(
+                new Kv.AppendResult(billed.header(), 2, sequence),
+                billed.results().get(2));
 
         client.kv().delete(lock.key().text());
 

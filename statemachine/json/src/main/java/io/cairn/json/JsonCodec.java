@@ -17,7 +17,7 @@ import tools.jackson.databind.ObjectReader;
  * <p>A component may be a primitive, a string, a big number, an enum, a UUID, a URI, a type of {@code java.time}, {@link Bytes}, a record, a
  * sealed interface of records, a class whose fields all have a getter and a setter, or an array, list, set, map or {@code Optional} of those.
  * A component of type {@code Object} may hold strings, booleans, numbers, lists and maps with string keys; its numbers come back as Integer,
- * Long, BigInteger or Double. A null {@code Optional} comes back empty.
+ * Long, BigInteger or Double. A null {@code Optional} comes back empty, and sets and maps come back equal, but not in their own order.
  *
  * <p>A record that implements a sealed interface is wrapped in an object with its simple name as the only key:
  * {@code {"Deposit": {"account": "ana", "amount": 10}}}. Maps are written in the order of their keys, and sets in the order of their elements'
@@ -52,6 +52,11 @@ public final class JsonCodec<V> implements Codec<V> {
     @Preview
     public JsonCodec<V> strict() {
         return new JsonCodec<>(reader.with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES), check);
+    }
+
+    /** Returns a codec that reads the value from an object with this name as its only key. */
+    JsonCodec<V> wrappedIn(String name) {
+        return new JsonCodec<>(reader.withRootName(name), check);
     }
 
     /** @throws IllegalArgumentException if a component that is declared as {@code Object} or as a superclass holds a value that would not come back */

@@ -1,5 +1,6 @@
 package io.cairn.json;
 
+import io.cairn.common.Bytes;
 import io.cairn.common.Preview;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
@@ -13,4 +14,9 @@ import io.cairn.statemachine.Transaction;
 public interface JsonCommand<R> extends JsonRequest<R> {
     /** Runs on every peer, under the rules of {@link StateMachine#apply}. */
     R apply(Transaction transaction);
+
+    @Override
+    default Bytes encoded() {
+        return RequestCodecs.of(getClass()).encodeNamed(this);
+    }
 }

@@ -1,5 +1,6 @@
 package io.cairn.json;
 
+import io.cairn.common.Bytes;
 import io.cairn.common.Preview;
 import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.StateMachine;
@@ -13,4 +14,9 @@ import io.cairn.statemachine.StateMachine;
 public interface JsonQuery<R> extends JsonRequest<R> {
     /** Runs on one peer, under the rules of {@link StateMachine#query}. */
     R query(Keys keys);
+
+    @Override
+    default Bytes encoded() {
+        return RequestCodecs.of(getClass()).encodeNamed(this);
+    }
 }

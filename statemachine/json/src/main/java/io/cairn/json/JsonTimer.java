@@ -6,7 +6,7 @@ import io.cairn.statemachine.Transaction;
 import java.time.Instant;
 
 /**
- * A timer of a {@link TypedJsonMachine}: a record with the code that runs when it is due. Its JSON is the timer's ID, so equal records are the
+ * A timer of a {@link TypedJsonMachine}: a record with the code that runs when it is due. Its name and its JSON are the timer's ID, so equal records are the
  * same timer, and it must have at most 1,024 bytes.
  */
 @Preview
@@ -16,11 +16,11 @@ public interface JsonTimer {
 
     /** See {@link Transaction#schedule}. */
     default void schedule(Transaction transaction, Instant at) {
-        transaction.schedule(RequestCodecs.of(getClass()).encode(this), at);
+        transaction.schedule(RequestCodecs.of(getClass()).encodeNamed(this), at);
     }
 
     /** See {@link Transaction#cancel}. */
     default void cancel(Transaction transaction) {
-        transaction.cancel(RequestCodecs.of(getClass()).encode(this));
+        transaction.cancel(RequestCodecs.of(getClass()).encodeNamed(this));
     }
 }

@@ -32,6 +32,15 @@ record RequestCodecs(JsonCodec<Object> own, @Nullable JsonCodec<Object> result) 
         return own.encode(request);
     }
 
+    /** Like {@link #encode}, but always with the name of the class, so that it cannot be taken for another one with the same components. */
+    Bytes encodeNamed(Object request) {
+        Bytes json = encode(request);
+        Class<?> type = request.getClass();
+        return Variants.isVariant(type)
+                ? json
+                : Bytes.utf8("{" + JsonMapping.write(Variants.nameOf(type)).text() + ":" + json.text() + "}");
+    }
+
     Bytes encodeResult(@Nullable Object value) {
         return result == null || value == null ? NULL : result.encode(value);
     }

@@ -111,6 +111,7 @@ final class TypeCheck {
 
     private void check(JavaType type, String path) {
         Class<?> raw = type.getRawClass();
+        dependsOnValue |= raw == Date.class;
         if (!visited.add(type)
                 || isScalar(raw)
                 || OTHER_VALUES.contains(raw)
@@ -297,6 +298,8 @@ final class TypeCheck {
         }
         if (type.isJavaLangObject()) {
             requirePlain(value, path);
+        } else if (type.hasRawClass(Date.class) && value.getClass() != Date.class) {
+            throw refusal(path, "its " + value.getClass().getName() + " would come back as java.util.Date");
         } else if (variants.containsKey(type)) {
             variants.get(type).stream()
                     .filter(variant -> variant.getRawClass().isInstance(value))

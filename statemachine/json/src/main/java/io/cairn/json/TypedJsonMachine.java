@@ -3,16 +3,14 @@ package io.cairn.json;
 import io.cairn.common.Bytes;
 import io.cairn.common.Preview;
 import io.cairn.statemachine.Keys;
-import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A {@link StateMachine} whose commands, queries and timers are records that contain their own code, so that the compiler checks the result
- * of each. It speaks the same JSON as a {@link JsonMachine}, and rejects the same input.
+ * of each. Each is sent with its name, as in {@code {"Increment": {"name": "visits"}}}. Clients may leave out the name of the only
+ * command or the only query, unless it implements a sealed interface. Bad input is rejected as by a {@link JsonMachine}.
  *
  * <pre>{@code
  * public final class Counter extends TypedJsonMachine {
@@ -36,55 +34,51 @@ import java.util.Map;
  */
 @Preview
 public abstract class TypedJsonMachine implements StateMachine {
-    private static final List<Class<?>> KINDS = List.of(JsonCommand.class, JsonQuery.class, JsonTimer.class);
-
-    /** The codecs, by the interface in {@link #KINDS}. */
-    private final Map<Class<?>, JsonCodec<?>> codecs = new HashMap<>();
+    private final NamedRecords commands = new NamedRecords("commands");
+    private final NamedRecords queries = new NamedRecords("queries");
+    private final NamedRecords timers = new NamedRecords("timers");
 
     /**
-     * @param types the commands, the queries and the timers, in any order; leave out those that the state machine does not have. Each is one
-     *     record, or a sealed interface of records, that implements {@link JsonCommand}, {@link JsonQuery} or {@link JsonTimer}
-     * @throws IllegalArgumentException if a type is none of these or the second of its kind, or if {@link JsonCodec#of} refuses it or a result
+     * @param types all commands, queries and timers, in any order. Each is a record that implements {@link JsonCommand}, {@link JsonQuery} or
+     *     {@link JsonTimer}, or a sealed interface of such records. A command or query that is left out is rejected, and such a timer fails when it is due
+     * @throws IllegalArgumentException if a record is none of these, if two of a kind have the same name, or if {@link JsonCodec#of} refuses one or its result
      */
     protected TypedJsonMachine(Class<?>... types) {
-        for (Class<?> type : types) {
-            List<Class<?>> variants = Variants.of(type);
-            Class<?> kind = KINDS.stream()
-                    .filter(candidate -> variants.stream().allMatch(candidate::isAssignableFrom))
-                    .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException(
-                            type.getSimpleName() + " must implement JsonCommand, JsonQuery or JsonTimer"));
-            if (codecs.put(kind, JsonCodec.of(type).strict()) != null) {
-                throw new IllegalArgumentException(type.getSimpleName() + " is the second " + kind.getSimpleName()
-                        + "; pass a sealed interface that both implement");
-            }
-            variants.forEach(RequestCodecs::of);
+        Stream.of(types)
+                .flatMap(type -> Variants.of(type).stream())
+                .distinct()
+                .forEach(type -> kindOf(type).add(type));
+    }
+
+    private NamedRecords kindOf(Class<?> type) {
+        if (JsonCommand.class.isAssignableFrom(type)) {
+            return commands;
         }
+        if (JsonQuery.class.isAssignableFrom(type)) {
+            return queries;
+        }
+        if (JsonTimer.class.isAssignableFrom(type)) {
+            return timers;
+        }
+        throw new IllegalArgumentException(
+                type.getSimpleName() + " must implement JsonCommand, JsonQuery or JsonTimer");
     }
 
     @Override
     public final Bytes apply(Bytes command, Transaction transaction) {
         JsonCommand<?> decoded =
-                (JsonCommand<?>) Requests.decodeCommand(codec(JsonCommand.class, "commands"), command, transaction);
+                (JsonCommand<?>) Requests.decodeCommand(commands.codecFor(command), command, transaction);
         return RequestCodecs.of(decoded.getClass()).encodeResult(decoded.apply(transaction));
     }
 
     @Override
     public final Bytes query(Bytes query, Keys keys) {
-        JsonQuery<?> decoded = (JsonQuery<?>) Requests.decode(codec(JsonQuery.class, "queries"), query);
+        JsonQuery<?> decoded = (JsonQuery<?>) Requests.decode(queries.codecFor(query), query);
         return RequestCodecs.of(decoded.getClass()).encodeResult(decoded.query(keys));
     }
 
     @Override
     public final void onTimer(Bytes id, Transaction transaction) {
-        ((JsonTimer) Requests.decode(codec(JsonTimer.class, "timers"), id)).onTimer(transaction);
-    }
-
-    private JsonCodec<?> codec(Class<?> kind, String plural) {
-        JsonCodec<?> codec = codecs.get(kind);
-        if (codec == null) {
-            throw new Rejection("this state machine has no " + plural);
-        }
-        return codec;
+        ((JsonTimer) Requests.decode(timers.codecFor(id), id)).onTimer(transaction);
     }
 }

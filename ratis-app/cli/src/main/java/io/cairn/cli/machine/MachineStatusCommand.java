@@ -117,8 +117,9 @@ final class MachineStatusCommand extends ClientCommand {
                 .ifPresent(entry -> lines.add("Not deterministic: the members had different results for " + entry
                         + ". Look for a clock, random numbers, or the order of a hash table."));
         status.droppedTimer()
-                .ifPresent(timer -> lines.add("Timers that failed: " + timer.count() + ". The last was '" + timer.id()
-                        + "' at " + timer.time().truncatedTo(ChronoUnit.SECONDS) + ": " + timer.failure()));
+                .ifPresent(timer -> lines.add("Failed calls of timers in the life of the cluster: " + timer.count()
+                        + ". The last was '" + timer.id() + "' at "
+                        + timer.time().truncatedTo(ChronoUnit.SECONDS) + ": " + timer.failure()));
         if (status.failedTimers() > 0) {
             lines.add("Failed timers that wait for a retry: " + status.failedTimers()
                     + ". They run again when other code is activated, or after: cairn machine retry-timers");

@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
 import io.cairn.json.JsonCodec;
 import io.cairn.json.JsonCommand;
+import io.cairn.json.JsonQuery;
 import io.cairn.json.JsonTimer;
 import io.cairn.json.TypedJsonMachine;
 import io.cairn.junit.MachineTester;
+import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.Transaction;
 import io.cairn.statemachine.TypedKeys;
@@ -90,6 +93,58 @@ class ReservationsTest {
 
             IntStream.range(0, 25)
                     .forEach(seat -> assertEquals(Optional.of("{\"guest\":\"ana\"}"), seats.get(stored, "" + seat)));
+        }
+    }
+
+    /** It has the same components as {@link Reservations.Expiry}. */
+    public record Remind(String seat) implements JsonTimer {
+        @Override
+        public void onTimer(Transaction transaction) {
+            transaction.append("reminded", Bytes.utf8(seat));
+        }
+    }
+
+    public record RemindSoon(String seat) implements JsonCommand<Void> {
+        @Override
+        public Void apply(Transaction transaction) {
+            new Remind(seat).schedule(transaction, transaction.time().plusSeconds(1));
+            return null;
+        }
+    }
+
+    /** It has the same components as {@link Reservations.Held}. */
+    public record Sold() implements JsonQuery<List<String>> {
+        @Override
+        public List<String> query(Keys keys) {
+            return List.of();
+        }
+    }
+
+    public static final class Forgetful extends TypedJsonMachine {
+        public Forgetful() {
+            super(Reservations.Command.class, RemindSoon.class, Reservations.Held.class, Reservations.Expiry.class);
+        }
+    }
+
+    public static final class Reminding extends TypedJsonMachine {
+        public Reminding() {
+            super(Reservations.Expiry.class, Remind.class);
+        }
+    }
+
+    @Test
+    void shouldNotTakeARecordThatTheConstructorLeavesOutForAnother() {
+        try (MachineTester seats = MachineTester.of(Forgetful::new)) {
+            seats.submit(new Reservations.Hold("1A", "ana"));
+            seats.submit(new RemindSoon("1A"));
+            assertThrows(Rejection.class, () -> seats.query(new Sold()));
+            assertThrows(AssertionError.class, () -> seats.advance(Duration.ofSeconds(1)));
+            assertEquals("[\"1A\"] [\"1A\"]", seats.query("{}") + " " + seats.query("{\"Held\": {}}"));
+
+            seats.deploy(Reminding::new);
+
+            assertEquals(List.of("1A"), seats.log("reminded", Codec.STRING));
+            assertEquals(List.of(), seats.log("expired"));
         }
     }
 }

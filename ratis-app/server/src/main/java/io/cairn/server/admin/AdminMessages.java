@@ -30,6 +30,7 @@ import io.cairn.store.UserDataUsage;
 import io.cairn.store.View;
 import io.cairn.store.command.Versions;
 import io.cairn.store.logs.Overdue;
+import io.cairn.store.session.IdempotencyKeys;
 import io.cairn.store.timer.Hold;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -189,8 +190,13 @@ public final class AdminMessages {
                 .build();
     }
 
-    static UserDataSize userData(UserDataUsage usage) {
+    static UserDataSize userData(View view) {
+        UserDataUsage usage = view.usage();
         return UserDataSize.newBuilder()
+                .setIdempotencyAgeMs(
+                        usage.idempotencyBytes() == 0
+                                ? 0
+                                : IdempotencyKeys.oldestAgeMillis(view.machine().table(), System.currentTimeMillis()))
                 .setLogs(usage.logs())
                 .setRecords(usage.records())
                 .setRecordBytes(usage.recordBytes())

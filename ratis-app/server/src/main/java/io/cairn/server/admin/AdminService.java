@@ -365,7 +365,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
             response.setRevision(view.revision())
                     .setBackupArchiveAgeMs(entries.archivedAgeMillis(view))
                     .setCompactRevision(view.compactedRevision())
-                    .setUserData(AdminMessages.userData(view.usage()))
+                    .setUserData(AdminMessages.userData(view))
                     .setMachine(machine.apply(view))
                     .setHoldsOverdue(!view.logs().hold().equals(Hold.NONE))
                     .setBackupAgeMs(schedule.ageMillis(System.currentTimeMillis()))

@@ -3,6 +3,9 @@ package io.cairn.server.health;
 import io.cairn.api.admin.Finding;
 import io.cairn.api.admin.UserDataSize;
 import io.cairn.common.ByteSize;
+import io.cairn.common.GoDuration;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -36,8 +39,7 @@ record QuotaUse(String name, long bytes, String advice) {
                         new QuotaUse(
                                 "idempotency keys",
                                 data.getIdempotencyQuotaBytes(),
-                                "shorten the retention of idempotency keys, for example with `cairn idempotency-keys"
-                                        + " --retention=1h`"))
+                                retentionAdvice(data.getIdempotencyAgeMs())))
                 .sorted(Comparator.comparingLong(QuotaUse::bytes).reversed())
                 .toList();
         String shares = uses.stream()
@@ -49,5 +51,13 @@ record QuotaUse(String name, long bytes, String advice) {
         return finding.toBuilder()
                 .setAdvice(uses.get(0).advice + ", or " + finding.getAdvice())
                 .build();
+    }
+
+    /** Half the age of the oldest key frees about half of the space, if the rate of writes was steady. */
+    private static String retentionAdvice(long oldestAgeMillis) {
+        Duration half = Duration.ofMillis(oldestAgeMillis / 2).truncatedTo(ChronoUnit.MINUTES);
+        return "remove the older idempotency keys with `cairn idempotency-keys --retention="
+                + GoDuration.format(half.isZero() ? Duration.ofSeconds(1) : half)
+                + "` if no client repeats a write after that time";
     }
 }

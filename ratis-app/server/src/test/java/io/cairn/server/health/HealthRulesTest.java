@@ -162,10 +162,11 @@ class HealthRulesTest {
         UserDataSize data = UserDataSize.newBuilder()
                 .setLogQuotaBytes(20)
                 .setIdempotencyQuotaBytes(60)
+                .setIdempotencyAgeMs(Duration.ofMinutes(21).toMillis())
                 .build();
         Finding finding = QuotaUse.finding(90, 100, data);
         assertThat(finding.getProblem()).endsWith("(idempotency keys 60 B, logs 20 B, keys and their history 10 B)");
-        assertThat(finding.getAdvice()).contains("cairn idempotency-keys --retention=1h");
+        assertThat(finding.getAdvice()).contains("cairn idempotency-keys --retention=10m");
     }
 
     @Test

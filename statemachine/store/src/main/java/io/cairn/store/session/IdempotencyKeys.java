@@ -247,6 +247,11 @@ public final class IdempotencyKeys {
         return due == Timers.NEVER ? due : due - shorteningMillis(table);
     }
 
+    /** The age of the oldest key in milliseconds, up to a minute too low; 0 if there is none. */
+    public static long oldestAgeMillis(RowTable table, long nowMillis) {
+        return Math.max(0, nowMillis + RETENTION.toMillis() - Timers.nextDue(table, UserDataRows.IDEMPOTENCY_EXPIRY));
+    }
+
     /** The timers of {@link #expiries} are due this much earlier than they say. */
     public static long shorteningMillis(RowTable table) {
         return RETENTION.toMillis() - retentionMillis(table);

@@ -7,6 +7,7 @@ import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Fixture;
 import io.cairn.store.UserDataUsage;
+import io.cairn.store.View;
 import io.cairn.store.command.AuthCommand;
 import io.cairn.store.command.ClusterCommand;
 import io.cairn.store.command.ClusterVersion;
@@ -138,6 +139,11 @@ class IdempotencyKeysTest {
 
         fixture.timeMillis += Duration.ofMinutes(10).toMillis();
         assertEquals("call 1", result(PAY));
+        try (View view = fixture.store.view()) {
+            assertEquals(
+                    Duration.ofMinutes(10).toMillis() - 59_000,
+                    IdempotencyKeys.oldestAgeMillis(view.machine().table(), fixture.timeMillis));
+        }
         fixture.timeMillis = fixture.store.nextDueMillis();
         fixture.apply(new Command.Tick());
 

@@ -1,0 +1,60 @@
+package io.cairn.json;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.Rejection;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+
+/** The commands, the queries or the timers of a {@link TypedJsonMachine}, by their names in JSON. Immutable once the state machine is created. */
+final class NamedRecords {
+    private final String plural;
+    private final SortedMap<String, JsonCodec<?>> codecs = new TreeMap<>();
+
+    /** The codec for a request without a name; null unless there is only one record, which implements no sealed interface. */
+    private @Nullable JsonCodec<?> unnamed;
+
+    /** @param plural what the records are called in an error */
+    NamedRecords(String plural) {
+        this.plural = plural;
+    }
+
+    /** @throws IllegalArgumentException if {@link JsonCodec#of} refuses the record or its result, or if its name is taken */
+    void add(Class<?> type) {
+        JsonCodec<?> codec = RequestCodecs.of(type).own().strict();
+        String name = Variants.nameOf(type);
+        if (codecs.put(name, Variants.isVariant(type) ? codec : codec.wrappedIn(name)) != null) {
+            throw new IllegalArgumentException(
+                    "two " + plural + " have the name " + name + "; rename one, or annotate it with @JsonTypeName");
+        }
+        unnamed = codecs.size() == 1 && !Variants.isVariant(type) ? codec : null;
+    }
+
+    /** @throws Rejection unless the JSON names one of the records, or needs no name */
+    JsonCodec<?> codecFor(Bytes json) {
+        JsonCodec<?> codec = codecs.getOrDefault(firstKey(json), unnamed);
+        if (codec != null) {
+            return codec;
+        }
+        throw new Rejection(
+                codecs.isEmpty()
+                        ? "this state machine has no " + plural
+                        : codecs.keySet().stream()
+                                .map(name -> "{\"" + name + "\": {...}}")
+                                .collect(Collectors.joining(
+                                        " or ", "expected ", ", which are the " + plural + " of this state machine")));
+    }
+
+    private static String firstKey(Bytes json) {
+        try (JsonParser parser = JsonMapping.MAPPER.createParser(json.unsafeArray())) {
+            parser.nextToken();
+            return Objects.requireNonNullElse(parser.nextName(), "");
+        } catch (JacksonException malformed) {
+            return "";
+        }
+    }
+}
