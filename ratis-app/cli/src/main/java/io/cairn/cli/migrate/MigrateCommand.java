@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
         description = {
             "Replicates changes from an etcd or Cairn cluster to this one until cutover",
             "This cluster must have been restored from a snapshot of the old one with --bump-revision=0"
-                + " --no-mark-compacted. Once writes to the old cluster have stopped and both hold the same data, it"
-                + " tells you to switch the clients, renews their leases for --hold-leases, and exits.",
+                    + " --no-mark-compacted. Once writes to the old cluster have stopped and both hold the same data, it"
+                    + " tells you to switch the clients, renews their leases for --hold-leases, and exits.",
             "Copies keys and leases, not logs or the state machine's own data.",
             "Safe to interrupt and rerun. No other client may write to the new cluster before the switch."
         })

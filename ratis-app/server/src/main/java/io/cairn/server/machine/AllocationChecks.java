@@ -25,7 +25,7 @@ final class AllocationChecks extends MethodVisitor {
     /** The methods of the JDK, as owner, name and descriptor, whose last argument is a number of references to allocate. */
     private static final Pattern COLLECTION_CAPACITY = Pattern.compile(
             "java/util/(concurrent/)?(atomic/)?\\w*(List|Map|Set|Queue|Deque|Vector|Hashtable|Array)(?<!BitSet|LinkedBlockingQueue|LinkedBlockingDeque)"
-                + "\\.(<init>|ensureCapacity|setSize|new\\w+)\\(I\\).*");
+                    + "\\.(<init>|ensureCapacity|setSize|new\\w+)\\(I\\).*");
 
     /** The same for a number of bytes or characters. */
     private static final Pattern BUFFER_CAPACITY = Pattern.compile(

@@ -37,7 +37,7 @@ class ProtoJsonTest {
         ProtoJson.print(response, out);
         assertEquals(
                 "{\"header\":{\"cluster_id\":\"18446744073709551615\",\"revision\":\"2\"},"
-                    + "\"kvs\":[{\"key\":\"Zm9vPz4=\",\"create_revision\":\"2\",\"version\":\"1\"}],\"count\":\"1\"}",
+                        + "\"kvs\":[{\"key\":\"Zm9vPz4=\",\"create_revision\":\"2\",\"version\":\"1\"}],\"count\":\"1\"}",
                 out.toString());
     }
 
@@ -53,8 +53,8 @@ class ProtoJsonTest {
                 "{\"key\":\"Zm9vPz4=\",\"range_end\":\"Zw==\",\"limit\":\"7\",\"sort_order\":\"DESCEND\"}",
                 "{\"key\":\"Zm9vPz4\",\"rangeEnd\":\"Zw\",\"limit\":7,\"sortOrder\":2}",
                 " \n"
-                    + "{\"key\":\"Zm9vPz4=\",\"range_end\":\"Zw==\",\"bogus\":{\"a\":[1]},\"limit\":7,\"sort_order\":2}"
-                    + " {")) {
+                        + "{\"key\":\"Zm9vPz4=\",\"range_end\":\"Zw==\",\"bogus\":{\"a\":[1]},\"limit\":7,\"sort_order\":2}"
+                        + " {")) {
             assertEquals(List.of(expected), range(body), body);
         }
         assertEquals(List.of(RangeRequest.getDefaultInstance()), range(""));
