@@ -17,13 +17,19 @@ import org.slf4j.LoggerFactory;
 /**
  * Delays opening the client port at startup. Clients must not see state older than what was acknowledged before, so the
  * peer first gets the leader's commit index and applies up to it. Only a peer that neither reaches a majority nor hears
- * from a leader serves the state that it had before it stopped. Blocks.
+ * from a leader that it can call serves the state that it had before it stopped. Blocks.
  */
 public final class StartBarrier {
     private static final Logger LOG = LoggerFactory.getLogger(StartBarrier.class);
 
     /** How long to wait for a majority. The same as in etcd, and enough for an election and another peer's startup. */
     static final Duration ALONE_AFTER = Duration.ofSeconds(5);
+
+    /**
+     * How long to wait for a leader that this peer hears but has never been able to call. An overloaded leader responds sooner. One that has
+     * moved to another address never does, and the operator needs the client port to correct that.
+     */
+    private static final Duration UNCALLABLE_LEADER_MAX = Duration.ofSeconds(30);
 
     /** Timeout in case a response is lost; allows for the leader's confirmation round. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
@@ -68,6 +74,7 @@ public final class StartBarrier {
     public boolean await(long storedCommit, BooleanSupplier awaitsOperator) throws InterruptedException {
         Long target = null;
         long now = clock.nanoTime();
+        long began = now;
         long reached = now;
         long nextProbe = now + PROBE_INTERVAL.toNanos();
         long nextLog = now + LOG_INTERVAL.toNanos();
@@ -81,7 +88,7 @@ public final class StartBarrier {
             }
             now = clock.nanoTime();
             if (now - nextProbe >= 0) {
-                if (findsMajority()) {
+                if (findsMajority(target != null || now - began < UNCALLABLE_LEADER_MAX.toNanos())) {
                     target = lowerTarget(target);
                     reached = clock.nanoTime();
                 } else if (now - reached >= ALONE_AFTER.toNanos() && applied.getAsLong() >= storedCommit) {
@@ -99,11 +106,15 @@ public final class StartBarrier {
         }
     }
 
-    /** A probe that fails takes long, so the leader may have been heard only before it or only after it. */
-    private boolean findsMajority() throws InterruptedException {
-        return hearsLeader.getAsBoolean()
+    /**
+     * A probe that fails takes long, so the leader may have been heard only before it or only after it.
+     *
+     * @param leaderCounts whether hearing a leader is enough
+     */
+    private boolean findsMajority(boolean leaderCounts) throws InterruptedException {
+        return leaderCounts && hearsLeader.getAsBoolean()
                 || Boolean.TRUE.equals(resultOrNull(reachesMajority.get()))
-                || hearsLeader.getAsBoolean();
+                || leaderCounts && hearsLeader.getAsBoolean();
     }
 
     /**

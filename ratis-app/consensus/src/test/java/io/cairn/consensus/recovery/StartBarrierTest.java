@@ -123,4 +123,15 @@ class StartBarrierTest {
         assertFalse(new StartBarrier(() -> NO_LEADER, () -> NO, SILENCE, applied, time).await(60, () -> false));
         assertTrue(applied.getAsLong() >= 60);
     }
+
+    /** The leader has moved to another address. The operator needs this peer's client port to announce that. */
+    @Test
+    void shouldGiveUpOnALeaderThatItHearsButCanNeverCall() throws Exception {
+        long began = time.nanoTime();
+        BooleanSupplier hearsLeader = () -> {
+            assertTrue(time.nanoTime() - began < Duration.ofMinutes(1).toNanos(), "still waiting");
+            return true;
+        };
+        assertFalse(new StartBarrier(() -> NO_LEADER, () -> NO, hearsLeader, () -> 5, time).await(0, () -> false));
+    }
 }
