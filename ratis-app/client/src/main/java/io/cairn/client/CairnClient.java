@@ -13,6 +13,7 @@ import io.cairn.client.admin.Traffic;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Connections;
 import io.cairn.client.internal.Login;
+import io.cairn.common.Preview;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -165,6 +166,15 @@ public final class CairnClient implements AutoCloseable {
     /** The endpoints that the client was created with. */
     public List<String> endpoints() {
         return connections.endpoints().stream().map(Endpoint::text).toList();
+    }
+
+    /**
+     * Whether the client has TLS settings or an {@code https://} endpoint. If any of its endpoints uses TLS, a call to a given peer, such as
+     * one from the member list, fails with {@code FAILED_PRECONDITION} rather than connect in plaintext to an address that is not among them.
+     */
+    @Preview
+    public boolean isTlsEnabled() {
+        return connections.security().isEnabled();
     }
 
     /**

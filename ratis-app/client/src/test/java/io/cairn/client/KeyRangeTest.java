@@ -50,8 +50,5 @@ class KeyRangeTest {
         assertEquals(2379, Endpoint.parse("http://n1:2379").port());
         assertEquals("n1", Endpoint.parse(" n1:2379").host());
         assertEquals("[::1]", Endpoint.parse("[::1]:2379").host());
-        assertTrue(Endpoint.parse("https://n1:2379").isSecure(false));
-        assertFalse(Endpoint.parse("http://n1:2379").isSecure(true));
-        assertTrue(Endpoint.parse("n1:2379").isSecure(true));
     }
 }

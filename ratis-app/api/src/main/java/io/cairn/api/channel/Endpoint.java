@@ -32,13 +32,18 @@ public record Endpoint(String text, String scheme, String host, int port) {
         throw new IllegalArgumentException("endpoint " + text + ": want host:port");
     }
 
-    /** Returns a builder for a channel to this endpoint. */
-    public NettyChannelBuilder channel() {
+    /** The host and port, without a scheme. */
+    public String address() {
+        return host + ":" + port;
+    }
+
+    /** Only {@link TransportSecurity} calls this. */
+    NettyChannelBuilder channel() {
         return host.contains("_") ? HostResolver.channel(this) : NettyChannelBuilder.forAddress(host, port);
     }
 
     /** @param preferred whether to use TLS if the endpoint has no scheme */
-    public boolean isSecure(boolean preferred) {
+    boolean isSecure(boolean preferred) {
         return scheme.isEmpty() ? preferred : scheme.equals("https");
     }
 }

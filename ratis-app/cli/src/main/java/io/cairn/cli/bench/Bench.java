@@ -3,6 +3,7 @@ package io.cairn.cli.bench;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.api.channel.Endpoint;
+import io.cairn.api.channel.TransportSecurity;
 import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.cli.text.CliException;
 import io.grpc.CallOptions;
@@ -13,7 +14,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
@@ -96,12 +96,10 @@ final class Bench {
                 .toList();
     }
 
-    /** The one place where the benchmark connects. */
     private ManagedChannel open(String endpoint) {
-        NettyChannelBuilder builder = parsed(endpoint).channel();
-        return (isSecure(endpoint) ? builder.sslContext(plan.tls()) : builder.usePlaintext())
-                .proxyDetector(address -> null)
-                .disableServiceConfigLookUp()
+        return new TransportSecurity(
+                        plan.endpoints().stream().map(Bench::parsed).toList(), plan.tls())
+                .channel(parsed(endpoint))
                 .disableRetry()
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .directExecutor()
@@ -114,14 +112,6 @@ final class Bench {
         } catch (IllegalArgumentException e) {
             throw badArguments(e);
         }
-    }
-
-    /** An endpoint's explicit scheme overrides the run's TLS options. */
-    private boolean isSecure(String endpoint) {
-        if (endpoint.startsWith("https://") && plan.tls() == null) {
-            throw badArguments("endpoint " + endpoint + ": https requires --cacert");
-        }
-        return plan.tls() != null && !endpoint.startsWith("http://");
     }
 
     /** Sends one request. Completes on a network thread. */

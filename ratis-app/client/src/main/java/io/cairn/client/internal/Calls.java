@@ -112,7 +112,11 @@ public record Calls(Connections connections, Duration requestTimeout, Duration c
                 end.accept(done, status);
             }
         };
-        send(new Attempt<>(connections.to(target), method, timeout.toNanos(), first), request, result);
+        try {
+            send(new Attempt<>(connections.to(target), method, timeout.toNanos(), first), request, result);
+        } catch (CairnException refused) {
+            result.completeExceptionally(refused);
+        }
         return result;
     }
 

@@ -2,6 +2,7 @@ package io.cairn.client.internal;
 
 import io.cairn.api.channel.Endpoint;
 import io.cairn.api.channel.Tls;
+import io.cairn.api.channel.TransportSecurity;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
@@ -13,7 +14,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
-import io.netty.handler.ssl.SslContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,7 @@ public final class Connections implements AutoCloseable {
     private final Duration connectTimeout;
     private final @Nullable Login login;
     private final @Nullable CallObserver observer;
-    private final @Nullable SslContext tls;
+    private final TransportSecurity security;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final CallbackExecutor callbacks = new CallbackExecutor("cairn-client-callback");
     private final AtomicInteger current;
@@ -79,7 +79,7 @@ public final class Connections implements AutoCloseable {
         this.connectTimeout = connectTimeout;
         this.login = login;
         this.observer = observer;
-        this.tls = tls == null ? null : tls.context();
+        this.security = new TransportSecurity(endpoints, tls == null ? null : tls.context());
         this.current = new AtomicInteger(ThreadLocalRandom.current().nextInt(endpoints.size()));
     }
 
@@ -147,9 +147,18 @@ public final class Connections implements AutoCloseable {
         }
     }
 
-    /** The connection to {@code endpoint}, which need not be one that the client was created with. */
+    public TransportSecurity security() {
+        return security;
+    }
+
+    /**
+     * The connection to {@code endpoint}, which need not be one that the client was created with.
+     *
+     * @throws CairnException if the connection would lower the security that the user asked for
+     */
     public ManagedChannel to(Endpoint endpoint) {
-        ManagedChannel channel = channels.computeIfAbsent(endpoint.host() + ":" + endpoint.port(), k -> open(endpoint));
+        String key = (security.usesTls(endpoint) ? "https://" : "http://") + endpoint.address();
+        ManagedChannel channel = channels.computeIfAbsent(key, absent -> open(endpoint));
         if (closed) {
             channel.shutdownNow();
             throw new IllegalStateException("the client is closed");
@@ -157,14 +166,14 @@ public final class Connections implements AutoCloseable {
         return channel;
     }
 
-    /** The one place where the client opens channels. */
     private ManagedChannel open(Endpoint endpoint) {
-        NettyChannelBuilder builder = endpoint.channel();
-        return (endpoint.isSecure(tls != null) ? builder.sslContext(secured()) : builder.usePlaintext())
-                // Peers are addressed directly: no proxies and no service configuration from DNS.
-                .proxyDetector(address -> null)
-                .disableServiceConfigLookUp()
-                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
+        NettyChannelBuilder builder;
+        try {
+            builder = security.channel(endpoint);
+        } catch (IllegalArgumentException refused) {
+            throw new CairnException(Kind.FAILED_PRECONDITION, Applied.NO, String.valueOf(refused.getMessage()), null);
+        }
+        return builder.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveWithoutCalls(false)
                 // Reads have no size limit of their own, and the server sends no more than was requested.
@@ -185,10 +194,6 @@ public final class Connections implements AutoCloseable {
                                         observer, observer instanceof DropwizardObserver ? Runnable::run : callbacks))
                 .filter(Objects::nonNull)
                 .toList();
-    }
-
-    private SslContext secured() {
-        return tls == null ? Tls.DEFAULT.context() : tls;
     }
 
     @Override
