@@ -20,6 +20,9 @@ readonly INLINING=(-XX:FreqInlineSize=80 -XX:MaxInlineLevel=6 -XX:InlineSmallCod
 # The optimizing compiler starts at ten times its usual thresholds, so that it leaves the code of a start alone.
 readonly LATE_OPTIMIZER=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
   -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000)
+# The JDK uses the processor's AES and SHA instructions only in optimized code. With the quick compiler alone, AES-GCM ran at 7 MB/s instead
+# of 380 MB/s, and SHA-256 at a quarter of its speed.
+readonly EARLY_CRYPTOGRAPHY=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{com.sun.crypto,sun.security}'.provider.*::*,0.01')
 # With an archive of Java 25, the quick compiler (C1) omits the slow profiling code for each method that the archive lists. It compiles
 # such a method after 512 calls instead of 128, which halves its work during a start. It begins to profile it after 32,768 calls, so the
 # optimizing compiler need not be delayed as much.
@@ -106,20 +109,24 @@ peer_jvm() {
 }
 
 # cli_jvm HOME DIST ARCHIVE ARGUMENT...: sets CLI_JVM for a command with these arguments, all flags but the class path.
-# A command is too short-lived for the optimizing compiler. With CAIRN_SAVE_CLASSES it writes a class archive,
+# A command is too short-lived for the optimizing compiler, unless it encrypts or hashes. With CAIRN_SAVE_CLASSES it writes a class archive,
 # which saves most of the startup time; an incompatible one is ignored.
 # Only the benchmark and the commands that open a store may load native libraries: one request does not pay for loading them, and
 # the JVM's default class archive cannot be used with native access enabled.
 cli_jvm() {
-  local home=$1 dist=$2 classes=$3 more
+  local home=$1 dist=$2 classes=$3 more jit=(-XX:TieredStopAtLevel=1)
   shift 3
-  CLI_JVM=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xshare:auto -Xlog:disable "$NO_LEAK_DETECTION" -Dio.netty.transport.noNative=true)
+  if [[ " $* " =~ \ (backup|import)\ |https://|s3://|--(from-)?(cacert|cert)|--insecure-skip-tls-verify || -n ${CAIRN_CACERT:-}${CAIRN_CERT:-} ||
+    ${CAIRN_ENDPOINTS:-} == *https://* ]]; then
+    jit=("${LATE_OPTIMIZER[@]}" "${EARLY_CRYPTOGRAPHY[@]}")
+  fi
+  CLI_JVM=("${jit[@]}" -XX:+UseSerialGC -Xshare:auto -Xlog:disable "$NO_LEAK_DETECTION" -Dio.netty.transport.noNative=true)
   quiet_jvm_flags
   if [[ " $* " =~ \ (bench|backup|import|recover|doctor|revert|undo)\  ]]; then
     peer_jvm_flags
     QUIET_FLAGS=("${PEER_FLAGS[@]}" -Djava.library.path="$dist/lib/native")
   fi
-  # Without the optimizing compiler, the JDK's TLS is far slower than a native one.
+  # The JDK's TLS starts sooner than the native one, and supports more kinds of keys.
   [[ " $* " == *" bench "* ]] || CLI_JVM+=(-Dio.netty.handler.ssl.noOpenSsl=true)
   if [[ -n ${CAIRN_SAVE_CLASSES:-} ]]; then
     CLI_JVM+=(-XX:ArchiveClassesAtExit="$classes")
