@@ -50,6 +50,9 @@ tls:
   secret: ""
   # Or let cert-manager issue and renew it: {name: my-issuer, kind: ClusterIssuer}. It must be a CA's, not a self-signed one.
   issuer: {}
+  # TLS alone encrypts the traffic and authenticates the peers. It asks clients for no certificate, so until you enable users, every pod
+  # that reaches the peers can read and change everything. With true, clients need a certificate that the CA in ca.crt has issued.
+  requireClientCertificate: false
 
 backup:
   # Runs 'cairn backup schedule' in a pod of its own.

@@ -79,7 +79,9 @@ for warning in 'no TLS' 'no CAIRN_USER' 'no backups' 'share a node'; do
 done
 expect "one peer" '^WARNING: With replicas=1' notes replicas=1
 expect "backups on a claim" '^WARNING: Backups are kept on a claim' notes backup.enabled=true
-safe=$(notes tls.secret=mine 'env[0].name=CAIRN_USER' backup.enabled=true backup.target=s3://backups/shop antiAffinity=required)
+expect "TLS alone" '^WARNING: Clients are asked for no certificate' notes tls.secret=mine
+expect "client certificates" 'name: CAIRN_TRUSTED_CA_FILE' helm template shop "$CHART" --set=tls.secret=mine,tls.requireClientCertificate=true
+safe=$(notes tls.secret=mine tls.requireClientCertificate=true 'env[0].name=CAIRN_USER' backup.enabled=true backup.target=s3://backups/shop antiAffinity=required)
 [[ $safe != *WARNING* ]] || die "a safe release gets a warning: $safe"
 
 say "passed: the Helm chart"

@@ -48,6 +48,9 @@ spec:
             {{- if $secret }}
             - {name: CAIRN_CERT_FILE, value: /tls/tls.crt}
             - {name: CAIRN_KEY_FILE, value: /tls/tls.key}
+            {{- if .Values.tls.requireClientCertificate }}
+            - {name: CAIRN_TRUSTED_CA_FILE, value: /tls/ca.crt}
+            {{- end }}
             - {name: CAIRN_PEER_CERT_FILE, value: /tls/tls.crt}
             - {name: CAIRN_PEER_KEY_FILE, value: /tls/tls.key}
             - {name: CAIRN_PEER_TRUSTED_CA_FILE, value: /tls/ca.crt}
