@@ -136,7 +136,8 @@ expect_failure "status" '^n2 .* (follower|candidate) ' cairn status
 expect_failure "endpoint status" '^http://127.0.1.2:2379, .*no leader' cairn endpoint status --cluster
 expect_failure "member list" ', started, n3, ' "$SCRIPTS/cairn" member list
 expect "snapshot explain" '^n2 ' cairn snapshot explain
-expect "a backup from the last peer" '^verified' cairn backup save backups
+expect_failure "a backup without a majority" 'add --allow-stale' cairn backup save backups
+expect "a backup from the last peer" '^saved .*STALE' cairn backup save backups --allow-stale
 if [[ -x ${CAIRN_ETCD_BIN:-}/etcdctl ]]; then
   expect "a snapshot from the last peer" '^Snapshot saved' \
     "$CAIRN_ETCD_BIN/etcdctl" --endpoints=127.0.1.2:2379 --user="$CAIRN_USER" --dial-timeout=30s snapshot save last.db

@@ -62,6 +62,7 @@ public final class Cursor implements Follower {
      * @param lagIncomplete whether the cursor is so far behind that the lag is only a lower bound
      * @param oldest the time of the first of those records
      * @param error why the cursor must be reset; empty if it can go on
+     * @param holdsRetention whether a retention that waits for cursors waits for this one. It does once a user who may write the cursor's logs has acquired or reset it
      */
     public record Info(
             String name,
@@ -71,7 +72,21 @@ public final class Cursor implements Follower {
             long lag,
             boolean lagIncomplete,
             Optional<Instant> oldest,
-            Optional<String> error) {
+            Optional<String> error,
+            boolean holdsRetention) {
+        /** Describes a cursor that holds retention. */
+        public Info(
+                String name,
+                String logs,
+                boolean isPrefix,
+                long after,
+                long lag,
+                boolean lagIncomplete,
+                Optional<Instant> oldest,
+                Optional<String> error) {
+            this(name, logs, isPrefix, after, lag, lagIncomplete, oldest, error, true);
+        }
+
         static Info of(CursorSummary wire) {
             CursorName cursor = wire.getCursor();
             return new Info(
@@ -84,7 +99,8 @@ public final class Cursor implements Follower {
                     Optional.of(wire.getOldestTimeMs())
                             .filter(millis -> millis > 0)
                             .map(Instant::ofEpochMilli),
-                    Optional.of(wire.getError()).filter(text -> !text.isEmpty()));
+                    Optional.of(wire.getError()).filter(text -> !text.isEmpty()),
+                    !wire.getIgnoredByRetention());
         }
     }
 

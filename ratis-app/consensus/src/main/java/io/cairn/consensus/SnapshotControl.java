@@ -3,8 +3,10 @@ package io.cairn.consensus;
 import io.cairn.store.model.EntryId;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 
 /** Snapshots of this peer, which bound the size of the Raft log. Thread-safe. */
 public interface SnapshotControl {
@@ -55,8 +57,19 @@ public interface SnapshotControl {
     /**
      * Like {@link #create}, but purges the segment that is being written too, so that only the entries after the call
      * remain. Proposes an empty entry, and waits a few seconds at most for followers and backups that need earlier ones.
+     *
+     * @param needed says why the Raft log up to an index must be kept; if it still does after the wait, the call fails with {@link RaftLogKeptException}
      */
-    CompletableFuture<SnapshotResult> truncate();
+    CompletableFuture<SnapshotResult> truncate(LongFunction<Optional<String>> needed);
+
+    /** A snapshot was taken, but the Raft log was not purged, and will not be without an operator. The message says why. */
+    final class RaftLogKeptException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        public RaftLogKeptException(String reason) {
+            super(reason);
+        }
+    }
 
     /** Retains the entries after an index for a few seconds, because a continuous backup is about to read them. */
     void retainForArchive(long schedule, long index);

@@ -59,7 +59,7 @@ final class ServerPorts {
         resources.push(() -> http.close(HTTP_GRACE_PERIOD));
         listen(http, options.http());
 
-        gateway = resources.push(new Gateway(services.grpc()::channel));
+        gateway = resources.push(new Gateway(services.grpc()::channel, services.grpc()::tenant));
         LiveCredentials tls = host.tls();
         HttpHandler api =
                 tls != null && tls.clientCertAuth() ? new CommonNameFilter(gateway, context.reads()) : gateway;

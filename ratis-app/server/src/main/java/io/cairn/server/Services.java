@@ -14,6 +14,7 @@ import io.cairn.consensus.WriteTrace;
 import io.cairn.consensus.metrics.ComputedCounter;
 import io.cairn.consensus.metrics.SlowRequests;
 import io.cairn.server.admin.AdminService;
+import io.cairn.server.admin.ArchiveProgress;
 import io.cairn.server.admin.EntrySender;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.budget.SpoolDisk;
@@ -51,7 +52,9 @@ import io.cairn.server.metrics.PeerGauges;
 import io.cairn.server.metrics.ProcessGauges;
 import io.cairn.server.overview.ConnectivityWarnings;
 import io.cairn.server.overview.Reachability;
+import io.cairn.server.overview.SharedProbe;
 import io.cairn.server.port.GrpcServices;
+import io.cairn.server.rpc.AuthenticatedWrites;
 import io.cairn.server.rpc.EtcdVersion;
 import io.cairn.server.rpc.Failures;
 import io.cairn.server.rpc.PeerInfo;
@@ -107,25 +110,28 @@ final class Services {
                 new MeteredProposals(backend.housekeeping().proposals(), host.metrics()),
                 replicated,
                 client -> replies.lane(Workers.Lane.SMALL, client)));
-        context = new ServiceContext(peer, proposals, replicated, options.limits(), replies);
+        context = new ServiceContext(
+                peer, new AuthenticatedWrites(proposals, replicated), replicated, options.limits(), replies);
         members = new AuthorizedMembers(context, replicated.consensus().members());
         backups = new SnapshotBackups(
                 replicated.consensus().replica().snapshotFiles(),
                 replicated.consensus().snapshots(),
                 replicated::local);
-        EntrySender entries =
-                new EntrySender(replicated.consensus().replica().committed(), peer::clusterId, Clock.SYSTEM);
-        PeerGauges.registerArchive(host.metrics(), peer, replicated, entries::archivedAgeMillis);
+        EntrySender entries = new EntrySender(replicated.consensus().replica().committed(), peer::clusterId);
+        ArchiveProgress archives =
+                ArchiveProgress.sharedWith(replicated.consensus().replica().network());
+        PeerGauges.registerArchive(host.metrics(), peer, replicated, archives::worstAgeMillis);
         HealthRules health = new HealthRules(host.metrics());
         admin = new AdminService(
                 context,
                 replicated.consensus().snapshots(),
                 backups,
                 entries,
+                archives,
                 backend.housekeeping().size(),
                 members,
                 replicated.consensus().upgrades(),
-                reachability(host.consensus(), resources),
+                new SharedProbe(reachability(host.consensus(), resources)),
                 backend.checks(),
                 machineHost::health,
                 health);

@@ -3,6 +3,7 @@ package io.cairn.store;
 import io.cairn.common.Bytes;
 import io.cairn.store.auth.Access;
 import io.cairn.store.auth.AuthRules;
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.cluster.AlarmRules;
 import io.cairn.store.cluster.ClusterMetadata;
 import io.cairn.store.cluster.ClusterRules;
@@ -104,6 +105,9 @@ public final class Execution {
     private Overlay.Savepoint savepoint;
     /** The user who sent the current command; empty if unauthenticated. */
     private String user = "";
+
+    /** Whose shares the current command counts against. No shares apply before cluster version 7. */
+    private Tenant tenant = Tenant.ADMIN;
 
     /** Whether the current command may add data during a NOSPACE alarm; see {@link Growth#isCursorCommit}. */
     private boolean usesReserve;
@@ -297,6 +301,9 @@ public final class Execution {
 
     private Outcome execute(Command command) {
         user = command instanceof UserCommand userCommand ? userCommand.by().user() : "";
+        tenant = command instanceof UserCommand userCommand && versions().hasV11()
+                ? access.tenant(state, userCommand.by())
+                : Tenant.ADMIN;
         usesReserve = !clusterMetadata.alarms().isEmpty() && versions().hasV11() && Growth.isCursorCommit(command);
         return atomically(command, () -> runOnce(authorize(command)));
     }
@@ -304,7 +311,7 @@ public final class Execution {
     /** @param subject the command or timer whose type is logged if the step fails because of a bug */
     private Outcome atomically(Object subject, Supplier<Outcome> step) {
         savepoint = state.begin();
-        budget.begin();
+        budget.begin(tenant);
         try {
             return orAborted(step);
         } catch (CommandRefusedException rejection) {
@@ -446,7 +453,7 @@ public final class Execution {
     private Outcome change(AuthCommand command) {
 
         Outcome outcome = AuthRules.run(state.meta(), command, state.revision(), budget::take);
-        access = Access.of(state.meta());
+        access = Access.of(state.meta(), versions());
         if (command instanceof AuthCommand.DeleteUser deleted
                 && outcome instanceof Outcome.AuthChanged
                 && versions().hasV11()) {
@@ -458,6 +465,7 @@ public final class Execution {
     private Outcome upgrade(Command.Upgrade command) {
         int before = versions().machineVersion();
         machineRules.upgrade(command);
+        access = Access.of(state.meta(), versions());
         if (versions().machineVersion() != before) {
             machineTimers.resolveFailed(false);
         }
@@ -486,7 +494,7 @@ public final class Execution {
     private Outcome runLease(Command command) {
         LeaseRules leases = new LeaseRules(state, entryId, budget);
         if (command instanceof LeaseGrant grant) {
-            return leases.grant(grant);
+            return leases.grant(grant, tenant);
         }
         if (command instanceof LeaseRevoke revoke) {
             return leases.revoke(revoke);
@@ -498,7 +506,7 @@ public final class Execution {
     }
 
     private Outcome txn(Txn txn) {
-        TxnPlan plan = TxnPlan.of(state, txn);
+        TxnPlan plan = TxnPlan.of(state, txn, budget::examined);
         Reason reason = plan.rejection(state);
         if (reason != null) {
             throw new CommandRefusedException(reason);
@@ -531,7 +539,10 @@ public final class Execution {
             return write(write);
         }
         if (operation instanceof Operation.CursorWrite write) {
-            return logs.write(write);
+            return logs.write(
+                    write,
+                    tenant,
+                    access.mayWrite(state, tenant, write.cursor().logs().range()));
         }
         if (operation instanceof Operation.Submit submit) {
             return submit(submit, true);

@@ -25,6 +25,7 @@ import io.cairn.store.kv.KeyHistory;
 import io.cairn.store.kv.Query;
 import io.cairn.store.kv.RevisionTimes;
 import io.cairn.store.kv.TxnPlan;
+import io.cairn.store.lease.LeaseOwners;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.machine.MachineRows;
 import io.cairn.store.machine.MachineState;
@@ -100,8 +101,8 @@ public final class PinnedView implements View {
     }
 
     @Override
-    public Outcome scan(Range range, Consumer<KeyValue> candidates) {
-        return Query.scan(rows(), range, candidates);
+    public Outcome scan(Range range, Consumer<KeyValue> candidates, Runnable examined) {
+        return Query.scan(rows(), range, candidates, examined);
     }
 
     @Override
@@ -115,8 +116,8 @@ public final class PinnedView implements View {
     }
 
     @Override
-    public Outcome branch(Txn txn) {
-        TxnPlan plan = TxnPlan.of(rows(), txn);
+    public Outcome branch(Txn txn, Runnable examined) {
+        TxnPlan plan = TxnPlan.of(rows(), txn, examined);
         Outcome.Reason reason = plan.rejection(rows);
         return reason == null
                 ? new Outcome.Txn(revision(), plan.succeeded(), List.of())
@@ -129,6 +130,11 @@ public final class PinnedView implements View {
         boolean fenced =
                 permission instanceof RequiredPermission.Execute execute && machineState.fences(execute.operation());
         return denied == null && fenced ? Outcome.Reason.MACHINE_SUSPENDED : denied;
+    }
+
+    @Override
+    public long leasesOf(String user) {
+        return LeaseOwners.count(rows().meta(), user);
     }
 
     @Override

@@ -104,7 +104,7 @@ public final class Store implements ReplicatedState {
         this.generations = generations;
         this.database = database;
         this.metadata = load(database, generations.live());
-        this.access = access(database);
+        this.access = access(database, metadata);
         this.entryLimit = readEntryLimit();
         this.machine = storedMachine().state();
         this.machineChecksum = storedMachine().checksum();
@@ -149,8 +149,8 @@ public final class Store implements ReplicatedState {
         return read;
     }
 
-    private Access access(Database from) {
-        return Access.of(new Rows(from, lookups, null, 0, 0).meta());
+    private Access access(Database from, StoreMetadata stored) {
+        return Access.of(new Rows(from, lookups, null, 0, 0).meta(), stored.versions());
     }
 
     private EntryLimit readEntryLimit() {
@@ -532,7 +532,7 @@ public final class Store implements ReplicatedState {
         EntryId entryId = last.metadata().lastEntry().compareTo(read.lastEntry()) > 0
                 ? last.metadata().lastEntry()
                 : read.lastEntry();
-        access = access(replacement);
+        access = access(replacement, read);
         entryLimit = readEntryLimit();
         machine = storedMachine().state();
         machineChecksum = storedMachine().checksum();

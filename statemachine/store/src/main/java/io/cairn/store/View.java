@@ -70,8 +70,9 @@ public interface View extends AutoCloseable {
      * @param candidates a consumer that receives key-values in key order, and may throw. The result of the range is the
      *     first {@link Range#resultsMax} candidates by {@link Range#comparator}. When sorting by value, the candidates
      *     include their values even if only keys were requested
+     * @param examined called for each key that is stepped over, such as one that a filter excludes; may throw
      */
-    Outcome scan(Range range, Consumer<KeyValue> candidates);
+    Outcome scan(Range range, Consumer<KeyValue> candidates, Runnable examined);
 
     /**
      * Returns the first keys of a range, for pagination; reads at most one key beyond them.
@@ -91,9 +92,10 @@ public interface View extends AutoCloseable {
     /**
      * Evaluates a transaction's guards and checks the operations of the branch taken, but runs none of them.
      *
+     * @param examined called for each key that a comparison of a range examines; may throw
      * @return an {@link Outcome.Txn} without outcomes, or {@link Outcome.Rejected}
      */
-    Outcome branch(Txn txn);
+    Outcome branch(Txn txn, Runnable examined);
 
     /**
      * Returns why this view's users and roles deny access, or null if it is allowed or authentication is off. Also
@@ -133,6 +135,9 @@ public interface View extends AutoCloseable {
 
     /** A cursor over all retained changes. The caller must close it before the view. */
     HistoryCursor history();
+
+    /** The number of leases that count against the share of this user. Costs one lookup. */
+    long leasesOf(String user);
 
     /** The users and roles, usable until the view is closed. */
     AuthView auth();

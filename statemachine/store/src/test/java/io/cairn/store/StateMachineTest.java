@@ -17,6 +17,7 @@ import io.cairn.store.command.Command.MachineCommand;
 import io.cairn.store.command.Operation.Put;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Outcome.Reason;
+import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Overlay;
 import io.cairn.store.engine.State;
 import io.cairn.store.engine.StoreMetadata;
@@ -209,7 +210,7 @@ class StateMachineTest {
         for (Consumer<Transaction> read : reads) {
             var entry = new Execution.Context(
                     StoreMetadata.EMPTY,
-                    Access.of(new Overlay(damaged).meta()),
+                    Access.of(new Overlay(damaged).meta(), Versions.INITIAL),
                     new EntryLimit(ENTRY_BYTES_MAX),
                     MachineState.NONE,
                     MachineDriver.of(catching(read)),

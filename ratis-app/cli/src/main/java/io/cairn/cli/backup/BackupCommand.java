@@ -3,7 +3,6 @@ package io.cairn.cli.backup;
 import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.CommandGroup;
-import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.ReplayOptions;
 import io.cairn.cli.text.ConsoleListener;
 import io.cairn.cli.text.ExitCode;
@@ -34,6 +33,7 @@ import picocli.CommandLine.Parameters;
             OverdueCommand.class,
             BackupDeleteCommand.class,
             BackupScheduleCommand.class,
+            ScheduleListCommand.class,
             BackupCommand.Unschedule.class
         })
 public final class BackupCommand extends CommandGroup {
@@ -44,7 +44,7 @@ public final class BackupCommand extends CommandGroup {
     @Command(
             name = "save",
             description = {
-                "Saves the state of the connected peer as a verified backup",
+                "Saves a verified backup that includes every acknowledged write",
                 "Shares unchanged files with earlier backups in TARGET. Verifies the backup by opening a scratch"
                         + " copy and comparing its hash with the peer's."
             })
@@ -54,6 +54,13 @@ public final class BackupCommand extends CommandGroup {
 
         @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for the transfer; default: 1h")
         private Duration timeout = Duration.ofHours(1);
+
+        @Option(
+                names = "--allow-stale",
+                description =
+                        "if no endpoint can confirm that it is up to date, as without a majority, save what the most"
+                                + " advanced one has, and label the backup as stale")
+        private boolean allowsStale;
 
         @Mixin
         private final StagingOption staging = new StagingOption();
@@ -67,8 +74,8 @@ public final class BackupCommand extends CommandGroup {
         protected int run(CairnClient client) throws IOException {
             SavedBackupText saved;
             try (ConsoleListener listener = new ConsoleListener(console())) {
-                saved = new SavedBackupText(new BackupSaver(client, timeout, staging.value(), listener)
-                        .save(Peers.connected(client).endpoint(), target));
+                saved = new SavedBackupText(
+                        new BackupSaver(client, timeout, staging.value(), listener).saveNewest(target, allowsStale));
             }
             output(saved::json, () -> saved.lines().forEach(console()::line));
             return ExitCode.OK;
@@ -79,7 +86,10 @@ public final class BackupCommand extends CommandGroup {
             name = "unschedule",
             description = "Records that backups are no longer scheduled, which stops alerts about their age")
     static final class Unschedule extends ClientCommand {
-        @Parameters(arity = "0..1", paramLabel = "TARGET", description = "the location of one schedule; default: all")
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "NAME",
+                description = "one schedule, as `backup schedules` lists it, or its location; default: all")
         private @Nullable String target;
 
         @Override
@@ -87,8 +97,11 @@ public final class BackupCommand extends CommandGroup {
             if (target == null) {
                 client.backups().endSchedules();
             } else {
+                String name = target;
+                boolean listed = client.backups().schedules().stream().anyMatch(schedule -> schedule.isNamed(name));
                 client.backups()
-                        .recordSchedule(BackupScheduler.identity(target), Optional.empty(), Duration.ZERO, false);
+                        .recordSchedule(
+                                listed ? name : BackupScheduler.identity(name), Optional.empty(), Duration.ZERO, false);
             }
             return ExitCode.OK;
         }
@@ -99,7 +112,7 @@ public final class BackupCommand extends CommandGroup {
             description = {
                 "Verifies a backup",
                 "Reads all files, opens a scratch copy and compares its hash with that of the source peer.",
-                "Also replays the archive up to the next backup."
+                "Also replays the archive up to the next backup, and fails if it cannot."
             })
     static final class Verify extends CliCommand {
         @Parameters(paramLabel = "BACKUP", description = SOURCE)
@@ -111,11 +124,15 @@ public final class BackupCommand extends CommandGroup {
         @Mixin
         private final ReplayOptions replay = new ReplayOptions();
 
+        @Option(names = "--skip-archive", description = "verify only the backup, and not the archive after it")
+        private boolean skipsArchive;
+
         @Override
         protected int run() throws IOException {
             VerifiedBackup backup;
             try (ConsoleListener listener = new ConsoleListener(console())) {
-                backup = new BackupVerifier(staging.value(), replay.value(), listener).verify(source);
+                BackupVerifier verifier = new BackupVerifier(staging.value(), replay.value(), listener);
+                backup = skipsArchive ? verifier.verifyWithoutArchive(source) : verifier.verify(source);
             }
             output(
                     new Json()
@@ -123,6 +140,7 @@ public final class BackupCommand extends CommandGroup {
                             .put("revision", backup.revision())
                             .put("hash", backup.hexHash())
                             .put("compared", backup.compared())
+                            .put("archive_skipped", skipsArchive)
                             .put("files", backup.files())
                             .put("bytes", backup.bytes())
                             .put("verified", backup.time().toString()),
@@ -130,7 +148,8 @@ public final class BackupCommand extends CommandGroup {
                             + ByteSize.format(backup.bytes()) + ", hash " + backup.hexHash()
                             + (backup.compared()
                                     ? " as on the peer"
-                                    : " (a snapshot file does not record the peer's hash)"));
+                                    : " (a snapshot file does not record the peer's hash)")
+                            + (skipsArchive ? "; the archive was not checked" : ""));
             return ExitCode.OK;
         }
     }

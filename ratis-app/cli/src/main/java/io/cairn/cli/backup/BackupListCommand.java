@@ -58,7 +58,8 @@ final class BackupListCommand extends CliCommand {
                     Lineage.of(backup).last().map(Lineage.Restore::toString).orElse(""),
                     backup.problem()
                             .map(problem -> "CORRUPT " + problem)
-                            .or(() -> backup.verified().map(time -> age(time) + " ago"))
+                            .or(() -> backup.verified()
+                                    .map(time -> age(time) + " ago" + (backup.isStale() ? ", STALE" : "")))
                             .orElse("never"));
         }
         return table;
@@ -100,7 +101,8 @@ final class BackupListCommand extends CliCommand {
                 .ifPresent(manifest -> json.put("files", manifest.files().size())
                         .put("bytes", manifest.bytes())
                         .put("created", manifest.created().toString()));
-        return json.putUnlessEmpty(
+        return json.putUnlessEmpty("stale", backup.isStale())
+                .putUnlessEmpty(
                         "verified", backup.verified().map(Instant::toString).orElse(""))
                 .putUnlessEmpty("hash", backup.state().value("hash").orElse(""))
                 .putUnlessEmpty("peer", backup.state().value("peer").orElse(""))

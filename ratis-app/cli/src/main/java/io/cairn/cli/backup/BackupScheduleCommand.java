@@ -12,6 +12,7 @@ import io.cairn.tools.backup.BackupScheduler;
 import io.cairn.tools.backup.RetentionRule;
 import java.io.IOException;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,6 +31,14 @@ final class BackupScheduleCommand extends ClientCommand {
             paramLabel = "TARGET",
             description = BackupCommand.TARGET + "; only backups of this cluster are deleted there")
     private String target = "";
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description =
+                    "what doctor and `backup schedules` call this schedule; needed if two machines save to the same"
+                            + " path; default: TARGET")
+    private @Nullable String name;
 
     @Option(names = "--every", paramLabel = "DURATION", description = "backup interval; default: 6h")
     private Duration every = Duration.ofHours(6);
@@ -91,7 +100,12 @@ final class BackupScheduleCommand extends ClientCommand {
         try (ConsoleListener listener =
                 new ConsoleListener(console(), wantsJson() ? console()::error : console()::line)) {
             BackupSaver saver = new BackupSaver(client, timeout, staging.value(), listener);
-            run(new BackupScheduler(saver, target, schedule(), result -> show(new SavedBackupText(result), listener)));
+            run(new BackupScheduler(
+                    saver,
+                    target,
+                    name == null ? BackupScheduler.identity(target) : name,
+                    schedule(),
+                    result -> show(new SavedBackupText(result), listener)));
             return ExitCode.OK;
         }
     }

@@ -11,7 +11,8 @@ record SavedBackupText(BackupSaver.Result result) {
     List<String> lines() {
         BackupSaved saved = result.saved();
         return List.of(
-                "saved " + result.verified().path(),
+                "saved " + result.verified().path()
+                        + (result.stale() ? " (STALE: it may lack acknowledged writes)" : ""),
                 "revision " + saved.revision() + " of " + saved.peer() + ", " + amount(saved.files(), saved.bytes())
                         + ", of which "
                         + amount(saved.receivedFiles(), saved.receivedBytes()) + " were new"
@@ -39,7 +40,8 @@ record SavedBackupText(BackupSaver.Result result) {
         if (result.isRemote()) {
             json.put("uploaded_files", result.uploadedFiles()).put("uploaded_bytes", result.uploadedBytes());
         }
-        return json.put("hash", result.verified().hexHash())
+        return json.put("stale", result.stale())
+                .put("hash", result.verified().hexHash())
                 .put("verified", result.verified().time().toString());
     }
 }

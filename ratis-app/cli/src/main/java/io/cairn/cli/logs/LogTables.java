@@ -66,7 +66,7 @@ final class LogTables {
                     cursor.logs() + (cursor.isPrefix() ? "*" : ""),
                     Long.toString(cursor.after()),
                     cursor.lag() + (cursor.lagIncomplete() ? "+" : ""),
-                    state(cursor));
+                    state(cursor) + (cursor.holdsRetention() ? "" : "; retention does not wait for it"));
         }
         return table;
     }
@@ -84,7 +84,8 @@ final class LogTables {
                 .put(cursor.isPrefix() ? "prefix" : "log", cursor.logs())
                 .put("after", cursor.after())
                 .put("lag", cursor.lag())
-                .put("lag_incomplete", cursor.lagIncomplete());
+                .put("lag_incomplete", cursor.lagIncomplete())
+                .put("holds_retention", cursor.holdsRetention());
         cursor.oldest().ifPresent(time -> json.put("oldest", time));
         cursor.error().ifPresent(error -> json.put("error", error));
         return json;

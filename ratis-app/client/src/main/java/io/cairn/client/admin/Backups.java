@@ -1,8 +1,10 @@
 package io.cairn.client.admin;
 
 import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.admin.BackupScheduleStatus;
 import io.cairn.api.admin.DescribeOverdueRequest;
 import io.cairn.api.admin.NoteBackupRequest;
+import io.cairn.api.admin.PeerStatusRequest;
 import io.cairn.api.admin.ReadEntriesRequest;
 import io.cairn.api.admin.ReleaseOverdueRequest;
 import io.cairn.api.admin.SaveBackupRequest;
@@ -15,6 +17,7 @@ import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Errors;
 import io.cairn.client.internal.Failover;
 import io.cairn.common.DurableFiles;
+import io.cairn.common.Preview;
 import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -28,18 +31,23 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Backups of the cluster's state in local directories. A saved backup is complete, durable, and matches the checksums
  * that the peer sent. Whether it opens and holds the same data as the peer is checked by {@code cairn backup verify}.
  */
 public final class Backups {
+    private static final Pattern UNNAMED = Pattern.compile("unnamed-([0-9a-f]{1,16})");
+
     private final Calls calls;
 
     /** Not part of the API; use {@link io.cairn.client.CairnClient#backups()}. */
@@ -80,16 +88,27 @@ public final class Backups {
      *
      * @param root the parent directory of the backups; created if missing, and must be on a single file system
      * @throws IOException if the files cannot be written
-     * @throws CairnException if the peer fails or exceeds the timeout
+     * @throws CairnException if the peer fails or exceeds the timeout, or cannot confirm that it has every write that was acknowledged before this call
      */
     public BackupSaved save(String endpoint, Path root, Duration timeout, Progress progress) throws IOException {
+        return save(endpoint, root, timeout, progress, false);
+    }
+
+    /** Like {@link #save}, but takes whatever the peer has, even without a majority. The backup is labelled as stale. */
+    @Preview
+    public BackupSaved saveStale(String endpoint, Path root, Duration timeout, Progress progress) throws IOException {
+        return save(endpoint, root, timeout, progress, true);
+    }
+
+    private BackupSaved save(String endpoint, Path root, Duration timeout, Progress progress, boolean stale)
+            throws IOException {
         BackupRoot backupRoot = BackupRoot.open(root);
         ReusableFiles earlier = ReusableFiles.in(backupRoot.path());
         long deadline = System.nanoTime() + timeout.toNanos();
         boolean reauthenticated = false;
         while (true) {
             try {
-                return save(Endpoint.parse(endpoint), backupRoot, earlier, deadline, progress);
+                return save(Endpoint.parse(endpoint), backupRoot, earlier, deadline, progress, stale);
             } catch (StatusRuntimeException e) {
                 Status status = e.getStatus();
                 // The token of a client that saves a backup every few hours has usually expired.
@@ -171,14 +190,15 @@ public final class Backups {
      * Records the time of a schedule's latest good backup and its interval in the cluster, so that every peer can report the
      * backup's age. Blocks and fails like {@link io.cairn.client.Kv}.
      *
-     * @param location tells schedules apart: the absolute path or the URL that the schedule saves to
+     * @param location the name of the schedule; usually the absolute path or the URL that it saves to
      * @param lastSuccess time of the latest good backup; empty keeps the previous value
-     * @param interval the backup interval; zero if this schedule has ended
+     * @param interval the backup interval; zero to end this schedule, which fails with {@code NOT_FOUND} if there is none of that name
      * @param continuous whether the Raft log is archived too
      */
     public void recordSchedule(String location, Optional<Instant> lastSuccess, Duration interval, boolean continuous) {
         note(NoteBackupRequest.newBuilder()
                 .setSchedule(scheduleId(location))
+                .setName(location)
                 .setContinuous(continuous)
                 .setGoodMs(lastSuccess.map(Instant::toEpochMilli).orElse(0L))
                 .setIntervalMs(interval.toMillis()));
@@ -193,7 +213,55 @@ public final class Backups {
         Calls.await(calls.write(AdminGrpc.getNoteBackupMethod(), request.build(), Function.identity()));
     }
 
+    /**
+     * A backup schedule, as one peer knows it.
+     *
+     * @param name as in {@link #recordSchedule}; "unnamed-" and a number until the schedule has reported at cluster version 7
+     * @param backupAge the age of its newest good backup; empty if it has none
+     * @param archiveAge the time since its archive last held all acknowledged writes; empty if the peer has had no report since it started
+     */
+    @Preview
+    public record Schedule(
+            String name,
+            Duration interval,
+            Optional<Duration> backupAge,
+            boolean continuous,
+            Optional<Duration> archiveAge) {
+        private static Schedule of(BackupScheduleStatus wire) {
+            return new Schedule(
+                    wire.getName(),
+                    Duration.ofMillis(wire.getIntervalMs()),
+                    known(wire.getAgeMs()),
+                    wire.getContinuous(),
+                    known(wire.getArchiveAgeMs()));
+        }
+
+        private static Optional<Duration> known(long millis) {
+            return millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
+        }
+
+        /** Whether this is the schedule that was recorded under the given name, even if the cluster does not know its name. */
+        public boolean isNamed(String other) {
+            return scheduleId(name) == scheduleId(other);
+        }
+    }
+
+    /** Lists the schedules that have not been ended, whether or not they still run. Blocks and fails like {@link io.cairn.client.Kv}. */
+    @Preview
+    public List<Schedule> schedules() {
+        return Calls.await(calls.read(
+                AdminGrpc.getStatusMethod(),
+                PeerStatusRequest.getDefaultInstance(),
+                status -> status.getBackupSchedulesList().stream()
+                        .map(Schedule::of)
+                        .toList()));
+    }
+
     private static long scheduleId(String location) {
+        Matcher unnamed = UNNAMED.matcher(location);
+        if (unnamed.matches()) {
+            return HexFormat.fromHexDigitsToLong(unnamed.group(1));
+        }
         return UUID.nameUUIDFromBytes(location.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
     }
 
@@ -222,6 +290,33 @@ public final class Backups {
                 ReadEntriesRequest.newBuilder().setClusterId(clusterId).setFirstIndex(firstIndex);
         archived.ifPresent(archive -> request.setSchedule(scheduleId(archive.location()))
                 .setArchivedAgeMs(archive.age().toMillis()));
+        return readEntries(endpoint, request, timeout);
+    }
+
+    /**
+     * What a continuous backup reports with each read.
+     *
+     * @param schedule its name, as in {@link #recordSchedule}
+     * @param index the last entry that it has stored; the cluster keeps the later ones for it
+     * @param age the time since it last held all acknowledged writes; empty if that is not known
+     */
+    @Preview
+    public record ArchiveReport(String schedule, long index, Optional<Duration> age) {}
+
+    /** Like {@link #readEntries}, for a continuous backup, which may have read further than it has stored. */
+    @Preview
+    public byte[] readEntriesToArchive(
+            String endpoint, long clusterId, long firstIndex, ArchiveReport report, Duration timeout) {
+        ReadEntriesRequest.Builder request = ReadEntriesRequest.newBuilder()
+                .setClusterId(clusterId)
+                .setFirstIndex(firstIndex)
+                .setSchedule(scheduleId(report.schedule()))
+                .setArchivedIndex(report.index());
+        report.age().ifPresent(age -> request.setArchivedAgeMs(age.toMillis()));
+        return readEntries(endpoint, request, timeout);
+    }
+
+    private byte[] readEntries(String endpoint, ReadEntriesRequest.Builder request, Duration timeout) {
         calls.connections().reconnect();
         return Calls.await(calls.at(
                 endpoint,
@@ -233,10 +328,12 @@ public final class Backups {
     }
 
     private BackupSaved save(
-            Endpoint endpoint, BackupRoot root, ReusableFiles earlier, long deadline, Progress progress)
+            Endpoint endpoint, BackupRoot root, ReusableFiles earlier, long deadline, Progress progress, boolean stale)
             throws IOException, ReusableFiles.DamagedFilesException {
-        SaveBackupRequest request =
-                SaveBackupRequest.newBuilder().addAllHave(earlier.files()).build();
+        SaveBackupRequest request = SaveBackupRequest.newBuilder()
+                .addAllHave(earlier.files())
+                .setStale(stale)
+                .build();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         Context.CancellableContext context = Context.current().withCancellation();
         Context before = context.attach();

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param keys the number of the state machine's own keys
  * @param timers the number of its pending timers
  * @param failedTimers the number of its timers that have failed and wait for a retry
+ * @param confirmed whether a majority has confirmed that the peer is up to date; if not, all of this may be stale
  */
 public record MachineStatus(
         String name,
@@ -31,10 +32,25 @@ public record MachineStatus(
         Optional<DroppedTimer> droppedTimer,
         long keys,
         long timers,
-        long failedTimers) {
+        long failedTimers,
+        boolean confirmed) {
     public MachineStatus {
         code = List.copyOf(code);
         members = List.copyOf(members);
+    }
+
+    /** A confirmed status without failed timers. */
+    public MachineStatus(
+            String name,
+            int version,
+            String inactive,
+            List<Code> code,
+            Optional<Suspension> suspension,
+            List<Member> members,
+            Optional<DroppedTimer> droppedTimer,
+            long keys,
+            long timers) {
+        this(name, version, inactive, code, suspension, members, droppedTimer, keys, timers, 0, true);
     }
 
     /**
@@ -76,7 +92,8 @@ public record MachineStatus(
                 wire.hasDroppedTimer() ? Optional.of(droppedTimer(wire.getDroppedTimer())) : Optional.empty(),
                 wire.getKeys(),
                 wire.getTimers(),
-                wire.getFailedTimers());
+                wire.getFailedTimers(),
+                !wire.getUnconfirmed());
     }
 
     private static Code code(KeptCode wire) {

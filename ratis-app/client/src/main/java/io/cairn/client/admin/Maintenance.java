@@ -94,7 +94,7 @@ public final class Maintenance {
     }
 
     /**
-     * Sets how long idempotency keys are remembered. Older keys are removed within a minute, which frees their space; a write that is repeated
+     * Sets how long idempotency keys are remembered. Older keys are removed in the background, which frees their space; a write that is repeated
      * with such a key is applied again. Works while the quota is full. Needs the root role.
      *
      * @param retention from one second to 24 hours, which is the default

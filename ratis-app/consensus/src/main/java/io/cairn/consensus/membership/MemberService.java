@@ -92,11 +92,13 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
     /** Lets spares take over whenever this peer is the leader, until the scheduler is closed. */
     public void watchVoters(Scheduler scheduler) {
         SpareTakeover takeover = new SpareTakeover(leader);
+        Runnable poll = () -> poll(takeover);
         scheduler.every(TAKEOVER_POLL_INTERVAL, () -> {
+            // A poll waits its turn, since users can keep the thread busy with plans.
             if (takeover.isEnabled()
-                    && thread.getActiveCount() == 0
-                    && thread.getQueue().isEmpty()) {
-                thread.execute(() -> poll(takeover));
+                    && !thread.getQueue().contains(poll)
+                    && thread.getQueue().remainingCapacity() > 0) {
+                thread.execute(poll);
             }
         });
     }

@@ -118,6 +118,12 @@ public final class FairQueue<T> {
         return removed;
     }
 
+    /** Whether the client has at least an equal share of the given number of items, counting one more client that may yet come. */
+    public boolean hasShareOf(ClientId client, int items) {
+        Backlog<T> backlog = backlogs.get(client);
+        return backlog != null && backlog.entries.size() >= items / (backlogs.size() + 1);
+    }
+
     /** Whether the client has an item in the queue. */
     public boolean has(ClientId client) {
         return backlogs.containsKey(client);

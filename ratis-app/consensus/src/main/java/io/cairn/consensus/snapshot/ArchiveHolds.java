@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * Adds the holds of continuous backups to those of transfers. A backup that reads the Raft log from this peer holds
- * what it has not read yet. Thread-safe.
+ * what it has not stored yet. Thread-safe.
  */
 final class ArchiveHolds implements RaftLogHolds {
     /** A schedule reads twice a second, so after this long it has stopped or moved to another peer. */
@@ -37,7 +37,7 @@ final class ArchiveHolds implements RaftLogHolds {
         bySchedule.values().removeIf(read -> now - read.nanos() >= IDLE_MAX.toNanos());
         Stream<Hold> archives = bySchedule.values().stream()
                 .map(read -> new Hold(
-                        read.index(), "archive", "a continuous backup has read only up to entry " + read.index()));
+                        read.index(), "archive", "a continuous backup has archived only up to entry " + read.index()));
         return Stream.concat(transfers.holds().stream(), archives).toList();
     }
 

@@ -32,11 +32,11 @@ record RaftLogReasons(long covered, List<RaftLogHolds.Hold> holds, long holdLimi
                         hold.holder(),
                         hold.reason() + "; retained until it has caught up or the Raft log reaches "
                                 + holdLimitBytes / MIB + " MiB"))
-                .orElse(
-                        new SegmentStatus(
-                                extent,
-                                "retained",
-                                "retained for lagging followers until the next snapshot, or until the Raft log needs the space"));
+                .orElse(new SegmentStatus(
+                        extent,
+                        "retained",
+                        "retained for lagging followers until the next snapshot, or until the Raft log needs"
+                                + " the space"));
     }
 
     /** The hold with the lowest index that needs this segment. */

@@ -15,7 +15,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,8 +39,8 @@ record SnapshotAdmin(
     /** Replacing a snapshot reads the whole store. */
     private static final Duration REPLACE_TIMEOUT = Duration.ofMinutes(30);
 
-    /** How long a truncation waits for its entry, and then for those who need the Raft log. Both usually take less than a second. */
-    static final Duration WAIT_MAX = Duration.ofSeconds(3);
+    /** How long a truncation waits for its entry, and then for those who need the Raft log. The slowest is a continuous backup, which stores a file every 2 s. */
+    static final Duration WAIT_MAX = Duration.ofSeconds(6);
 
     private static final Duration WAIT_POLL_INTERVAL = Duration.ofMillis(20);
 
@@ -53,17 +55,28 @@ record SnapshotAdmin(
 
     @Override
     public CompletableFuture<SnapshotResult> create() {
-        return snapshotter.submit(() -> purge(raftLog.extent(), take()));
+        return snapshotter.submit(() -> purge(raftLog.extent(), take(), reason -> LOG.warn("{}", reason)));
     }
 
     @Override
-    public CompletableFuture<SnapshotResult> truncate() {
+    public CompletableFuture<SnapshotResult> truncate(LongFunction<Optional<String>> needed) {
         return snapshotter
                 .submit(this::closeSegment)
                 .thenCompose(before -> tick().thenCompose(ticked -> snapshotter.submit(this::take))
                         .thenCompose(taken -> whenUnneeded(
-                                        taken.snapshot().lastIncluded().index(), clock.nanoTime() + WAIT_MAX.toNanos())
-                                .thenCompose(unneeded -> snapshotter.submit(() -> explained(purge(before, taken))))));
+                                        taken.snapshot().lastIncluded().index(),
+                                        needed,
+                                        clock.nanoTime() + WAIT_MAX.toNanos())
+                                .thenCompose(unneeded -> snapshotter.submit(() -> truncate(before, taken, needed)))));
+    }
+
+    private SnapshotResult truncate(
+            RaftLogExtent before, Snapshotter.Taken taken, LongFunction<Optional<String>> needed) throws IOException {
+        Consumer<String> fail = reason -> {
+            throw new RaftLogKeptException(reason);
+        };
+        needed.apply(taken.snapshot().lastIncluded().index()).ifPresent(fail);
+        return explained(purge(before, taken, fail));
     }
 
     private RaftLogExtent closeSegment() throws IOException {
@@ -80,11 +93,16 @@ record SnapshotAdmin(
         return CompletableFuture.anyOf(cluster.tick().handle((applied, failure) -> true), snapshotter.delay(WAIT_MAX));
     }
 
-    private CompletableFuture<Void> whenUnneeded(long index, long deadlineNanos) {
-        boolean unneeded = cluster.isReplicated(index) && holdBefore(index).isEmpty();
+    private CompletableFuture<Void> whenUnneeded(
+            long index, LongFunction<Optional<String>> needed, long deadlineNanos) {
+        boolean unneeded = cluster.isReplicated(index)
+                && holdBefore(index).isEmpty()
+                && needed.apply(index).isEmpty();
         return unneeded || clock.nanoTime() - deadlineNanos >= 0
                 ? CompletableFuture.completedFuture(null)
-                : snapshotter.delay(WAIT_POLL_INTERVAL).thenCompose(polled -> whenUnneeded(index, deadlineNanos));
+                : snapshotter
+                        .delay(WAIT_POLL_INTERVAL)
+                        .thenCompose(polled -> whenUnneeded(index, needed, deadlineNanos));
     }
 
     private Optional<Hold> holdBefore(long index) {
@@ -121,7 +139,8 @@ record SnapshotAdmin(
         return taken;
     }
 
-    private SnapshotResult purge(RaftLogExtent before, Snapshotter.Taken taken) throws IOException {
+    private SnapshotResult purge(RaftLogExtent before, Snapshotter.Taken taken, Consumer<String> onFailure)
+            throws IOException {
         schedule.raftLogMeasured(raftLog.files().bytes());
         EntryId target = schedule.forcedPurgeTarget();
         if (target != null) {
@@ -129,8 +148,7 @@ record SnapshotAdmin(
                 snapshotter.purge(target);
                 awaitDeletion(Math.min(target.index(), raftLog.lastIndex() - 1));
             } catch (IOException e) {
-                // The snapshot is what was requested, and the response shows that the Raft log is unchanged.
-                LOG.warn("{}", e.getMessage());
+                onFailure.accept(String.valueOf(e.getMessage()));
             }
         }
         return new SnapshotResult(

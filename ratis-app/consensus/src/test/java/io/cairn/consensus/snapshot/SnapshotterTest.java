@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -404,7 +405,7 @@ class SnapshotterTest {
         raftLog.addFile(entries.last() + 1, entries.last() + 1);
         entries.put();
         start(NEVER, NEVER, NOT_TODAY);
-        return admin.truncate();
+        return admin.truncate(index -> Optional.empty());
     }
 
     @Test
@@ -426,7 +427,7 @@ class SnapshotterTest {
         CompletableFuture<SnapshotResult> truncated = truncate();
         time.advance(SnapshotAdmin.WAIT_MAX.plus(SnapshotSchedule.POLL_INTERVAL));
         assertEquals(
-                "a continuous backup has read only up to entry 0",
+                "a continuous backup has archived only up to entry 0",
                 truncated.getNow(null).heldBy());
         assertEquals("archive", admin.explainRaftLog().get(0).heldBy());
 

@@ -47,15 +47,19 @@ import io.cairn.common.GoDuration;
 import io.cairn.common.Version;
 import io.cairn.consensus.MemberControl;
 import io.cairn.consensus.MemberControl.MemberChange;
+import io.cairn.consensus.Requester;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.UpgradeControl;
+import io.cairn.protocol.ArchiveReport;
 import io.cairn.server.etcd.snapshotfile.BackupSource;
 import io.cairn.server.health.HealthRules;
 import io.cairn.server.integrity.CheckControl;
 import io.cairn.server.rpc.Audit;
 import io.cairn.server.rpc.Caller;
+import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.EtcdVersion;
+import io.cairn.server.rpc.Failures;
 import io.cairn.server.rpc.PeerInfo;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
@@ -63,6 +67,7 @@ import io.cairn.server.rpc.Streaming;
 import io.cairn.server.rpc.Workers;
 import io.cairn.server.space.StoreSize;
 import io.cairn.store.View;
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.ClusterCommand.RecordBackup;
 import io.cairn.store.command.ClusterCommand.SetMaintenance;
 import io.cairn.store.command.ClusterCommand.SetSpare;
@@ -75,8 +80,10 @@ import io.cairn.store.timer.Hold;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -99,14 +106,20 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     private final Function<View, MachineHealth> machine;
     private final HealthRules health;
     private final Replies replies;
+
+    /** Plans wait in the leader's short queue of membership changes, so users without the root role get one at a time. */
+    private final Semaphore usersPlan = new Semaphore(1);
+
     private final BackupSender backups;
     private final EntrySender entries;
+    private final ArchiveProgress archives;
 
     public AdminService(
             ServiceContext context,
             SnapshotControl snapshots,
             BackupSource backups,
             EntrySender entries,
+            ArchiveProgress archives,
             StoreSize size,
             MemberControl members,
             UpgradeControl upgrades,
@@ -119,6 +132,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         this.peer = context.peer();
         this.snapshots = snapshots;
         this.entries = entries;
+        this.archives = archives;
         this.size = size;
         this.members = members;
         this.upgrades = upgrades;
@@ -144,9 +158,28 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     @Override
     public void createSnapshot(CreateSnapshotRequest request, StreamObserver<CreateSnapshotResponse> call) {
         replies.later(
-                snapshots.truncate().orTimeout(SNAPSHOT_DEADLINE_SECONDS, TimeUnit.SECONDS),
+                snapshots
+                        .truncate(this::neededByArchive)
+                        .orTimeout(SNAPSHOT_DEADLINE_SECONDS, TimeUnit.SECONDS)
+                        .exceptionallyCompose(AdminService::notTruncated),
                 call,
                 AdminMessages::created);
+    }
+
+    private Optional<String> neededByArchive(long index) {
+        try (View view = context.reads().local()) {
+            return archives.neededUpTo(index, view.backups());
+        }
+    }
+
+    private static <T> CompletableFuture<T> notTruncated(Throwable failure) {
+        return CompletableFuture.failedFuture(
+                Failures.unwrapped(failure) instanceof SnapshotControl.RaftLogKeptException kept
+                        ? Status.FAILED_PRECONDITION
+                                .withDescription("cairn: took a snapshot, but did not truncate the Raft log: "
+                                        + kept.getMessage())
+                                .asRuntimeException()
+                        : failure);
     }
 
     @Override
@@ -194,10 +227,16 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
 
     @Override
     public void planMemberChange(PlanMemberChangeRequest request, StreamObserver<PlanMemberChangeResponse> call) {
+        int permits = Caller.ofCall().tenant().equals(Tenant.ADMIN) ? 0 : 1;
+        if (!usersPlan.tryAcquire(permits)) {
+            call.onError(EtcdError.TOO_MANY_REQUESTS.exception());
+            return;
+        }
         replies.later(
                 CompletableFuture.completedFuture(request)
                         .thenApply(MemberPlans::change)
-                        .thenCompose(members::plan),
+                        .thenCompose(members::plan)
+                        .whenComplete((plan, failure) -> usersPlan.release(permits)),
                 call,
                 MemberPlans::response);
     }
@@ -230,7 +269,10 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
 
     @Override
     public void saveBackup(SaveBackupRequest request, StreamObserver<SaveBackupResponse> call) {
-        backups.send(request.getHaveList(), call);
+        CompletableFuture<Void> current = request.getStale()
+                ? CompletableFuture.completedFuture(null)
+                : context.reads().linearizable().thenAccept(View::close);
+        backups.send(request, current, call);
     }
 
     @Override
@@ -239,22 +281,29 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         replies.respond(context.reads().linearizable(), replies.reader(), call, view -> {
             caller.check(view, RequiredPermission.ADMIN);
             if (request.getSchedule() != 0 && request.getClusterId() == peer.clusterId()) {
-                snapshots.retainForArchive(request.getSchedule(), request.getFirstIndex() - 1);
+                report(request);
             }
             return entries.read(request, view);
         });
     }
 
+    private void report(ReadEntriesRequest request) {
+        long stored = request.hasArchivedIndex() ? request.getArchivedIndex() : request.getFirstIndex() - 1;
+        snapshots.retainForArchive(request.getSchedule(), stored);
+        ArchiveReport.Builder report =
+                ArchiveReport.newBuilder().setSchedule(request.getSchedule()).setIndex(stored);
+        if (request.hasArchivedAgeMs() && request.getArchivedAgeMs() >= 0) {
+            report.setAgeMs(request.getArchivedAgeMs());
+        }
+        archives.report(report.build());
+    }
+
     @Override
     public void noteBackup(NoteBackupRequest request, StreamObserver<NoteBackupResponse> call) {
-        BackupStatus note = new BackupStatus(
-                request.getSchedule(),
-                Math.max(0, request.getGoodMs()),
-                Math.max(0, request.getIntervalMs()),
-                request.getContinuous());
+        Requester requester = Caller.ofCall().requester();
         replies.write(
-                context.proposals()
-                        .propose(new RecordBackup(note), Caller.ofCall().requester()),
+                replies.query(context.reads().linearizable(), view -> BackupSchedules.report(request, view))
+                        .thenCompose(report -> context.proposals().propose(new RecordBackup(report), requester)),
                 call,
                 outcome -> NoteBackupResponse.getDefaultInstance());
     }
@@ -363,7 +412,8 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         try (View view = context.reads().local()) {
             BackupStatus schedule = BackupStatus.mostUrgent(view.backups());
             response.setRevision(view.revision())
-                    .setBackupArchiveAgeMs(entries.archivedAgeMillis(view))
+                    .setBackupArchiveAgeMs(archives.worstAgeMillis(view))
+                    .addAllBackupSchedules(BackupSchedules.describe(view, archives))
                     .setCompactRevision(view.compactedRevision())
                     .setUserData(AdminMessages.userData(view))
                     .setMachine(machine.apply(view))

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.cairn.api.admin.BackupFile;
 import io.cairn.api.admin.BackupHead;
+import io.cairn.api.admin.SaveBackupRequest;
 import io.cairn.api.admin.SaveBackupResponse;
 import io.cairn.server.etcd.snapshotfile.BackupSource;
 import io.cairn.server.etcd.snapshotfile.BackupSource.PinnedFiles;
@@ -20,8 +21,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
@@ -55,26 +56,30 @@ final class BackupSender implements Streaming {
         this.streams = new BackupStreams("cairn-backup", STREAMS_MAX, ERRORS, replies);
     }
 
-    void send(List<BackupFile> have, StreamObserver<SaveBackupResponse> observer) {
+    /** @param current completes when this peer may take the snapshot to send */
+    void send(SaveBackupRequest request, CompletableFuture<Void> current, StreamObserver<SaveBackupResponse> observer) {
         ServerCallStreamObserver<SaveBackupResponse> call = (ServerCallStreamObserver<SaveBackupResponse>) observer;
         streams.send(
                 call,
-                backups.pinFiles(),
+                current.thenCompose(done -> backups.pinFiles()),
                 PinnedFiles::close,
-                (files, client) -> send(files, new HashSet<>(have), call, client));
+                (files, client) -> send(files, request, call, client));
     }
 
     private void send(
-            PinnedFiles files, Set<BackupFile> have, StreamObserver<SaveBackupResponse> call, Readiness client)
+            PinnedFiles files, SaveBackupRequest request, StreamObserver<SaveBackupResponse> call, Readiness client)
             throws IOException, InterruptedException {
         CrashPoint.BACKUP_PINNED.reached();
+        Set<BackupFile> have = new HashSet<>(request.getHaveList());
         call.onNext(SaveBackupResponse.newBuilder().setHead(head(files)).build());
         for (FileSum file : files.manifest().files()) {
             if (!have.contains(message(file)) && !send(files, file, call, client)) {
                 return;
             }
         }
-        call.onNext(SaveBackupResponse.newBuilder().setProof(proof(files)).build());
+        call.onNext(SaveBackupResponse.newBuilder()
+                .setProof(proof(files, request.getStale()))
+                .build());
         call.onCompleted();
     }
 
@@ -121,7 +126,7 @@ final class BackupSender implements Streaming {
         return true;
     }
 
-    private ByteString proof(PinnedFiles files) {
+    private ByteString proof(PinnedFiles files, boolean stale) {
         StoredState state = files.state();
         BackupState proof = new BackupState(
                 peerName.get(),
@@ -130,7 +135,8 @@ final class BackupSender implements Streaming {
                 files.hash(),
                 files.lineage(),
                 files.timeMillis(),
-                files.sequence());
+                files.sequence(),
+                stale);
         return UnsafeByteOperations.unsafeWrap(proof.encode());
     }
 }

@@ -8,10 +8,8 @@ import io.cairn.api.admin.RaftMembers;
 import io.cairn.api.admin.ReadEntriesRequest;
 import io.cairn.api.admin.ReadEntriesResponse;
 import io.cairn.api.admin.TimeStandstill;
-import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.AppliedRaftLog;
 import io.cairn.store.View;
-import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Standstill;
@@ -19,48 +17,22 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
-/**
- * Serves committed Raft log entries to the archiver, and remembers how far behind the archive is. The archive's age is
- * not replicated, because each report of it would be another entry to archive. Thread-safe.
- */
+/** Serves committed Raft log entries to the archiver. Thread-safe. */
 public final class EntrySender {
     /** Bounds the memory of a call; one entry may exceed it. */
     private static final int PAGE_BYTES = 1 << 20;
 
-    private record Report(long ageMillis, long nanos) {}
-
     private final AppliedRaftLog raftLog;
     private final LongSupplier clusterId;
-    private final Clock clock;
+
     private final long source = ThreadLocalRandom.current().nextLong();
 
-    /** By schedule. */
-    private final Map<Long, Report> reports = new ConcurrentHashMap<>();
-
-    public EntrySender(AppliedRaftLog raftLog, LongSupplier clusterId, Clock clock) {
+    public EntrySender(AppliedRaftLog raftLog, LongSupplier clusterId) {
         this.raftLog = raftLog;
         this.clusterId = clusterId;
-        this.clock = clock;
-    }
-
-    /**
-     * Milliseconds since the archive had all acknowledged writes, for the schedule that is furthest behind; -1 if none has
-     * reported to this peer.
-     */
-    public long archivedAgeMillis(View view) {
-        return view.backups().stream()
-                .filter(BackupStatus::continuous)
-                .flatMap(schedule -> Stream.ofNullable(reports.get(schedule.schedule())))
-                .mapToLong(last -> last.ageMillis() + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - last.nanos()))
-                .max()
-                .orElse(-1);
     }
 
     /**
@@ -78,13 +50,7 @@ public final class EntrySender {
                 .setChecksum(view.checksum());
         view.standstills().forEach(standstill -> entries.addStandstills(message(standstill)));
         if (request.getClusterId() == entries.getClusterId()) {
-            if (request.hasArchivedAgeMs() && request.getArchivedAgeMs() >= 0) {
-                reports.keySet()
-                        .retainAll(view.backups().stream()
-                                .map(BackupStatus::schedule)
-                                .toList());
-                reports.put(request.getSchedule(), new Report(request.getArchivedAgeMs(), clock.nanoTime()));
-            }
+
             AppliedRaftLog.Page page = page(request.getFirstIndex(), entries.getStateIndex());
             entries.setFirstIndex(page.firstIndex());
             long index = page.firstIndex();

@@ -2,15 +2,20 @@ package io.cairn.server.budget;
 
 import io.cairn.common.WarningThrottle;
 import io.cairn.consensus.ClientId;
+import io.cairn.store.auth.Tenant;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.AttributeKey;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +58,7 @@ public final class ConnectionMemory {
     private static final AttributeKey<ConnectionMemory> KEY = AttributeKey.valueOf(ConnectionMemory.class, "memory");
 
     private final Channel channel;
+    private final InetAddress host;
     private final PortBudgets budgets;
     private final Account state;
     private final Account requests;
@@ -60,6 +66,17 @@ public final class ConnectionMemory {
     private final Account responses;
 
     private final Set<Transfer> transfers = new HashSet<>();
+
+    private final long openedNanos = System.nanoTime();
+
+    /** The last caller who authenticated on this connection; null until one has. */
+    private volatile @Nullable Tenant tenant;
+
+    /** What the connection has charged to its tenant's share. An idle connection is not charged, since it can be closed at any time. */
+    private long shareBytes;
+
+    /** The size of the spool files that the client has yet to read. */
+    private final AtomicLong spooledBytes = new AtomicLong();
 
     private boolean polling;
     private volatile boolean aborted;
@@ -69,6 +86,7 @@ public final class ConnectionMemory {
     private ConnectionMemory(Channel channel, PortBudgets budgets) {
         this.channel = channel;
         this.budgets = budgets;
+        this.host = ClientAddress.of(channel).getAddress();
         ClientId client = new ClientId.Connection(ClientAddress.of(channel));
         state = new Account(budgets.connections(), client);
         requests = new Account(budgets.requests(), client);
@@ -119,6 +137,7 @@ public final class ConnectionMemory {
     public boolean beginCall(long bytes) {
         boolean admitted = calls < CALLS_ALLOWED && bytes <= ALLOWED_CALL_BYTES ? allow(bytes) : acquireState(bytes);
         calls += admitted ? 1 : 0;
+        updateShare();
         return admitted;
     }
 
@@ -128,6 +147,61 @@ public final class ConnectionMemory {
         state.release(bytes);
         idleSince = System.nanoTime();
         calls--;
+        updateShare();
+    }
+
+    /**
+     * Attributes the connection to the caller of a call that has just begun, unless that caller is unauthenticated. If it returns false,
+     * the connection's user has more than its share of the open connections and calls, and the call must be rejected.
+     */
+    public boolean admitCallOf(Tenant caller) {
+        if (!caller.equals(Tenant.ANONYMOUS) && !caller.equals(tenant)) {
+            chargeShare(0);
+            tenant = caller;
+            updateShare();
+        }
+        return !isOverShare();
+    }
+
+    /** Whether the connection's user holds more than its share of the open connections and calls. Thread-safe. */
+    boolean isOverShare() {
+        Tenant owner = tenant;
+        return owner != null && !owner.equals(Tenant.ADMIN) && !budgets.shares().allows(owner, 0);
+    }
+
+    private void updateShare() {
+        chargeShare(calls == 0 ? 0 : state.held());
+    }
+
+    private void chargeShare(long bytes) {
+        Tenant owner = tenant;
+        if (owner != null && bytes != shareBytes) {
+            budgets.shares().charge(owner, bytes - shareBytes);
+            shareBytes = bytes;
+        }
+    }
+
+    /** Null until a caller has authenticated on this connection. */
+    @Nullable
+    Tenant tenant() {
+        return tenant;
+    }
+
+    InetAddress host() {
+        return host;
+    }
+
+    long openedNanos() {
+        return openedNanos;
+    }
+
+    /** The bytes that the connection holds of one of its port's budgets. Thread-safe. */
+    long held(Budget budget) {
+        return Stream.of(state, requests, buffers, responses)
+                .filter(account -> account.budget() == budget)
+                .mapToLong(Account::held)
+                .findAny()
+                .orElseGet(spooledBytes::get);
     }
 
     private boolean allow(long bytes) {
@@ -137,7 +211,7 @@ public final class ConnectionMemory {
 
     private boolean acquireState(long bytes) {
         while (!state.tryAcquire(bytes)) {
-            if (aborted || !channel.isOpen() || !budgets.evictIdleOtherThan(this)) {
+            if (aborted || !channel.isOpen() || !budgets.evictFor(this)) {
                 return false;
             }
         }
@@ -164,7 +238,17 @@ public final class ConnectionMemory {
      * read it.
      */
     public Transfer begin(Budget budget) {
-        Transfer transfer = new Transfer(budget);
+        return begin(budget, 0);
+    }
+
+    /** Like {@link #begin(Budget)}, for a response that is read from a spool. */
+    public Transfer begin(Spool spool) {
+        return begin(spool.budget(), spool.budget() == budgets.spools().disk() ? spool.size() : 0);
+    }
+
+    private Transfer begin(Budget budget, long diskBytes) {
+        Transfer transfer = new Transfer(budget, diskBytes);
+        spooledBytes.addAndGet(diskBytes);
         transfer.progress();
         transfers.add(transfer);
         pollLater();
@@ -176,6 +260,17 @@ public final class ConnectionMemory {
         for (Transfer transfer : transfers) {
             if (now - transfer.deadline >= 0 && transfer.budget.isContended()) {
                 abort("made no progress", transfer.budget);
+                return;
+            }
+        }
+        // A client that makes just enough progress could hold a budget for as long as it likes.
+        for (Budget budget : transfers.stream()
+                .filter(transfer -> now - transfer.beganNanos >= HANDLING_TIMEOUT.toNanos())
+                .map(transfer -> transfer.budget)
+                .distinct()
+                .toList()) {
+            if (budget.isContended() && budgets.exceedsShare(tenant, budget)) {
+                abort("was slow, its user held more than a share", budget);
                 return;
             }
         }
@@ -211,15 +306,19 @@ public final class ConnectionMemory {
 
     private void closeAccounts() {
         List.of(state, requests, buffers, responses).forEach(Account::close);
+        updateShare();
     }
 
     /** A request or response in transit; see {@link #begin}. */
     public final class Transfer {
         private final Budget budget;
+        private final long diskBytes;
+        private final long beganNanos = channel.eventLoop().ticker().nanoTime();
         private long deadline;
         private long movedBytes;
 
-        private Transfer(Budget budget) {
+        private Transfer(Budget budget, long diskBytes) {
+            this.diskBytes = diskBytes;
             this.budget = budget;
         }
 
@@ -247,7 +346,9 @@ public final class ConnectionMemory {
         }
 
         public void end() {
-            transfers.remove(this);
+            if (transfers.remove(this)) {
+                spooledBytes.addAndGet(-diskBytes);
+            }
         }
     }
 }

@@ -20,7 +20,7 @@ public final class FairPool {
     private final Runnable turn = this::runNext;
 
     /**
-     * @param waitingMax the maximum number of queued tasks; twice this limit applies to a client with no queued task
+     * @param waitingMax the maximum number of queued tasks; twice this limit applies to a client with less than an equal share of them
      */
     public FairPool(String name, int threads, int waitingMax) {
         this.waitingMax = waitingMax;
@@ -31,7 +31,8 @@ public final class FairPool {
     /** @throws RejectedExecutionException if the queue is full or the pool has stopped */
     public void execute(ClientId client, Runnable task) {
         synchronized (queue) {
-            if (threads.isShutdown() || queue.size() >= (queue.has(client) ? waitingMax : 2 * waitingMax)) {
+            if (threads.isShutdown()
+                    || queue.size() >= (queue.hasShareOf(client, waitingMax) ? waitingMax : 2 * waitingMax)) {
                 throw new RejectedExecutionException();
             }
             queue.add(client, task, 1);

@@ -1,12 +1,20 @@
 package io.cairn.server.budget;
 
 import io.cairn.consensus.MemoryPlan;
+import io.cairn.store.auth.Tenant;
 import io.netty.channel.Channel;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The budgets for all memory and spool files that the clients of one port can make a peer hold. Ports share no budget,
@@ -32,6 +40,8 @@ public final class PortBudgets {
     private final Budget renewals;
     private final Budget responses;
     private final Spools spools;
+    private final Shares shares;
+    private volatile BooleanSupplier loginRequired = () -> false;
     private final Set<ConnectionMemory> open = ConcurrentHashMap.newKeySet();
 
     /**
@@ -52,6 +62,7 @@ public final class PortBudgets {
         renewals = new Budget("renewals", sizes.requests() / 8);
         responses = new Budget("responses", sizes.responses() / 2);
         spools = new Spools(responses, disk);
+        shares = new Shares(sizes.connections());
     }
 
     public static PortBudgets ofClientPort(MemoryPlan plan, SpoolDisk disk) {
@@ -62,6 +73,16 @@ public final class PortBudgets {
     /** Returns the budgets of the metrics port, which accepts no request bodies. */
     public static PortBudgets ofMetricsPort(SpoolDisk disk) {
         return new PortBudgets("metrics", new Sizes(METRICS_PORT_BYTES, 0, METRICS_PORT_BYTES), disk);
+    }
+
+    /** Tells the port when authentication is on, and so whether a connection on which nobody has logged in counts as unauthenticated. */
+    public void requireLoginWhile(BooleanSupplier authenticationEnabled) {
+        loginRequired = authenticationEnabled;
+    }
+
+    /** What the connections with open calls hold of {@link #connections}, by the tenant who has authenticated on them. */
+    Shares shares() {
+        return shares;
     }
 
     public String port() {
@@ -113,14 +134,64 @@ public final class PortBudgets {
     }
 
     /**
-     * Closes the connection that has been idle longest. Returns false if no connection other than the requester is
-     * idle.
+     * Closes another connection to make room for the requester, and returns false if there is none to close. Unauthenticated connections go
+     * first while they have more than their share, and otherwise after the idle ones. Even busy ones go, since refusing new connections instead would keep out every login.
      */
-    boolean evictIdleOtherThan(ConnectionMemory requester) {
-        Optional<ConnectionMemory> idle = open.stream()
-                .filter(other -> other != requester && other.isIdle())
-                .min(Comparator.comparingLong(ConnectionMemory::idleSince));
-        idle.filter(open::remove).ifPresent(evicted -> evicted.abort("was idle", connections));
-        return idle.isPresent();
+    boolean evictFor(ConnectionMemory requester) {
+        Optional<ConnectionMemory> victim = (exceedsShare(null, connections)
+                        ? oldestUnauthenticated(requester)
+                        : Optional.<ConnectionMemory>empty())
+                .or(() -> open.stream()
+                        .filter(other -> other != requester && other.isIdle())
+                        .min(Comparator.comparingLong(ConnectionMemory::idleSince)))
+                .or(() -> newestOverShare(requester))
+                .or(() -> loginRequired.getAsBoolean() ? oldestUnauthenticated(requester) : Optional.empty());
+        victim.filter(open::remove).ifPresent(evicted -> evicted.abort(reasonToEvict(evicted), connections));
+        return victim.isPresent();
+    }
+
+    private static String reasonToEvict(ConnectionMemory connection) {
+        if (connection.isIdle()) {
+            return "was idle";
+        }
+        return connection.tenant() == null ? "had not logged in" : "belongs to a user who has more than a share";
+    }
+
+    /** The calls of a user beyond its share are rejected, but they are charged until the client ends them, which it need not do at once. */
+    private Optional<ConnectionMemory> newestOverShare(ConnectionMemory requester) {
+        return open.stream()
+                .filter(other -> !Objects.equals(other.tenant(), requester.tenant()) && other.isOverShare())
+                .max(Comparator.comparingLong(ConnectionMemory::openedNanos));
+    }
+
+    /** The oldest unauthenticated connection of the host whose unauthenticated connections hold most. */
+    private Optional<ConnectionMemory> oldestUnauthenticated(ConnectionMemory requester) {
+        return open.stream()
+                .filter(other -> other != requester && other.tenant() == null)
+                .collect(Collectors.groupingBy(ConnectionMemory::host))
+                .values()
+                .stream()
+                .map(ofHost -> Map.entry(
+                        Collections.min(ofHost, Comparator.comparingLong(ConnectionMemory::openedNanos)),
+                        held(ofHost.stream(), connections)))
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey);
+    }
+
+    /**
+     * Whether a tenant's connections hold more of a budget than it may hold on an otherwise idle port. Takes linear time, so it is only for shortages.
+     *
+     * @param tenant null for the connections on which nobody has authenticated
+     */
+    boolean exceedsShare(@Nullable Tenant tenant, Budget budget) {
+        if (Tenant.ADMIN.equals(tenant) || !loginRequired.getAsBoolean()) {
+            return false;
+        }
+        long held = held(open.stream().filter(connection -> Objects.equals(connection.tenant(), tenant)), budget);
+        return !Objects.requireNonNullElse(tenant, Tenant.ANONYMOUS).mayHold(held, 0, budget.limit());
+    }
+
+    private static long held(Stream<ConnectionMemory> some, Budget budget) {
+        return some.mapToLong(connection -> connection.held(budget)).sum();
     }
 }

@@ -156,7 +156,8 @@ public final class Spool extends OutputStream {
 
     /** Ends writing, and returns a reader from the first byte. The caller must close it. */
     public Reader open() {
-        if (tail.length > 0 && (file != null || memoryShort && size > Account.ALLOWANCE_BYTES)) {
+        if (tail.length > 0
+                && (file != null || memoryShort && (size > Account.ALLOWANCE_BYTES || spools.isNearlyOverdrawn()))) {
             moveToFile();
             tail = new byte[0];
             keepMemory(0);

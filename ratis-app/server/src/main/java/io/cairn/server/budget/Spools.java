@@ -59,6 +59,11 @@ public final class Spools {
         return memory;
     }
 
+    /** Whether small responses that clients do not read are about to get the connections of other clients closed. */
+    boolean isNearlyOverdrawn() {
+        return memory.used() > memory.limit() + memory.limit() / 2;
+    }
+
     /** The memory limit for one spool; a larger spool moves to a file. */
     long memoryBytesOfOne() {
         return memory.limit() / SHARE_OF_ONE;

@@ -3,6 +3,7 @@ package io.cairn.server.health;
 import com.codahale.metrics.CachedGauge;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.cairn.api.admin.BackupScheduleStatus;
 import io.cairn.api.admin.Checks;
 import io.cairn.api.admin.Finding;
 import io.cairn.api.admin.Follower;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -364,19 +366,44 @@ public final class HealthRules {
         long interval = status.getBackupIntervalMs();
         String last = age < 0 ? "there is no good backup yet" : "the last good backup is " + seconds(age) + " old";
         return when(
-                interval > 0 && (age < 0 || age > MISSED_MAX * interval),
-                () -> Rule.BACKUP_OVERDUE.ofCluster(last + scheduled(interval), age));
+                interval > 0 && isOverdue(age, MISSED_MAX * interval),
+                () -> Rule.BACKUP_OVERDUE.ofCluster(
+                        last
+                                + scheduled(interval)
+                                + names(
+                                        status,
+                                        schedule ->
+                                                isOverdue(schedule.getAgeMs(), MISSED_MAX * schedule.getIntervalMs())),
+                        age));
     }
 
-    /** Only the peer from which the Raft log is archived knows the archive's age. */
+    private static boolean isOverdue(long ageMillis, long maxMillis) {
+        return ageMillis < 0 || ageMillis > maxMillis;
+    }
+
+    private static String names(PeerStatusResponse status, Predicate<BackupScheduleStatus> overdue) {
+        List<String> names = status.getBackupSchedulesList().stream()
+                .filter(overdue)
+                .map(BackupScheduleStatus::getName)
+                .toList();
+        return names.isEmpty() ? "" : " (" + String.join(", ", names) + ")";
+    }
+
+    /** A peer that has just started knows no age yet, so the finding counts only if all peers have it. */
     private static Optional<Finding> archive(PeerStatusResponse status) {
         long age = status.getBackupArchiveAgeMs();
         String problem = age < 0
                 ? "backups are continuous, but no peer that responds knows of an archive"
                 : "the archive is " + seconds(age) + " behind";
         return when(
-                status.getBackupContinuous() && (age < 0 || age > ARCHIVE_AGE_MAX.toMillis()),
-                () -> Rule.ARCHIVE_BEHIND.ofCluster(problem, age));
+                status.getBackupContinuous() && isOverdue(age, ARCHIVE_AGE_MAX.toMillis()),
+                () -> Rule.ARCHIVE_BEHIND.ofCluster(
+                        problem
+                                + names(
+                                        status,
+                                        schedule -> schedule.getContinuous()
+                                                && isOverdue(schedule.getArchiveAgeMs(), ARCHIVE_AGE_MAX.toMillis())),
+                        age));
     }
 
     private static String scheduled(long intervalMillis) {

@@ -37,7 +37,7 @@ enum Rule {
     BACKUP_OVERDUE("check the output of 'cairn backup schedule'" + Rule.UNSCHEDULE),
     ARCHIVE_BEHIND("check the output of 'cairn backup schedule --continuous'" + Rule.UNSCHEDULE);
 
-    private static final String UNSCHEDULE = "; if it was stopped on purpose: cairn backup unschedule";
+    private static final String UNSCHEDULE = "; if it was stopped on purpose: cairn backup unschedule NAME";
 
     private final String advice;
 

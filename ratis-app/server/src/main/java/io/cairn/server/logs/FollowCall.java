@@ -217,7 +217,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         EtcdError invalid = LogRequests.check(created);
         LogSelector logs = invalid == null ? LogRequests.selector(request) : null;
         Subscriptions.Subscription subscription =
-                logs == null ? null : subscriptions.add(logs, justWritten -> changed(id, justWritten));
+                logs == null ? null : subscriptions.add(logs, caller.tenant(), justWritten -> changed(id, justWritten));
         if (logs == null || subscription == null) {
             handled++;
             reject(id, (invalid != null ? invalid : EtcdError.TOO_MANY_FOLLOWERS).exception());
@@ -316,6 +316,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
 
     private void requireUser(View view) {
         try (view) {
+            caller.checkToken(view);
             caller.check(view, RequiredPermission.USER);
         }
     }

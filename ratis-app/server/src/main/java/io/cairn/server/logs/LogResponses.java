@@ -62,6 +62,7 @@ public final class LogResponses {
                 .setCursor(logs.isPrefix() ? name.setPrefix(logs.text()) : name.setLog(logs.text()))
                 .setAfter(cursor.after())
                 .setLag(lag.backlog().records())
+                .setIgnoredByRetention(!cursor.holdsRetention())
                 .setLagIncomplete(!lag.isComplete())
                 .setOldestTimeMs(lag.backlog().oldestMillis())
                 .setError(

@@ -1,6 +1,8 @@
 package io.cairn.server.logs;
 
 import io.cairn.consensus.MemoryPlan;
+import io.cairn.server.budget.Shares;
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.logs.LogListener;
 import io.cairn.store.model.LogSelector;
 import java.util.HashMap;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells followers when their logs have changed. A waiting follower holds neither a thread nor a view. Thread-safe. */
 public final class Subscriptions implements LogListener {
-    private final long countMax;
+    private final Shares shares;
 
     private final Map<LogSelector, Set<Subscription>> subscribed = new HashMap<>();
 
@@ -26,7 +28,7 @@ public final class Subscriptions implements LogListener {
     private long sequence;
 
     public Subscriptions(MemoryPlan memory) {
-        this.countMax = memory.followers();
+        this.shares = new Shares(memory.followers());
     }
 
     /** Runs on the apply thread, and must not block. */
@@ -38,13 +40,15 @@ public final class Subscriptions implements LogListener {
     /** One follower's interest in its logs. It begins as changed. */
     public final class Subscription implements AutoCloseable {
         private final LogSelector logs;
+        private final Tenant tenant;
         private final Listener wake;
         private boolean changed = true;
 
         /** While changed, the sequence number before the first change. */
         private long quietThrough;
 
-        private Subscription(LogSelector logs, Listener wake) {
+        private Subscription(LogSelector logs, Tenant tenant, Listener wake) {
+            this.tenant = tenant;
             this.logs = logs;
             this.wake = wake;
         }
@@ -83,12 +87,12 @@ public final class Subscriptions implements LogListener {
         }
     }
 
-    /** Returns null if this peer has as many followers as it can hold. */
-    public synchronized @Nullable Subscription add(LogSelector logs, Listener wake) {
-        if (count == countMax) {
+    /** Returns null if this peer has as many followers as it can hold, or the tenant has its share of them. */
+    public synchronized @Nullable Subscription add(LogSelector logs, Tenant tenant, Listener wake) {
+        if (!shares.tryAcquire(tenant, 1)) {
             return null;
         }
-        Subscription subscription = new Subscription(logs, wake);
+        Subscription subscription = new Subscription(logs, tenant, wake);
         subscribed.computeIfAbsent(logs, absent -> new HashSet<>()).add(subscription);
         count(logs, 1);
         return subscription;
@@ -99,6 +103,7 @@ public final class Subscriptions implements LogListener {
         if (same != null && same.remove(subscription)) {
             subscribed.remove(subscription.logs, Set.of());
             count(subscription.logs, -1);
+            shares.release(subscription.tenant, 1);
         }
     }
 

@@ -128,7 +128,7 @@ final class Activation {
         MachineState state = store.machine();
         if (state.source() == MachineState.Source.RESTORED && !own.isEmbedded()) {
             MachineCode restored = state.kept().get(0).code();
-            if (file == null || !file.code().checksum().equals(restored.checksum())) {
+            if (file == null || !restored.claimsToBeFrom(file.code().checksum())) {
                 return new Obstacle(
                         "the cluster was restored; run the backup's code with `cairn machine activate "
                                 + MachineCode.abbreviate(restored.checksum())

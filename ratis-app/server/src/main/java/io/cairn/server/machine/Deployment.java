@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -180,6 +181,9 @@ final class Deployment {
         List<MachineCode> matching = replicated.store().machine().kept().stream()
                 .map(MachineState.Kept::code)
                 .filter(code -> !checksum.isEmpty() && code.checksum().startsWith(checksum))
+                .collect(Collectors.toMap(MachineCode::checksum, code -> code, (newer, older) -> newer))
+                .values()
+                .stream()
                 .toList();
         if (matching.size() != 1) {
             throw new MachineStateException("the cluster keeps " + (matching.isEmpty() ? "no code" : "several jars")

@@ -29,6 +29,7 @@ import io.cairn.store.command.RequiredPermission;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** cairn.v1.MachineAdmin: deploys, inspects and recovers the state machine. Never blocks. */
@@ -43,18 +44,32 @@ public final class MachineAdminService extends MachineAdminGrpc.MachineAdminImpl
         this.host = host;
     }
 
-    /** The newest state if this peer can get it within a second. Operators need this service most when it cannot. */
     private CompletableFuture<View> recent() {
+        return recent(() -> {});
+    }
+
+    /**
+     * The newest state if this peer can get it within a second. Operators need this service most when it cannot.
+     *
+     * @param unconfirmed called if the peer's own state is used instead
+     */
+    private CompletableFuture<View> recent(Runnable unconfirmed) {
         Reads reads = context.reads();
+        Supplier<View> own = () -> {
+            unconfirmed.run();
+            return reads.local();
+        };
         return reads.isStalled()
-                ? CompletableFuture.completedFuture(reads.local())
-                : reads.fresh(Duration.ZERO).exceptionally(failure -> reads.local());
+                ? CompletableFuture.completedFuture(own.get())
+                : reads.fresh(Duration.ZERO).exceptionally(failure -> own.get());
     }
 
     @Override
     public void status(MachineStatusRequest request, StreamObserver<MachineStatusResponse> call) {
-        CompletableFuture<MachineStatusResponse> status = replies.query(recent(), MachineMessages::status)
-                .thenApply(known -> known.setInactive(host.inactivity()))
+        AtomicBoolean unconfirmed = new AtomicBoolean();
+        CompletableFuture<MachineStatusResponse> status = replies.query(
+                        recent(() -> unconfirmed.set(true)), MachineMessages::status)
+                .thenApply(known -> known.setInactive(host.inactivity()).setUnconfirmed(unconfirmed.get()))
                 .thenCompose(known -> host.recovery()
                         .reports()
                         .thenCompose(reports -> host.deployment()

@@ -217,7 +217,7 @@ public final class MachineHost implements AutoCloseable {
         MachineCode active = store.machine().active();
         Path path = own.path();
         try {
-            if (active != null && path != null && !MachineFile.checksum(path).equals(active.checksum())) {
+            if (active != null && path != null && !active.claimsToBeFrom(MachineFile.checksum(path))) {
                 LOG.warn(
                         "{} is not the code that the cluster runs, {}; to switch to the file, run `cairn machine"
                                 + " reload`",
@@ -303,7 +303,11 @@ public final class MachineHost implements AutoCloseable {
     public CompletableFuture<Outcome> query(
             Bytes query, CompletableFuture<View> after, ClientId client, Consumer<View> check) {
         return after.thenCompose(view -> {
-            view.close();
+            // The query checks again on its own view. This check keeps a caller without the permission out of the
+            // queue.
+            try (view) {
+                check.accept(view);
+            }
             return queries.run(query, client, check).thenApply(this::explain);
         });
     }

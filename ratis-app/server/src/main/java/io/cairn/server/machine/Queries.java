@@ -55,7 +55,7 @@ final class Queries implements AutoCloseable {
     /** Leaves most of {@link #ABANDONED_MAX} to other clients. */
     static final int ABANDONED_PER_CLIENT_MAX = 4;
 
-    /** The limit on waiting queries. A client that has no query waiting is admitted up to twice this limit. */
+    /** The limit on waiting queries. A client with less than an equal share of them is admitted up to twice this limit. */
     private static final int WAITING_MAX = 4096;
 
     private static final Duration SWEEP_INTERVAL = Duration.ofMillis(100);
@@ -107,7 +107,7 @@ final class Queries implements AutoCloseable {
         if (threads.isShutdown()) {
             return CompletableFuture.failedFuture(new UnavailableException(Reason.STOPPED));
         }
-        if (waiting.size() >= (waiting.has(client) ? WAITING_MAX : 2 * WAITING_MAX)) {
+        if (waiting.size() >= (waiting.hasShareOf(client, WAITING_MAX) ? WAITING_MAX : 2 * WAITING_MAX)) {
             return CompletableFuture.failedFuture(new UnavailableException(Reason.TOO_MANY_REQUESTS));
         }
         if (!sweeping) {

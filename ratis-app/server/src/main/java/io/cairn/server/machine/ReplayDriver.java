@@ -76,10 +76,12 @@ public final class ReplayDriver implements MachineDriver, AutoCloseable {
         if (runsKeptCode) {
             return cache.get(code, jar);
         }
-        if (file == null || !file.code().checksum().equals(code.checksum())) {
+        if (file == null || !code.claimsToBeFrom(file.code().checksum())) {
             lacksCode = true;
-            throw new FaultException("replaying the Raft log needs the state machine " + code
-                    + ": give that file with --state-machine=FILE, or add --run-code to run the code in the backup");
+            throw new FaultException("replaying the Raft log needs the state machine " + code.name()
+                    + ": give the file that the cluster ran with --state-machine=FILE, or add --run-code to run the"
+                    + " code in the backup, whose jar has the SHA-256 "
+                    + MachineCode.abbreviate(code.restored().checksum()));
         }
         return file.instance();
     }

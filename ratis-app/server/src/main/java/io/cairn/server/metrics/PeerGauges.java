@@ -45,7 +45,7 @@ public final class PeerGauges {
     }
 
     /**
-     * Adds the age of the archive: -1 if none is expected, and infinite unless the archiver has read from this peer.
+     * Adds the age of the archive that is furthest behind: -1 if none is expected, and infinite until this peer has had a report of each.
      *
      * @param ageMillis negative if it is not known
      */

@@ -8,11 +8,14 @@ import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.Timer;
+import io.cairn.common.WarningThrottle;
 import io.cairn.consensus.metrics.BucketTimer;
 import io.cairn.consensus.metrics.MetricName;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Renders Dropwizard registries in Prometheus text format 0.0.4. Metrics with the same name but different labels, from
@@ -23,6 +26,8 @@ import java.util.TreeMap;
  * a number nor a boolean, or cannot be read, are left out.
  */
 public final class PrometheusText {
+    private static final Logger LOG = LoggerFactory.getLogger(PrometheusText.class);
+    private static final WarningThrottle FAILURES = new WarningThrottle();
     /** The content type of the HTTP response. */
     public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -62,7 +67,7 @@ public final class PrometheusText {
     }
 
     private void addGauge(String family, String labels, Gauge<?> gauge) {
-        Object value = read(gauge);
+        Object value = read(family, gauge);
         if (value instanceof Number number) {
             sample(family(family, typeOf(family)), family, labels, number);
         } else if (value instanceof Boolean is) {
@@ -75,11 +80,12 @@ public final class PrometheusText {
     }
 
     /** A failing gauge, such as that of a closing component, must not break the whole page. */
-    private static Object read(Gauge<?> gauge) {
+    private static Object read(String family, Gauge<?> gauge) {
         try {
             Object value = gauge.getValue();
             return value == null ? "" : value;
         } catch (RuntimeException e) {
+            FAILURES.log(LOG::warn, "the metric " + family + " is left out, since reading it failed: " + e);
             return "";
         }
     }

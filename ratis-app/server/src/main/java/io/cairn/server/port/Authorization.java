@@ -1,5 +1,7 @@
 package io.cairn.server.port;
 
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.SharedScheduler;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.Requester;
 import io.cairn.server.etcd.auth.Tokens;
@@ -9,6 +11,7 @@ import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Origin;
 import io.cairn.server.rpc.Reads;
 import io.cairn.store.View;
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.TokenKey;
@@ -21,32 +24,73 @@ import io.grpc.ServerInterceptor;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Identifies the caller and enforces {@link MethodRules}, for both network and in-process calls. */
-record Authorization(Reads reads, Tokens tokens) implements ServerInterceptor {
+/** Identifies the caller and enforces {@link MethodRules}, for both network and in-process calls. Thread-safe. */
+final class Authorization implements ServerInterceptor, AutoCloseable {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final String BEARER = "Bearer ";
 
+    private final Reads reads;
+    private final Tokens tokens;
+    private final Scheduler deadlines = SharedScheduler.newScheduler();
+
+    Authorization(Reads reads, Tokens tokens) {
+        this.reads = reads;
+        this.tokens = tokens;
+    }
+
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         TokenKey key = reads.tokenKey();
-        Rule rule = key == null ? Rule.PUBLIC : MethodRules.of(call.getMethodDescriptor());
-        if (key == null || rule == Rule.PUBLIC) {
-            return Contexts.interceptCall(anonymous(call, headers, false).context(), call, headers, next);
+        if (key == null) {
+            return Contexts.interceptCall(anonymous(call, headers, Tenant.ADMIN).context(), call, headers, next);
+        }
+        Rule rule = MethodRules.of(call.getMethodDescriptor());
+        if (rule == Rule.PUBLIC) {
+            return unauthenticated(call, headers, next, anonymous(call, headers, Tenant.ANONYMOUS), null);
         }
         Caller caller;
         EtcdError denied;
+        EtcdError noLogin;
         try (View view = reads.local()) {
             caller = identify(call, headers, key, view);
             denied = denial(caller, rule, view);
+            noLogin = caller.tenant().equals(Tenant.ANONYMOUS) ? caller.denial(view, RequiredPermission.USER) : null;
         }
         if (denied != null) {
-            call.close(denied.status(), new Metadata());
-            return new ServerCall.Listener<>() {};
+            return reject(call, denied);
         }
-        return Contexts.interceptCall(caller.context(), call, headers, next);
+        return noLogin == null
+                ? admit(call, headers, next, caller)
+                : unauthenticated(call, headers, next, caller, noLogin);
+    }
+
+    private <Q, R> ServerCall.Listener<Q> unauthenticated(
+            ServerCall<Q, R> call,
+            Metadata headers,
+            ServerCallHandler<Q, R> next,
+            Caller caller,
+            @Nullable EtcdError noLogin) {
+        return admit(
+                call,
+                headers,
+                (started, metadata) -> UnauthenticatedCall.start(started, metadata, next, noLogin, deadlines),
+                caller);
+    }
+
+    private static <Q, R> ServerCall.Listener<Q> admit(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, Caller caller) {
+        GrpcConnection connection = call.getAttributes().get(GrpcConnection.KEY);
+        return connection == null || connection.memory().admitCallOf(caller.tenant())
+                ? Contexts.interceptCall(caller.context(), call, headers, next)
+                : reject(call, EtcdError.TOO_MANY_REQUESTS);
+    }
+
+    private static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, EtcdError error) {
+        call.close(error.status(), new Metadata());
+        return new ServerCall.Listener<>() {};
     }
 
     private static @Nullable EtcdError denial(Caller caller, @Nullable Rule rule, View view) {
@@ -61,28 +105,53 @@ record Authorization(Reads reads, Tokens tokens) implements ServerInterceptor {
         };
     }
 
-    /**
-     * A token takes precedence over a certificate. JSON gateway calls carry no certificate: it would not be their
-     * client's.
-     */
+    /** The tenant of an HTTP request with these headers, which can only be authenticated by a token. */
+    Tenant tenant(Metadata headers) {
+        TokenKey key = reads.tokenKey();
+        String token = token(headers);
+        if (key == null || token == null) {
+            return key == null ? Tenant.ADMIN : Tenant.ANONYMOUS;
+        }
+        try (View view = reads.local()) {
+            return Tenant.of(view, tokens.identify(token, key, view.auth()));
+        }
+    }
+
+    /** A token takes precedence over a certificate. JSON gateway calls carry no certificate: it would not be their client's. */
     private Caller identify(ServerCall<?, ?> call, Metadata headers, TokenKey key, View view) {
         String token = token(headers);
-        if (token == null) {
-            String name = call.getAttributes().get(ClientProtocols.COMMON_NAME);
-            return name == null ? anonymous(call, headers, false) : user(new Principal(name, 0));
-        }
-        Principal principal = tokens.identify(token, key, view.auth());
-        return principal == null ? anonymous(call, headers, true) : user(principal);
-    }
-
-    private static Caller user(Principal principal) {
-        return new Caller(principal, false, requester(new ClientId.User(principal.user())));
-    }
-
-    private static Caller anonymous(ServerCall<?, ?> call, Metadata headers, boolean unknownToken) {
+        Principal principal = token == null ? certified(call) : tokens.identify(token, key, view.auth());
+        Tenant tenant = Tenant.of(view, principal);
         InetSocketAddress address = Origin.address(call, headers);
+        ClientId client = principal == null || tenant.equals(Tenant.ANONYMOUS)
+                ? connection(address)
+                : new ClientId.User(principal.user());
         return new Caller(
-                null, unknownToken, requester(address == null ? ClientId.LOCAL : new ClientId.Connection(address)));
+                principal,
+                token != null && principal == null,
+                later -> token != null && hasExpired(token, later),
+                tenant,
+                address,
+                requester(client));
+    }
+
+    private static @Nullable Principal certified(ServerCall<?, ?> call) {
+        String name = call.getAttributes().get(ClientProtocols.COMMON_NAME);
+        return name == null ? null : new Principal(name, 0);
+    }
+
+    private boolean hasExpired(String token, View view) {
+        TokenKey key = view.auth().tokenKey();
+        return key != null && tokens.identify(token, key, view.auth()) == null;
+    }
+
+    private static Caller anonymous(ServerCall<?, ?> call, Metadata headers, Tenant tenant) {
+        InetSocketAddress address = Origin.address(call, headers);
+        return new Caller(null, false, view -> false, tenant, address, requester(connection(address)));
+    }
+
+    private static ClientId connection(@Nullable InetSocketAddress address) {
+        return address == null ? ClientId.LOCAL : new ClientId.Connection(address);
     }
 
     /** gRPC cancels a call's context when its client cancels or disconnects, and at its deadline. */
@@ -99,5 +168,10 @@ record Authorization(Reads reads, Tokens tokens) implements ServerInterceptor {
         return authorization != null && authorization.startsWith(BEARER)
                 ? authorization.substring(BEARER.length())
                 : authorization;
+    }
+
+    @Override
+    public void close() {
+        deadlines.close();
     }
 }

@@ -5,13 +5,14 @@ import io.cairn.common.concurrent.SharedScheduler;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.etcd.auth.Tokens;
 import io.cairn.server.etcd.kv.DeepTxns;
-import io.cairn.server.rpc.Origin;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.rpc.Streaming;
 import io.cairn.server.trace.Traces;
 import io.cairn.server.traffic.TrafficMonitor;
+import io.cairn.store.auth.Tenant;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerInterceptors;
@@ -52,6 +53,7 @@ public final class GrpcServices implements AutoCloseable {
     private final List<BindableService> services;
     private final List<ServerServiceDefinition> definitions = new ArrayList<>();
     private final RoleInterceptor admission;
+    private final Authorization authorization;
     private final WriteStreamHandlers writeStreams;
     private final CallCounts counts;
     private final Server inProcess;
@@ -73,12 +75,13 @@ public final class GrpcServices implements AutoCloseable {
         OpenStreams streams = new OpenStreams();
         LeaderLoss leaderLoss = new LeaderLoss(context.peer(), streams);
         admission = new RoleInterceptor(context.peer(), leaderLoss, streams);
-        Authorization authorization = new Authorization(context.reads(), tokens);
+        authorization = new Authorization(context.reads(), tokens);
+        budgets.requireLoginWhile(() -> context.reads().tokenKey() != null);
         Traces traces = telemetry.traces();
-        writeStreams = new WriteStreamHandlers(budgets, this::counts);
+        writeStreams = new WriteStreamHandlers(budgets, authorization, this::counts);
         for (BindableService service : services) {
             ServerServiceDefinition admitted = ServerInterceptors.interceptForward(
-                    Origin.knownIn(DeepTxns.readableIn(service.bindService())),
+                    DeepTxns.readableIn(service.bindService()),
                     admission,
                     authorization,
                     new TrafficInterceptor(telemetry.traffic()));
@@ -109,6 +112,11 @@ public final class GrpcServices implements AutoCloseable {
                 .build();
     }
 
+    /** The tenant of an in-process call with these headers. */
+    public Tenant tenant(Metadata headers) {
+        return authorization.tenant(headers);
+    }
+
     /** Starts admitting all calls. */
     void open() {
         admission.open();
@@ -135,6 +143,7 @@ public final class GrpcServices implements AutoCloseable {
         long deadline = System.nanoTime() + timeout.toNanos();
         listeners.forEach(Server::shutdown);
         leaderChecks.cancel(false);
+        authorization.close();
         services.stream()
                 .filter(Streaming.class::isInstance)
                 .map(Streaming.class::cast)

@@ -14,6 +14,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ final class InboundFrames extends Http2FrameListenerDecorator {
     private final int messageBytesMax;
     private final IntObjectMap<InboundStream> streams = new IntObjectHashMap<>();
     private @Nullable InboundStream opening;
+    private @Nullable ChannelHandlerContext context;
 
     /**
      * Takes the place of the handler's frame listener.
@@ -48,6 +50,13 @@ final class InboundFrames extends Http2FrameListenerDecorator {
             public void onStreamClosed(Http2Stream stream) {
                 closed(stream.id());
             }
+
+            @Override
+            public void onStreamHalfClosed(Http2Stream stream) {
+                if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
+                    resetLater(stream.id());
+                }
+            }
         });
     }
 
@@ -59,6 +68,7 @@ final class InboundFrames extends Http2FrameListenerDecorator {
     @Override
     public void onSettingsRead(ChannelHandlerContext ctx, Http2Settings settings) throws Http2Exception {
         super.onSettingsRead(ctx, settings);
+        context = ctx;
         admission.start(ctx);
     }
 
@@ -117,6 +127,20 @@ final class InboundFrames extends Http2FrameListenerDecorator {
             listener.onDataRead(ctx, id, data, 0, endOfStream);
         } catch (Http2Exception e) {
             http2.onError(ctx, false, e);
+        }
+    }
+
+    /** grpc-java keeps the stream of a call that it has ended until the client ends its side too. RFC 9113, section 8.1, allows this reset. */
+    private void resetLater(int id) {
+        InboundStream stream = streams.get(id);
+        ChannelHandlerContext ctx = context;
+        if (stream != null && ctx != null) {
+            Runnable reset = () -> {
+                http2.resetStream(ctx, id, Http2Error.NO_ERROR.code(), ctx.newPromise());
+                ctx.channel().flush();
+            };
+            stream.awaitReset(
+                    ctx.executor().schedule(reset, ConnectionMemory.STALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         }
     }
 

@@ -7,6 +7,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Objects;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,8 @@ final class InboundStream {
     private boolean oneMessage = true;
     private Runnable reject = () -> {};
 
+    private @Nullable Runnable rejectLarge;
+    private @Nullable Future<?> reset;
     private @Nullable ByteBuf prefix;
     private int messageBytes;
     private @Nullable Message message;
@@ -71,6 +74,16 @@ final class InboundStream {
     void bind(boolean oneMessage, Runnable reject) {
         this.oneMessage = oneMessage;
         this.reject = reject;
+    }
+
+    /** @param reject a callback that ends the call if a message would need the request budget */
+    void acceptOnlySmallMessages(Runnable reject) {
+        rejectLarge = reject;
+    }
+
+    /** Takes over a scheduled reset, to cancel it when the stream closes. */
+    void awaitReset(Future<?> scheduled) {
+        reset = scheduled;
     }
 
     /** The size of the message that is being collected or waits, with its prefix. */
@@ -180,6 +193,11 @@ final class InboundStream {
     }
 
     private boolean admit(ByteBuf data) {
+        if (rejectLarge != null && !isSmall()) {
+            close();
+            rejectLarge.run();
+            return false;
+        }
         if (isSmall() || admission.tryAdmit(this)) {
             begin(data);
             return true;
@@ -260,6 +278,9 @@ final class InboundStream {
     /** Releases all memory that the stream holds, and discards any further data. Idempotent. */
     void close() {
         closed = true;
+        if (reset != null) {
+            reset.cancel(false);
+        }
         if (awaitsTurn) {
             admission.forget(this);
         }

@@ -1,6 +1,5 @@
 package io.cairn.server.port;
 
-import io.cairn.server.budget.Budget;
 import io.cairn.server.budget.ConnectionMemory;
 import io.cairn.server.budget.Spool;
 import io.netty.buffer.ByteBuf;
@@ -165,7 +164,8 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
         if (stream == null) {
             promise.tryFailure(new ClosedChannelException());
         } else {
-            IntConsumer progress = time(stream.id(), spooled.message().spool().budget(), promise);
+            IntConsumer progress =
+                    time(stream.id(), memory.begin(spooled.message().spool()), promise);
             SpooledMessage data = new SpooledMessage(
                     http2.encoder().frameWriter(), stream.id(), spooled.message(), memory, progress, promise);
             http2.encoder().flowController().addFlowControlled(stream, data);
@@ -176,9 +176,9 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
      * Starts the stall timeout of a message. A message does not count as stalled while its client reads an earlier one
      * of the same stream.
      */
-    private IntConsumer time(int streamId, Budget budget, ChannelPromise written) {
+    private IntConsumer time(int streamId, ConnectionMemory.Transfer transfer, ChannelPromise written) {
         List<ConnectionMemory.Transfer> ofStream = transfers.computeIfAbsent(streamId, id -> new ArrayList<>(1));
-        ConnectionMemory.Transfer transfer = memory.begin(budget);
+
         ofStream.add(transfer);
         written.addListener(done -> {
             transfer.end();

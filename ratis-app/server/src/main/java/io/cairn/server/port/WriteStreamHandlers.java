@@ -23,12 +23,14 @@ final class WriteStreamHandlers {
                     MachineGrpc.getSubmitMethod().getFullMethodName());
 
     private final PortBudgets budgets;
+    private final Authorization authorization;
     private final Supplier<CallCounts> counts;
     private final Set<WriteStream> open = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
     /** @param counts is asked only once calls arrive */
-    WriteStreamHandlers(PortBudgets budgets, Supplier<CallCounts> counts) {
+    WriteStreamHandlers(PortBudgets budgets, Authorization authorization, Supplier<CallCounts> counts) {
+        this.authorization = authorization;
         this.budgets = budgets;
         this.counts = counts;
     }
@@ -38,7 +40,7 @@ final class WriteStreamHandlers {
     }
 
     /**
-     * Serves a service's streams of writes outside its interceptors, which see each of their writes instead.
+     * Serves a service's streams of writes outside its interceptors, which see each of their writes instead. The stream itself is only identified, for its share and its deadline.
      *
      * @param encoded the service behind a {@link RequestLimiter}
      * @param parsed the same service before it
@@ -55,7 +57,8 @@ final class WriteStreamHandlers {
                         (ServerMethodDefinition<InputStream, InputStream>) encoded.getMethod(UNARY_METHODS.get(name));
                 method = method.withServerCallHandler(new CallBudget(
                         parsed.getMethod(name).getMethodDescriptor(),
-                        (call, headers) -> start(call, headers, unary),
+                        (call, headers) -> authorization.interceptCall(
+                                call, headers, (admitted, metadata) -> start(admitted, metadata, unary)),
                         budgets));
             }
             service.addMethod(method);

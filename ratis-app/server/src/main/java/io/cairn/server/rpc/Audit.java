@@ -1,6 +1,7 @@
 package io.cairn.server.rpc;
 
 import io.cairn.store.model.Principal;
+import java.net.InetSocketAddress;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +22,11 @@ public record Audit(@Nullable Principal user, String from) {
     private static final int NAME_MAX = 200;
 
     public static Audit ofCall() {
-        return new Audit(Caller.ofCall().principal(), Origin.ofCall());
+        Caller caller = Caller.ofCall();
+        InetSocketAddress address = caller.address();
+        return new Audit(
+                caller.principal(),
+                address == null ? "this process" : address.getHostString() + ":" + address.getPort());
     }
 
     /** @param change the change to log; its {@code toString} must hold no secret */

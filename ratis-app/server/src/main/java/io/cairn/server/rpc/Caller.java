@@ -4,14 +4,17 @@ import io.cairn.consensus.ClientId;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.store.View;
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Command.UserCommand;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.model.Principal;
 import io.grpc.Context;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +23,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param principal null if anonymous or if authentication is off
  * @param unknownToken whether the call carries an invalid or expired token
+ * @param tokenExpired whether a token that was valid when the call began is no longer valid in a later view
+ * @param tenant whose shares the call counts against
+ * @param address the client's address; null for a call from this process
  * @param requester the client that the call is queued under for fair scheduling, and whether the call was cancelled
  */
-public record Caller(@Nullable Principal principal, boolean unknownToken, Requester requester) {
-    public static final Caller ANONYMOUS = new Caller(null, false, Requester.LOCAL);
+public record Caller(
+        @Nullable Principal principal,
+        boolean unknownToken,
+        Predicate<View> tokenExpired,
+        Tenant tenant,
+        @Nullable InetSocketAddress address,
+        Requester requester) {
+    public static final Caller ANONYMOUS = new Caller(null, false, view -> false, Tenant.ADMIN, null, Requester.LOCAL);
 
     private static final Context.Key<Caller> OF_CALL = Context.keyWithDefault("caller", ANONYMOUS);
 
@@ -38,7 +50,7 @@ public record Caller(@Nullable Principal principal, boolean unknownToken, Reques
 
     /** The same caller for work that must continue after its call was cancelled, such as releasing a lock. */
     public Caller detached() {
-        return new Caller(principal, unknownToken, Requester.of(client()));
+        return new Caller(principal, unknownToken, tokenExpired, tenant, address, Requester.of(client()));
     }
 
     public boolean isUser(String name) {
@@ -71,6 +83,13 @@ public record Caller(@Nullable Principal principal, boolean unknownToken, Reques
         EtcdError error = denial(view, permission);
         if (error != null) {
             throw error.exception();
+        }
+    }
+
+    /** Throws if the token has expired since the call began. For a token that is renewed by use, this counts as a use. */
+    public void checkToken(View view) {
+        if (tokenExpired.test(view)) {
+            throw EtcdError.INVALID_TOKEN.exception();
         }
     }
 

@@ -33,11 +33,12 @@ class FairPoolTest {
 
         assertThrows(RejectedExecutionException.class, () -> pool.execute(BUSY, () -> {}));
         pool.execute(QUIET, () -> served.add(QUIET));
+        pool.execute(QUIET, () -> served.add(QUIET));
         proceed.complete(null);
 
-        Await.until("all have run", () -> served.size() == 11);
+        Await.until("all have run", () -> served.size() == 12);
         pool.stop();
         assertTrue(served.indexOf(QUIET) <= 1, served.toString());
-        assertEquals(BUSY, served.get(10));
+        assertEquals(BUSY, served.get(11));
     }
 }

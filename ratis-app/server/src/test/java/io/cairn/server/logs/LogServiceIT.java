@@ -53,6 +53,7 @@ import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.StoreServer;
 import io.cairn.server.rpc.TestServer;
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Records;
 import io.cairn.store.model.LogSelector;
@@ -465,7 +466,7 @@ class LogServiceIT {
     void shouldRefuseOnlyTheFollowerThatIsOneTooMany() {
         Following following = followEmpty(1, new Metadata());
         LongStream.range(1, MemoryPlan.DEFAULT.followers())
-                .forEach(i -> run.server.subscriptions.add(LogSelector.log("other"), justWritten -> {}));
+                .forEach(i -> run.server.subscriptions.add(LogSelector.log("other"), Tenant.ADMIN, justWritten -> {}));
 
         assertEquals(
                 EtcdError.TOO_MANY_FOLLOWERS.text(),

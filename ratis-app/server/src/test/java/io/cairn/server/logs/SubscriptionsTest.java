@@ -3,6 +3,7 @@ package io.cairn.server.logs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cairn.consensus.MemoryPlan;
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.model.LogSelector;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,8 @@ class SubscriptionsTest {
     void shouldTellAnEntryFromAnInstalledSnapshot() {
         Subscriptions subscriptions = new Subscriptions(MemoryPlan.DEFAULT);
         List<Boolean> justWritten = new ArrayList<>();
-        try (var subscription = Objects.requireNonNull(subscriptions.add(LogSelector.log("l"), justWritten::add))) {
+        try (var subscription =
+                Objects.requireNonNull(subscriptions.add(LogSelector.log("l"), Tenant.ADMIN, justWritten::add))) {
             subscription.rearm();
             subscriptions.changed(Set.of("l"), 1);
             subscription.rearm();

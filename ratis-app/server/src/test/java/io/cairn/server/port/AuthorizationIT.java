@@ -48,6 +48,8 @@ import io.cairn.api.etcd.UserAddOptions;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.WatchResponse;
+import io.cairn.api.log.DeleteLogRequest;
+import io.cairn.api.log.LogGrpc;
 import io.cairn.consensus.TooStaleException;
 import io.cairn.server.rpc.Audit;
 import io.cairn.server.rpc.EtcdError;
@@ -464,6 +466,17 @@ class AuthorizationIT {
                         "member 1b: MoveLeader by root" + from,
                         "SetAlarm.*NOSPACE.* by root" + from),
                 lines);
+    }
+
+    @Test
+    void shouldLogTheAddressOfAUserWhoDeletesALog() {
+        enable();
+        Channel eve = as("eve");
+
+        List<String> lines = audited(() -> patient(LogGrpc.newBlockingStub(eve))
+                .delete(DeleteLogRequest.newBuilder().setLog("e").build()));
+
+        assertLinesMatch(List.of("DeleteLog.* by eve from 127.0.0.1:\\d+"), lines);
     }
 
     private static List<String> audited(Runnable calls) {

@@ -45,6 +45,7 @@ import io.cairn.consensus.LeaderTransfer;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.MemberControl.MemberChangeException.Reason;
 import io.cairn.consensus.UnavailableException;
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.model.LogSelector;
 import io.cairn.testkit.Await;
@@ -314,7 +315,8 @@ class ErrorTableIT {
                 row(wire(EtcdError.DUPLICATE_FOLLOWER), t -> t.followTwice()),
                 row(wire(EtcdError.TOO_MANY_FOLLOWERS), t -> {
                     Stream.generate(() -> LogSelector.log("l"))
-                            .takeWhile(log -> t.run.server.subscriptions.add(log, justWritten -> {}) != null)
+                            .takeWhile(
+                                    log -> t.run.server.subscriptions.add(log, Tenant.ADMIN, justWritten -> {}) != null)
                             .forEach(log -> {});
                     t.followTwice();
                 }),

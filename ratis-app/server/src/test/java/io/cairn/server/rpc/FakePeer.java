@@ -72,6 +72,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -360,7 +361,7 @@ public final class FakePeer
     }
 
     @Override
-    public CompletableFuture<SnapshotResult> truncate() {
+    public CompletableFuture<SnapshotResult> truncate(LongFunction<Optional<String>> needed) {
         return created;
     }
 
@@ -496,7 +497,7 @@ public final class FakePeer
         }
 
         @Override
-        public Outcome scan(Range range, Consumer<KeyValue> candidates) {
+        public Outcome scan(Range range, Consumer<KeyValue> candidates, Runnable examined) {
             Outcome outcome = range(range);
             if (outcome instanceof Outcome.Range found) {
                 found.kvs().forEach(candidates);
@@ -508,7 +509,7 @@ public final class FakePeer
         public void events(long revision, Consumer<Event> visitor) {}
 
         @Override
-        public Outcome branch(Txn txn) {
+        public Outcome branch(Txn txn, Runnable examined) {
             read.add(txn);
             return (Outcome) onRead.apply(txn);
         }
@@ -516,6 +517,11 @@ public final class FakePeer
         @Override
         public Outcome.@Nullable Reason denial(@Nullable Principal who, RequiredPermission right) {
             return null;
+        }
+
+        @Override
+        public long leasesOf(String user) {
+            return 0;
         }
 
         @Override

@@ -81,8 +81,8 @@ class MaxStalenessIT {
     @Test
     void shouldRejectTheBoundOnOtherMethods() {
         assertEquals(
-                "Status{code=INVALID_ARGUMENT, description=cairn: cairn-max-staleness-ms is only for Range and Txn, and for Query,"
-                        + " cause=null}",
+                "Status{code=INVALID_ARGUMENT, description=cairn: cairn-max-staleness-ms is only for Range and Txn,"
+                        + " and for Query, cause=null}",
                 rejection(
                         () -> kv("1500").put(PutRequest.newBuilder().setKey(KEY).build())));
     }

@@ -20,6 +20,7 @@ import io.cairn.consensus.transport.EventLoops;
 import io.cairn.consensus.version.Finalizer;
 import io.cairn.protocol.FeaturesResponse;
 import io.cairn.server.admin.AdminService;
+import io.cairn.server.admin.ArchiveProgress;
 import io.cairn.server.admin.EntrySender;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.budget.TestBudgets;
@@ -130,7 +131,7 @@ public final class TestServer implements AutoCloseable {
                 new SlowRequests(Duration.ofHours(1), Clock.SYSTEM),
                 budgets.spools());
         RequestLimits limits = new RequestLimits(1_572_864, 128, streams);
-        ServiceContext context = new ServiceContext(peer, peer, peer, limits, replies);
+        ServiceContext context = new ServiceContext(peer, new AuthenticatedWrites(peer, peer), peer, limits, replies);
         maintenanceService = new MaintenanceService(context, peer, QUOTA, peer, peer, peer);
         AuthorizedMembers members = new AuthorizedMembers(context, peer);
         List<BindableService> services = List.of(
@@ -155,9 +156,8 @@ public final class TestServer implements AutoCloseable {
                         peer,
                         peer,
                         new EntrySender(
-                                (first, last, bytes) -> new AppliedRaftLog.Page(first, List.of()),
-                                peer::clusterId,
-                                Clock.SYSTEM),
+                                (first, last, bytes) -> new AppliedRaftLog.Page(first, List.of()), peer::clusterId),
+                        new ArchiveProgress(report -> {}, Clock.SYSTEM),
                         peer,
                         members,
                         new Finalizer(
@@ -186,7 +186,7 @@ public final class TestServer implements AutoCloseable {
                     budgets,
                     new GrpcServices.Telemetry(registry, new TrafficMonitor(Clock.SYSTEM), null),
                     electionTimeout);
-            gateway = new Gateway(grpc::channel);
+            gateway = new Gateway(grpc::channel, grpc::tenant);
             server = new ClientServer(
                     LOOPS,
                     new ClientServer.Binding(

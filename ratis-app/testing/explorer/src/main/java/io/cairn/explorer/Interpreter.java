@@ -289,7 +289,7 @@ final class Interpreter {
 
     private void snapshot(ExploredPeer peer) {
         if (peer.serves()) {
-            CompletableFuture<?> taken = peer.consensus().snapshots().truncate();
+            CompletableFuture<?> taken = peer.consensus().snapshots().truncate(index -> Optional.empty());
             monitor.await(peer.name() + " takes a snapshot", () -> taken.isDone() || !peer.isUp());
             observations.count(ClientRequests.succeeded(taken) ? "snapshots" : "snapshots that failed");
         }

@@ -3,16 +3,18 @@ package io.cairn.tls.endpoint;
 import io.cairn.common.WarningThrottle;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.NotSslRecordException;
+import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks connections with a handshake in progress. At the limit the oldest connection is closed, so that stalled
+ * Tracks connections with a handshake in progress. At the limit the oldest connection of the host with the most is closed, so that stalled
  * handshakes cannot lock out other clients. Thread-safe.
  */
 public final class Handshakes {
@@ -25,7 +27,11 @@ public final class Handshakes {
     private static final Logger LOG = LoggerFactory.getLogger(Handshakes.class);
 
     private final String port;
-    private final Set<Channel> inProgress = new LinkedHashSet<>();
+
+    /** The host of each connection, oldest first. */
+    private final Map<Channel, String> inProgress = new LinkedHashMap<>();
+
+    private final Map<String, Integer> countsByHost = new HashMap<>();
     private final WarningThrottle throttle = new WarningThrottle();
 
     /** @param port the name used in messages: client or peer */
@@ -41,18 +47,27 @@ public final class Handshakes {
     }
 
     private synchronized @Nullable Channel add(Channel connection) {
-        inProgress.add(connection);
+        String host = connection.remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : "";
+        inProgress.put(connection, host);
+        countsByHost.merge(host, 1, Integer::sum);
         if (inProgress.size() <= MAX) {
             return null;
         }
-        Iterator<Channel> oldestFirst = inProgress.iterator();
-        Channel oldest = oldestFirst.next();
-        oldestFirst.remove();
+        int most = Collections.max(countsByHost.values());
+        Channel oldest = inProgress.entrySet().stream()
+                .filter(handshake -> countsByHost.getOrDefault(handshake.getValue(), 0) == most)
+                .findFirst()
+                .orElseThrow()
+                .getKey();
+        ended(oldest);
         return oldest;
     }
 
     public synchronized void ended(Channel connection) {
-        inProgress.remove(connection);
+        String host = inProgress.remove(connection);
+        if (host != null) {
+            countsByHost.computeIfPresent(host, (same, count) -> count == 1 ? null : count - 1);
+        }
     }
 
     /** Logs the rejected client and the reason, with a rate limit. */

@@ -46,8 +46,11 @@ final class Archiver implements BackupLoop.Archiving {
      * {@link CairnException}.
      */
     interface Source {
-        CommittedEntries read(long clusterId, long firstIndex, Optional<Duration> archivedAge) throws IOException;
+        CommittedEntries read(long clusterId, long firstIndex, Progress progress) throws IOException;
     }
+
+    /** See {@link io.cairn.client.admin.Backups.ArchiveReport}. */
+    record Progress(long index, Optional<Duration> age) {}
 
     /** An index in the Raft log of a cluster. */
     private record Place(long clusterId, long index) {}
@@ -189,7 +192,7 @@ final class Archiver implements BackupLoop.Archiving {
 
     private boolean read() throws IOException {
         long began = clock.nanoTime();
-        CommittedEntries page = source.read(pending.getClusterId(), nextIndex(), archivedAge());
+        CommittedEntries page = source.read(pending.getClusterId(), nextIndex(), progress());
         if (page.getClusterId() != pending.getClusterId()) {
             write();
             resume(page.getClusterId());
@@ -265,7 +268,7 @@ final class Archiver implements BackupLoop.Archiving {
      */
     private void refuseOtherHistory(long peer) throws IOException {
         if (lastEntry != null) {
-            CommittedEntries page = source.read(pending.getClusterId(), nextIndex() - 1, archivedAge());
+            CommittedEntries page = source.read(pending.getClusterId(), nextIndex() - 1, progress());
             if (page.getFirstIndex() == nextIndex() - 1 && page.getEntriesCount() > 0) {
                 replaced |= !content(page.getEntries(0)).equals(content(lastEntry));
                 requireSameCluster();
@@ -316,8 +319,10 @@ final class Archiver implements BackupLoop.Archiving {
         }
     }
 
-    private Optional<Duration> archivedAge() {
-        return archivedNanos.isPresent() ? Optional.of(since(archivedNanos.getAsLong())) : Optional.empty();
+    private Progress progress() {
+        return new Progress(
+                Math.max(0, pending.getFirstIndex() - 1),
+                archivedNanos.isPresent() ? Optional.of(since(archivedNanos.getAsLong())) : Optional.empty());
     }
 
     private void failed(@Nullable String reason) {

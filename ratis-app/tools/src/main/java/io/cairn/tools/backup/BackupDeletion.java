@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Deletes backups, and the files that no other backup needs. Each method returns false if it skipped a backup because
- * deleting that backup would have deleted something else too.
+ * Deletes backups, and the files that no other backup needs. Each method returns false if it left a backup or its files because
+ * deleting them might have deleted something else too.
  *
  * @param location a directory or {@code s3://BUCKET/PREFIX}
  */
@@ -44,11 +44,13 @@ public record BackupDeletion(String location, ToolListener listener) {
             List<StoredBackup> chosen = store.list().stream()
                     .filter(backup -> backup.belongsTo(clusterId))
                     .toList();
-            if (chosen.isEmpty()) {
-                listener.info("there is no backup of cluster " + Long.toHexString(clusterId) + " in " + location);
-            }
+
             boolean all = delete(store, chosen, Set.of(clusterId));
             long files = store.archive(clusterId).deleteAll();
+            if (chosen.isEmpty() && files == 0) {
+                throw new IOException(
+                        "there is no backup of cluster " + Long.toHexString(clusterId) + " in " + location);
+            }
             if (files > 0) {
                 listener.info("deleted " + files + " files of the archive");
             }
@@ -61,7 +63,6 @@ public record BackupDeletion(String location, ToolListener listener) {
         for (StoredBackup backup : chosen) {
             all &= store.delete(backup, listener::info);
         }
-        store.deleteLeftovers(clusterIds, listener::info);
-        return all;
+        return store.deleteLeftovers(clusterIds, listener::info) && all;
     }
 }

@@ -108,6 +108,7 @@ final class BackupLoop {
     private final Clock clock;
     private final Consumer<String> steps;
     private Optional<Long> announced = Optional.empty();
+    private boolean prunedAll = true;
     private Set<String> notices = Set.of();
     private Optional<Instant> recorded = Optional.empty();
 
@@ -152,6 +153,9 @@ final class BackupLoop {
         for (int attempt = 1; ; attempt++) {
             try {
                 round(schedule.every().dividedBy(SOON));
+                if (!prunedAll) {
+                    throw new IOException("the backup was saved, but not all outdated backups could be deleted");
+                }
                 return;
             } catch (TransientStoreException | CairnException e) {
                 if (attempt == ONCE_ATTEMPTS || e instanceof CairnException call && !call.isTransient()) {
@@ -231,10 +235,11 @@ final class BackupLoop {
 
     private void prune(BackupInventory backups) throws IOException {
         archiving.requireSameCluster();
+        prunedAll = true;
         for (StoredBackup backup : deletable(backups)) {
-            target.delete(backup, steps);
+            prunedAll &= target.delete(backup, steps);
         }
-        target.deleteLeftovers(Set.of(backups.clusterId()), steps);
+        prunedAll &= target.deleteLeftovers(Set.of(backups.clusterId()), steps);
         long oldest = inventory(backups.clusterId()).oldestIndex();
         long files = target.archive(backups.clusterId()).expire(oldest, now(), archiving::needsBackup);
         if (files > 0) {

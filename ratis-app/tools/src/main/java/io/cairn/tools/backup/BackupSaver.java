@@ -1,6 +1,7 @@
 package io.cairn.tools.backup;
 
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import io.cairn.client.admin.Backups;
 import io.cairn.client.admin.Backups.BackupSaved;
 import io.cairn.store.rocksdb.RocksVersion;
@@ -17,7 +18,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Saves the state of a peer as a verified backup, which shares unchanged files with earlier backups in its location.
@@ -25,12 +32,17 @@ import java.util.Objects;
  * @param timeout the timeout for the peer to send a backup
  */
 public record BackupSaver(CairnClient client, Duration timeout, Staging staging, ToolListener listener) {
+    /** Longer than a peer waits for a linearizable read, and than a busy machine takes to load the network libraries. */
+    private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(15);
+
     /**
      * @param saved what the peer sent
      * @param verified the verified backup, with the path by which an operator names it
      * @param uploadedFiles the number of files uploaded because the bucket did not have them yet; 0 for a directory
+     * @param stale whether the backup may lack acknowledged writes
      */
-    public record Result(BackupSaved saved, VerifiedBackup verified, int uploadedFiles, long uploadedBytes) {
+    public record Result(
+            BackupSaved saved, VerifiedBackup verified, int uploadedFiles, long uploadedBytes, boolean stale) {
         /** Whether the backup is in a bucket. */
         public boolean isRemote() {
             return S3Address.is(verified.path());
@@ -50,30 +62,91 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
      * @throws IOException if the backup cannot be stored or verified; no new backup is left behind in that case
      */
     public Result save(String endpoint, String location) throws IOException {
+        return save(endpoint, location, false);
+    }
+
+    /**
+     * Like {@link #save(String, String)}, from the first of the client's endpoints that has every acknowledged write.
+     *
+     * @param allowsStale whether to take the most advanced peer that responds if none can confirm that
+     */
+    public Result saveNewest(String location, boolean allowsStale) throws IOException {
+        String endpoint;
+        try {
+            endpoint = currentEndpoint();
+        } catch (CairnException unconfirmed) {
+            if (!unconfirmed.isTransient()) {
+                throw unconfirmed;
+            }
+            String stale = mostAdvancedEndpoint().orElseThrow(() -> unconfirmed);
+            if (!allowsStale) {
+                throw new ToolException(
+                        "no endpoint can confirm that it has all acknowledged writes (" + unconfirmed.getMessage()
+                                + "). Add the other members to --endpoints, or add --allow-stale to save what " + stale
+                                + " has");
+            }
+            return save(stale, location, true);
+        }
+        return save(endpoint, location, false);
+    }
+
+    /** Returns the first endpoint that serves a linearizable read. Unlike a read of keys, this one works on learners too. */
+    String currentEndpoint() {
+        List<String> endpoints = client.endpoints();
+        for (int i = 0; ; i++) {
+            try {
+                client.backups().readEntries(endpoints.get(i), 0, 1, Optional.empty(), CONFIRM_TIMEOUT);
+                return endpoints.get(i);
+            } catch (CairnException e) {
+                if (i == endpoints.size() - 1) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Optional<String> mostAdvancedEndpoint() {
+        Map<String, CompletableFuture<Long>> applied = new LinkedHashMap<>();
+        client.endpoints()
+                .forEach(endpoint -> applied.put(
+                        endpoint,
+                        client.status()
+                                .async()
+                                .peer(endpoint)
+                                .handle((status, failure) -> failure == null ? status.applied() : -1)));
+        return applied.entrySet().stream()
+                .filter(peer -> peer.getValue().join() >= 0)
+                .max(Comparator.comparing(peer -> peer.getValue().join()))
+                .map(Map.Entry::getKey);
+    }
+
+    private Result save(String endpoint, String location, boolean stale) throws IOException {
         try (BackupStore target = staging.open(location)) {
             // Fail early if the target is unusable.
             target.list();
-            Result result = save(endpoint, target);
+            Result result = save(endpoint, target, stale);
             // Saving may have repaired files of backups that are recorded as corrupt.
             Scrub.recordIntact(target, result.name());
             return result;
         }
     }
 
-    Result save(String endpoint, BackupStore target) throws IOException {
+    Result save(String endpoint, BackupStore target, boolean stale) throws IOException {
         requireRocksDb();
-        BackupSaved saved = receive(endpoint, target);
+        BackupSaved saved = receive(endpoint, target, stale);
         VerifiedBackup verified = verify(saved.directory());
         BackupStore.Added added = target.add(saved.directory(), listener::info);
-        return new Result(saved, verified.named(added.path()), added.uploadedFiles(), added.uploadedBytes());
+        return new Result(saved, verified.named(added.path()), added.uploadedFiles(), added.uploadedBytes(), stale);
     }
 
-    private BackupSaved receive(String endpoint, BackupStore target) throws IOException {
+    private BackupSaved receive(String endpoint, BackupStore target, boolean stale) throws IOException {
         String step = "saving from " + endpoint;
         Path directory = target.stage(staging.directory());
         try {
-            return client.backups()
-                    .save(endpoint, directory, timeout, (done, total) -> listener.progress(step, done, total));
+            Backups.Progress progress = (done, total) -> listener.progress(step, done, total);
+            return stale
+                    ? client.backups().saveStale(endpoint, directory, timeout, progress)
+                    : client.backups().save(endpoint, directory, timeout, progress);
         } catch (IOException e) {
             throw new IOException("cannot write the backup to " + directory + ": " + ToolException.describe(e), e);
         }

@@ -1,7 +1,6 @@
 package io.cairn.tools.backup;
 
 import io.cairn.client.CairnClient;
-import io.cairn.client.CairnException;
 import io.cairn.client.admin.Backups;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
@@ -24,10 +22,17 @@ import java.util.function.Consumer;
  * Saves verified backups of a cluster on a schedule, and deletes old ones once a newer good one exists. One thread runs it.
  *
  * @param location a directory or {@code s3://BUCKET/PREFIX}; only backups of this cluster are deleted there
+ * @param name the name under which the cluster tracks the health of this schedule
  * @param saved receives each new backup
  */
 public record BackupScheduler(
-        BackupSaver saver, String location, BackupSchedule schedule, Consumer<BackupSaver.Result> saved) {
+        BackupSaver saver, String location, String name, BackupSchedule schedule, Consumer<BackupSaver.Result> saved) {
+    /** Creates a scheduler that is named after its location. */
+    public BackupScheduler(
+            BackupSaver saver, String location, BackupSchedule schedule, Consumer<BackupSaver.Result> saved) {
+        this(saver, location, identity(location), schedule, saved);
+    }
+
     /** Saves a backup if one is due now or soon, and retries transient failures for a minute. */
     public void runOnce() throws IOException, InterruptedException {
         try (BackupStore target = saver.staging().open(location)) {
@@ -54,12 +59,12 @@ public record BackupScheduler(
             Archiver archiver = new Archiver(
                     new PeerEntries(
                             reader.endpoints(),
-                            (endpoint, cluster, first, age, timeout) -> reader.backups()
-                                    .readEntries(
+                            (endpoint, cluster, first, progress, timeout) -> reader.backups()
+                                    .readEntriesToArchive(
                                             endpoint,
                                             cluster,
                                             first,
-                                            age.map(since -> new Backups.Archived(identity(location), since)),
+                                            new Backups.ArchiveReport(name, progress.index(), progress.age()),
                                             timeout)),
                     store,
                     Clock.SYSTEM,
@@ -82,7 +87,7 @@ public record BackupScheduler(
         }
     }
 
-    /** The name by which the cluster knows the schedule that saves to this location, however that is spelled. */
+    /** The default name of the schedule that saves to this location, however that is spelled. */
     public static String identity(String location) {
         return S3Address.is(location)
                 ? S3Address.parse(location).toString()
@@ -94,48 +99,29 @@ public record BackupScheduler(
         return new BackupLoop(
                 schedule,
                 target,
-                new LiveCluster(saver, saved, identity(location), continuous),
+                new LiveCluster(saver, saved, name, continuous),
                 archiving,
                 Clock.SYSTEM,
                 saver.listener()::info);
     }
 
-    private record LiveCluster(
-            BackupSaver saver, Consumer<BackupSaver.Result> saved, String location, boolean continuous)
+    private record LiveCluster(BackupSaver saver, Consumer<BackupSaver.Result> saved, String name, boolean continuous)
             implements BackupLoop.Cluster {
         @Override
         public long id() {
-            return saver.client().status().peer(healthyEndpoint()).clusterId();
-        }
-
-        /**
-         * Returns the first endpoint that serves a linearizable read. A partitioned peer would save stale data under a
-         * new timestamp.
-         */
-        private String healthyEndpoint() {
-            List<String> endpoints = saver.client().endpoints();
-            for (int i = 0; ; i++) {
-                try {
-                    saver.client().status().health(endpoints.get(i));
-                    return endpoints.get(i);
-                } catch (CairnException e) {
-                    if (i == endpoints.size() - 1) {
-                        throw e;
-                    }
-                }
-            }
+            return saver.client().status().peer(saver.currentEndpoint()).clusterId();
         }
 
         @Override
         public String backUp(BackupStore target) throws IOException {
-            BackupSaver.Result result = saver.save(healthyEndpoint(), target);
+            BackupSaver.Result result = saver.save(saver.currentEndpoint(), target, false);
             saved.accept(result);
             return result.name();
         }
 
         @Override
         public void recordSchedule(Optional<Instant> good, Duration interval) {
-            saver.client().backups().recordSchedule(location, good, interval, continuous);
+            saver.client().backups().recordSchedule(name, good, interval, continuous);
         }
     }
 }

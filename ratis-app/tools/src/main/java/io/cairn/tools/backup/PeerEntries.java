@@ -6,7 +6,6 @@ import io.cairn.client.CairnException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * Reads the Raft log from one peer, and falls back to the other peers if that peer fails or has purged the needed
@@ -22,9 +21,9 @@ final class PeerEntries implements Archiver.Source {
      */
     private static final Duration TIMEOUT_MAX = Duration.ofSeconds(12);
 
-    /** See {@link io.cairn.client.admin.Backups#readEntries}. */
+    /** See {@link io.cairn.client.admin.Backups#readEntriesToArchive}. */
     interface Call {
-        byte[] read(String endpoint, long clusterId, long firstIndex, Optional<Duration> archivedAge, Duration timeout);
+        byte[] read(String endpoint, long clusterId, long firstIndex, Archiver.Progress progress, Duration timeout);
     }
 
     private final List<String> endpoints;
@@ -38,7 +37,7 @@ final class PeerEntries implements Archiver.Source {
     }
 
     @Override
-    public CommittedEntries read(long clusterId, long firstIndex, Optional<Duration> archivedAge)
+    public CommittedEntries read(long clusterId, long firstIndex, Archiver.Progress progress)
             throws InvalidProtocolBufferException {
         CommittedEntries best = null;
         CairnException failure = null;
@@ -48,7 +47,7 @@ final class PeerEntries implements Archiver.Source {
             int peer = (start + i) % endpoints.size();
             try {
                 CommittedEntries page = CommittedEntries.parseFrom(
-                        call.read(endpoints.get(peer), clusterId, firstIndex, archivedAge, timeout));
+                        call.read(endpoints.get(peer), clusterId, firstIndex, progress, timeout));
                 if (best == null || (page.getClusterId() == clusterId && page.getFirstIndex() < best.getFirstIndex())) {
                     best = page;
                     current = peer;

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +33,10 @@ import org.jspecify.annotations.Nullable;
  * @param last the milestone to stop at
  * @param lastMillis the time to stop at; later entries are left out; {@link #NO_LIMIT} for no limit
  * @param compare whether the replayed state must match the peer's state at the end of each file
+ * @param observer receives the store before the first entry and after each entry
  */
-record ArchiveReplay(Source source, long files, Milestone last, long lastMillis, boolean compare) {
+record ArchiveReplay(
+        Source source, long files, Milestone last, long lastMillis, boolean compare, Consumer<Store> observer) {
     static final long NO_LIMIT = Long.MAX_VALUE;
 
     /** Bounds the memory for deleting compacted history. */
@@ -106,6 +109,7 @@ record ArchiveReplay(Source source, long files, Milestone last, long lastMillis,
         if (last instanceof Milestone.Position && store.hasReached(last)) {
             throw new MissedException("was saved after that record");
         }
+        observer.accept(store);
         boolean reached = false;
         for (long done = 0; done < files; done++) {
             listener.progress("replaying the Raft log: " + done + " of " + files + " files done", 0, 1);
@@ -139,6 +143,7 @@ record ArchiveReplay(Source source, long files, Milestone last, long lastMillis,
                 }
                 store.applyUpTo(last, entryId, entry.timeMillis(), entry.batches());
             }
+            observer.accept(store);
             if (store.hasReached(last)) {
                 return false;
             }

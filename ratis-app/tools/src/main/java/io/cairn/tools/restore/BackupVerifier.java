@@ -8,6 +8,7 @@ import io.cairn.tools.storage.Archive;
 import io.cairn.tools.storage.BackupAddress;
 import io.cairn.tools.storage.BackupInventory;
 import io.cairn.tools.storage.BackupStore;
+import io.cairn.tools.storage.BackupText;
 import io.cairn.tools.storage.DirectoryBackups;
 import io.cairn.tools.storage.S3Address;
 import io.cairn.tools.storage.Scrub;
@@ -31,27 +32,39 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
      *
      * @param source one backup, a snapshot file, or a location of backups, which selects its newest backup
      * @throws ToolException if the backup is corrupt
-     * @throws IOException if the backup cannot be read, or the archive after it is damaged or does not continue it
+     * @throws IOException if the backup cannot be read, or the archive after it is damaged, has a gap, does not continue it, or needs code that may not run
      */
     public VerifiedBackup verify(String source) throws IOException {
+        return verify(source, true);
+    }
+
+    /** Like {@link #verify}, but does not look at the archive. */
+    public VerifiedBackup verifyWithoutArchive(String source) throws IOException {
+        return verify(source, false);
+    }
+
+    private VerifiedBackup verify(String source, boolean withArchive) throws IOException {
         VerifiedBackup verified = staging.local(source, found -> verifyLocal(found.path(), listener));
         Path local = Path.of(verified.path()).toAbsolutePath().normalize();
         String name = DirectoryBackups.name(local);
         if (S3Address.is(source)) {
             try (BackupStore store = BackupStore.open(source)) {
                 Scrub.recordIntact(store, name);
-                verifyArchive(store, name);
+                if (withArchive) {
+                    verifyArchive(store, name);
+                }
             }
             return verified.named(S3Address.parse(source) + name);
         }
         Path root = DurableFiles.parent(local);
-        if (Files.isDirectory(root.resolve(Archive.ROOT))) {
+        if (withArchive && Files.isDirectory(root.resolve(Archive.ROOT))) {
             verifyArchive(new DirectoryBackups(root), name);
         }
         return verified;
     }
 
     public static VerifiedBackup verifyLocal(Path backup, ToolListener listener) throws IOException {
+        BackupText.warnIfStale(backup, listener);
         try (RestoreInput input =
                 RestoreInput.open(backup, backup, new SnapshotReader.Options(true, false), listener)) {
             return input.verify();
@@ -82,7 +95,21 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
                     + "; the backup itself is intact. `cairn backup list` shows what can still be restored");
         }
         BackupAddress address = new BackupAddress(store.location(), Optional.of(name));
-        replay(store, address, RestorePlanner.of(store, address).upToIndex(backup.get(), next));
+        RestorePlan plan = RestorePlanner.of(store, address).upToIndex(backup.get(), next);
+        requireNoGap(store.archive(clusterId.get()), plan, next);
+        replay(store, address, plan);
+    }
+
+    /** @param next the index of the next backup, after which a gap does not concern this one */
+    private static void requireNoGap(Archive archive, RestorePlan plan, long next) throws IOException {
+        long missing = plan.end().index() + 1;
+        archive.scan(missing, (file, damaged) -> {
+            if (file.firstIndex() > missing && file.firstIndex() <= next) {
+                throw new IOException("the archive lacks entries " + missing + " to " + (file.firstIndex() - 1)
+                        + ", so its later files cannot be replayed; the backup itself is intact, and " + plan.advice());
+            }
+            return false;
+        });
     }
 
     /** Checksums show that the files are intact, but only a replay shows that they continue the backup's history. */
@@ -97,7 +124,10 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
                 new ScratchDirectory(directory.resolve(plan.backup().name()))) {
             replayer.replay(List.of(plan), scratch.newPath("replay"), (backup, state) -> state);
         } catch (ArchiveReplay.MissingCodeException needsCode) {
-            listener.warn("the archive's files are intact, but were not replayed: " + needsCode.getMessage());
+            throw new IOException(
+                    "the backup and the files of its archive are intact, but the archive was not verified: "
+                            + needsCode.getMessage() + ". To verify only the backup, add --skip-archive",
+                    needsCode);
         }
     }
 }

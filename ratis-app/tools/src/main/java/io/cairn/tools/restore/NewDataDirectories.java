@@ -198,9 +198,9 @@ final class NewDataDirectories implements AutoCloseable {
     private void warnOfIdleMachine(MachineState state) {
         if (state.source() == MachineState.Source.RESTORED) {
             MachineCode code = state.kept().get(0).code();
-            listener.warn("the backup has the state machine " + code
-                    + ", which runs once all peers are started with that file as --state-machine, or after `cairn"
-                    + " machine activate "
+            listener.warn("the backup has the state machine " + code.name()
+                    + ", which does not run yet. Start all peers with your own file as --state-machine; or, if you"
+                    + " trust the backup, run its jar with `cairn machine activate "
                     + MachineCode.abbreviate(code.checksum()) + "`");
         }
         if (state.suspension() != null) {

@@ -3,6 +3,7 @@ package io.cairn.tools.restore;
 import io.cairn.common.DurableFiles;
 import io.cairn.server.machine.MachineFile;
 import io.cairn.store.Milestone;
+import io.cairn.store.Store;
 import io.cairn.tools.Moment;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
@@ -12,6 +13,8 @@ import io.cairn.tools.storage.RestoreSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Builds the state of a moment from a backup and the archive after it. Thread-safe. */
 record Replayer(
@@ -30,7 +33,17 @@ record Replayer(
     <T> T replay(List<RestorePlan> plans, Path scratch, Use<T> use) throws IOException {
         for (RestorePlan plan : plans) {
             try {
-                return replay(plan, scratch, use);
+                return replay(
+                        plan,
+                        scratch,
+                        files -> new ArchiveReplay(
+                                files,
+                                plan.files().size(),
+                                milestone(),
+                                lastMillis(),
+                                options.checkHash(),
+                                state -> {}),
+                        use);
             } catch (ArchiveReplay.MissedException missed) {
                 listener.info(plan.backup().name() + " " + missed.getMessage());
             } finally {
@@ -41,14 +54,28 @@ record Replayer(
                 + " has the append of that record");
     }
 
-    private <T> T replay(RestorePlan plan, Path scratch, Use<T> use) throws IOException {
+    /** Replays a whole plan, only to show each of its states to the observer. */
+    void observe(RestorePlan plan, Path scratch, Consumer<Store> observer) throws IOException {
+        try {
+            replay(
+                    plan,
+                    scratch,
+                    files -> new ArchiveReplay(
+                            files, plan.files().size(), Milestone.NONE, ArchiveReplay.NO_LIMIT, false, observer),
+                    (backup, state) -> state);
+        } finally {
+            DurableFiles.delete(scratch);
+        }
+    }
+
+    private <T> T replay(RestorePlan plan, Path scratch, Function<ArchiveReader, ArchiveReplay> replay, Use<T> use)
+            throws IOException {
         MachineFile machine = options.machine().load();
         return staging.local(address.of(plan.backup()), found -> {
             listener.info("reading " + found.path().getFileName() + " and the archive after it");
             try (ArchiveReader files = new ArchiveReader(store.archive(plan.clusterId()), plan);
                     SavedBackup saved = SavedBackup.of(found.path())) {
-                ArchiveReplay archive =
-                        new ArchiveReplay(files, plan.files().size(), milestone(), lastMillis(), options.checkHash());
+                ArchiveReplay archive = replay.apply(files);
                 return use.apply(
                         found,
                         ReplayedState.of(

@@ -224,7 +224,8 @@ final class RestorePlanner {
             throw new IOException(
                     describe(revision) + " is ambiguous: records have no revisions, and logs changed after "
                             + backup.name()
-                            + " while the revision stayed the same. Name a time or LOG@POSITION; or name a backup, without --at");
+                            + " while the revision stayed the same. Name a time or LOG@POSITION; or name a backup,"
+                            + " without --at");
         }
     }
 

@@ -6,8 +6,10 @@ import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
 import io.cairn.tools.storage.BackupAddress;
 import io.cairn.tools.storage.BackupStore;
+import io.cairn.tools.storage.BackupText;
 import io.cairn.tools.storage.RestoreSource;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -80,6 +82,7 @@ public final class Restorer {
         Result copy(String backup) throws IOException {
             return staging.local(backup, found -> {
                 listener.info("restoring " + found.path().getFileName());
+                BackupText.warnIfStale(found.path(), listener);
                 var reading = new SnapshotReader.Options(options.checkHash(), cluster.continuesHistory());
                 try (NewDataDirectories members = NewDataDirectories.open(cluster, listener);
                         RestoreInput input = RestoreInput.open(found.path(), members.workspace(), reading, listener)) {
@@ -95,7 +98,11 @@ public final class Restorer {
 
         Result replay(Replayer replayer, List<RestorePlan> plans) throws IOException {
             try (NewDataDirectories members = NewDataDirectories.open(cluster, listener)) {
-                return replayer.replay(plans, members.workspace().resolveSibling("replay"), (found, state) -> {
+                Path scratch = members.workspace().resolveSibling("replay");
+                if (options.at().orElse(null) instanceof Moment.Position position) {
+                    new PositionCheck(position, replayer, scratch).requireUnambiguous(plans);
+                }
+                return replayer.replay(plans, scratch, (found, state) -> {
                     List<RestoredMember> restored = members.fill(
                             state, highestRevision(found), options.machine().runsKeptCode());
                     listener.info("replayed the Raft log of cluster " + Long.toHexString(state.clusterId())

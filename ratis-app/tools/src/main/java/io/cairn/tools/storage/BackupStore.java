@@ -70,8 +70,11 @@ public interface BackupStore extends AutoCloseable {
      */
     boolean delete(StoredBackup backup, Consumer<String> steps) throws IOException;
 
-    /** Deletes the leftovers of deleted backups, and of the given clusters' abandoned, unfinished backups. */
-    void deleteLeftovers(Set<Long> clusterIds, Consumer<String> steps) throws IOException;
+    /** Deletes the leftovers of deleted backups, and of the given clusters' abandoned, unfinished backups.
+     *
+     * @return false if files were left because another backup might need them
+     */
+    boolean deleteLeftovers(Set<Long> clusterIds, Consumer<String> steps) throws IOException;
 
     /** Visits the names in a directory that sort after {@code after}, in order, until the visitor returns false. */
     void scan(String directory, String after, Visitor visitor) throws IOException;

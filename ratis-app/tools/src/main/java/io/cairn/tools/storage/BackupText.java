@@ -2,6 +2,10 @@ package io.cairn.tools.storage;
 
 import io.cairn.store.snapshot.CheckedText;
 import io.cairn.store.snapshot.CorruptSnapshotException;
+import io.cairn.tools.ToolListener;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -63,5 +67,21 @@ public record BackupText(List<String> lines) {
     /** The value for a key as a time, which is stored in milliseconds since the epoch. */
     Optional<Instant> time(String key) {
         return number(key).map(Instant::ofEpochMilli);
+    }
+
+    /** Whether this is the state of a backup that is labelled as stale. */
+    boolean isStale() {
+        return value("stale").isPresent();
+    }
+
+    /** Warns if the path is the directory of a backup that is labelled as stale. */
+    public static void warnIfStale(Path backup, ToolListener listener) throws IOException {
+        Path state = backup.resolve(STATE);
+        if (Files.isRegularFile(state)
+                && decode(Files.readAllBytes(state)).filter(BackupText::isStale).isPresent()) {
+            listener.warn(backup.getFileName()
+                    + " is stale: it was saved with --allow-stale, and may lack writes that had been"
+                    + " acknowledged by then");
+        }
     }
 }

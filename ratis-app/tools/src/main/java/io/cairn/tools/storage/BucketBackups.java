@@ -191,9 +191,10 @@ public final class BucketBackups implements BackupStore {
     }
 
     @Override
-    public void deleteLeftovers(Set<Long> clusterIds, Consumer<String> steps) throws IOException {
-        new BucketSweep(objects, steps).run(deleted, clusterIds);
+    public boolean deleteLeftovers(Set<Long> clusterIds, Consumer<String> steps) throws IOException {
+        boolean complete = new BucketSweep(objects, steps).run(deleted, clusterIds);
         deleted.clear();
+        return complete;
     }
 
     /**

@@ -31,14 +31,16 @@ final class BucketSweep {
     /**
      * @param deleted backups whose manifest this process has deleted
      * @param clusterIds the clusters whose uploads count as abandoned after {@link BackupStore#ABANDONED_AFTER}
+     * @return false if it had to stop
      */
-    void run(Set<String> deleted, Set<Long> clusterIds) throws IOException {
+    boolean run(Set<String> deleted, Set<Long> clusterIds) throws IOException {
         findRemains(deleted, clusterIds);
         for (Map.Entry<String, BackupManifest> backup : remains.entrySet()) {
             if (!sweep(backup.getKey(), backup.getValue())) {
-                return;
+                return false;
             }
         }
+        return true;
     }
 
     private void findRemains(Set<String> deleted, Set<Long> clusterIds) throws IOException {

@@ -276,7 +276,7 @@ public record DirectoryBackups(Path root) implements BackupStore {
 
     /** Deletes old temporary directories. They hold no backup, so they are deleted whichever cluster they belong to. */
     @Override
-    public void deleteLeftovers(Set<Long> clusterIds, Consumer<String> steps) throws IOException {
+    public boolean deleteLeftovers(Set<Long> clusterIds, Consumer<String> steps) throws IOException {
         // Use the file system's clock, since the limit is compared with file times.
         Path probe = Files.createFile(temporary());
         Instant limit = Files.getLastModifiedTime(probe).toInstant().minus(ABANDONED_AFTER);
@@ -287,6 +287,7 @@ public record DirectoryBackups(Path root) implements BackupStore {
                 steps.accept("deleted " + entry + ", left by an interrupted backup command");
             }
         }
+        return true;
     }
 
     /**

@@ -96,9 +96,14 @@ public record StoredBackup(
         return scrubRecord.verified();
     }
 
-    /** Whether the backup was verified and no damage is known. */
+    /** Whether the backup was saved from a peer that could not confirm that it had all acknowledged writes. */
+    public boolean isStale() {
+        return state.isStale();
+    }
+
+    /** Whether the backup was verified, is not stale, and no damage is known. */
     public boolean isGood() {
-        return verified().isPresent() && problem.isEmpty();
+        return verified().isPresent() && problem.isEmpty() && !isStale();
     }
 
     /**

@@ -61,6 +61,7 @@ class ArchiverTest implements Clock {
     private Optional<Duration> age = Optional.empty();
     private long nanos;
     private Archiver archiver;
+    private long reportedIndex;
 
     @Override
     public long nanoTime() {
@@ -72,7 +73,7 @@ class ArchiverTest implements Clock {
         return 0;
     }
 
-    private byte[] read(String peer, long cluster, long firstIndex, Optional<Duration> archivedAge, Duration timeout) {
+    private byte[] read(String peer, long cluster, long firstIndex, Archiver.Progress progress, Duration timeout) {
         if (down) {
             throw new CairnException(Kind.UNAVAILABLE, Applied.NO, peer + " is down", null);
         }
@@ -80,7 +81,8 @@ class ArchiverTest implements Clock {
             nanos += timeout.toNanos();
             throw new CairnException(Kind.TIMEOUT, Applied.NO, peer + " hangs", null);
         }
-        age = archivedAge;
+        age = progress.age();
+        reportedIndex = progress.index();
         long first = Math.max(firstIndex, purged.get(peer) + 1);
         CommittedEntries.Builder page =
                 SampleArchive.entries(first, Math.min(last, first + PAGE_ENTRIES - 1)).toBuilder();
@@ -152,6 +154,14 @@ class ArchiverTest implements Clock {
                 SampleArchive.entries(14, 25).getEntriesList(),
                 store.archive(clusterId).read(files().get(1)).getEntriesList());
         assertEquals(Optional.of(Archiver.POLL_INTERVAL), age);
+    }
+
+    @Test
+    void shouldReportWhatItHasStoredAndNotWhatItHasRead() throws IOException {
+        run(4, 1);
+
+        assertEquals(files().get(files().size() - 1).lastIndex(), reportedIndex);
+        assertTrue(reportedIndex < last - 1);
     }
 
     @Test

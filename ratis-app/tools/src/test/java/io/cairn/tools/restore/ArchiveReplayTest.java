@@ -105,7 +105,13 @@ class ArchiveReplayTest {
     }
 
     private void replay(long lastRevision, long lastMillis) throws IOException {
-        new ArchiveReplay(files.iterator()::next, files.size(), new Milestone.Revision(lastRevision), lastMillis, true)
+        new ArchiveReplay(
+                        files.iterator()::next,
+                        files.size(),
+                        new Milestone.Revision(lastRevision),
+                        lastMillis,
+                        true,
+                        state -> {})
                 .replay(store, null, false, ToolListener.NONE);
     }
 
@@ -198,7 +204,7 @@ class ArchiveReplayTest {
         log.set(2, log.get(2).toBuilder().setSkipped(true).build());
         archive(1, 2000);
 
-        new ArchiveReplay(files.iterator()::next, 1, Milestone.NONE, ArchiveReplay.NO_LIMIT, false)
+        new ArchiveReplay(files.iterator()::next, 1, Milestone.NONE, ArchiveReplay.NO_LIMIT, false, state -> {})
                 .replay(store, null, false, ToolListener.NONE);
 
         assertEquals(List.of(3L), store.machine().skipped());

@@ -168,7 +168,7 @@ class RestoreBackupTest {
     void shouldRejectAnotherStateThanThePeerHad() throws Exception {
         Files.write(
                 backup.resolve("state"),
-                new BackupState("n1", SampleBackup.KEYS + 1, -1, 12345, List.of(), 0, 0).encode());
+                new BackupState("n1", SampleBackup.KEYS + 1, -1, 12345, List.of(), 0, 0, false).encode());
         assertThrows(CorruptSnapshotException.class, () -> SampleBackup.verify(backup));
         assertInstanceOf(
                 CorruptSnapshotException.class,

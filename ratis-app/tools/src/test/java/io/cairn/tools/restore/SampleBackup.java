@@ -56,8 +56,8 @@ public final class SampleBackup {
             Files.move(snapshot.files(), backup.resolve("files"));
             try (View view = entries.store().view()) {
                 HashResult.Hash hash = (HashResult.Hash) view.hash(0);
-                BackupState state =
-                        new BackupState("n1", hash.revision(), hash.compactedRevision(), hash.hash(), List.of(), 0, 0);
+                BackupState state = new BackupState(
+                        "n1", hash.revision(), hash.compactedRevision(), hash.hash(), List.of(), 0, 0, false);
                 Files.write(backup.resolve("state"), state.encode());
             }
             return backup;

@@ -1,5 +1,6 @@
 package io.cairn.store.auth;
 
+import io.cairn.statemachine.KeyRange;
 import io.cairn.store.command.ClusterCommand;
 import io.cairn.store.command.ClusterCommand.SetAlarm;
 import io.cairn.store.command.Command;
@@ -12,6 +13,7 @@ import io.cairn.store.command.Command.UserCommand;
 import io.cairn.store.command.MachineControl;
 import io.cairn.store.command.Outcome.Reason;
 import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.command.Versions;
 import io.cairn.store.engine.State;
 import io.cairn.store.engine.State.LeaseTable;
 import io.cairn.store.model.Principal;
@@ -22,21 +24,24 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes requests against one version of the users and roles; replaced when they change. Caches each user's rights.
+ * Authorizes requests against one version of the users and roles; replaced when they or the cluster version change. Caches each user's rights.
  * Thread-safe.
  */
 public final class Access {
     /** Null if authentication is off. */
     private final @Nullable TokenKey tokenKey;
 
+    private final Versions versions;
+
     private final ConcurrentMap<String, UserRights> known = new ConcurrentHashMap<>();
 
-    private Access(@Nullable TokenKey tokenKey) {
+    private Access(@Nullable TokenKey tokenKey, Versions versions) {
+        this.versions = versions;
         this.tokenKey = tokenKey;
     }
 
-    public static Access of(RowTable state) {
-        return new Access(new AuthTable(state).tokenKey());
+    public static Access of(RowTable state, Versions versions) {
+        return new Access(new AuthTable(state).tokenKey(), versions);
     }
 
     /** Returns null if authentication is off. */
@@ -96,6 +101,17 @@ public final class Access {
         return principal == null ? Reason.NO_USER : Reason.PERMISSION_DENIED;
     }
 
+    /** See {@link Tenant#of(io.cairn.store.View, Principal)}. */
+    public Tenant tenant(State state, @Nullable Principal principal) {
+        return Tenant.of(principal, permission -> denial(state, principal, permission) == null);
+    }
+
+    /** Whether the tenant may write every key, or append to every log, in the range. */
+    public boolean mayWrite(State state, Tenant tenant, KeyRange range) {
+        UserRights rights = tenant.kind() == Tenant.Kind.USER ? rights(state, tenant.user()) : null;
+        return tenant.equals(Tenant.ADMIN) || rights != null && rights.mayWrite(range);
+    }
+
     private static boolean allows(
             UserRights rights, @Nullable Principal principal, RequiredPermission permission, LeaseTable leases) {
         if (permission instanceof RequiredPermission.Execute execute) {
@@ -113,7 +129,7 @@ public final class Access {
     private @Nullable UserRights rights(State state, String user) {
         UserRights rights = known.get(user);
         if (rights == null) {
-            rights = UserRights.of(new AuthTable(state.meta()), user);
+            rights = UserRights.of(new AuthTable(state.meta()), user, versions);
             if (rights != null) {
                 known.put(user, rights);
             }

@@ -8,6 +8,7 @@ import io.cairn.store.command.Operation.DeleteRange;
 import io.cairn.store.command.Operation.Put;
 import io.cairn.store.command.Operation.Range;
 import io.cairn.store.command.Operation.Txn;
+import io.cairn.store.command.Versions;
 import io.cairn.store.engine.State.LeaseTable;
 import io.cairn.store.model.Permission;
 import java.util.HashSet;
@@ -27,7 +28,7 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
     static final UserRights NONE = new UserRights(0, false, new KeySet(), new KeySet());
 
     /** Returns null if there is no such user. */
-    static @Nullable UserRights of(AuthTable table, String name) {
+    static @Nullable UserRights of(AuthTable table, String name, Versions versions) {
         UserRow user = table.user(name);
         if (user == null) {
             return null;
@@ -37,7 +38,7 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
         for (String role : user.roles()) {
             List<Permission> permissions = table.permissionsOf(role);
             for (Permission permission : permissions == null ? List.<Permission>of() : permissions) {
-                KeyRange range = KeyRange.of(permission.key(), permission.end());
+                KeyRange range = range(permission, versions);
                 if (permission.type() != Permission.Type.WRITE) {
                     readable.add(range);
                 }
@@ -47,6 +48,14 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
             }
         }
         return new UserRights(user.password().id(), user.roles().contains(AuthRules.ROOT), readable, writable);
+    }
+
+    /** A permission for all keys begins at the key 0x00, since no key is empty. It has to cover the empty prefix of logs too. */
+    private static KeyRange range(Permission permission, Versions versions) {
+        KeyRange range = KeyRange.of(permission.key(), permission.end());
+        return versions.hasV11() && range.start().equals(Bytes.EMPTY.next())
+                ? new KeyRange(Bytes.EMPTY, range.end())
+                : range;
     }
 
     /** A transaction needs permission for both branches; otherwise its outcome would leak information. */
@@ -93,7 +102,7 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
         return admin || readable.covers(range);
     }
 
-    private boolean mayWrite(KeyRange range) {
+    boolean mayWrite(KeyRange range) {
         return admin || writable.covers(range);
     }
 

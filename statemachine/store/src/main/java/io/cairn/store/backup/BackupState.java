@@ -17,6 +17,7 @@ import java.util.List;
  * @param lineage the restores that led to the cluster, newest first
  * @param timeMillis a time, by the clock of the Raft log, after which the files hold no changes; 0 if unknown
  * @param sequence the last sequence number of the logs
+ * @param stale whether the backup may lack writes that were acknowledged before it was requested
  */
 public record BackupState(
         String peer,
@@ -25,7 +26,8 @@ public record BackupState(
         int hash,
         List<Restore> lineage,
         long timeMillis,
-        long sequence) {
+        long sequence,
+        boolean stale) {
     /** Name of the file beside the manifest. */
     public static final String NAME = "state";
 
@@ -33,6 +35,7 @@ public record BackupState(
     private static final String FORMAT = "1";
 
     private static final String RESTORE = "restore ";
+    private static final String STALE = "stale ";
     private static final String TIME = "time ";
     private static final String SEQUENCE = "sequence ";
 
@@ -56,6 +59,9 @@ public record BackupState(
         }
         if (sequence != 0) {
             lines.add(SEQUENCE + sequence);
+        }
+        if (stale) {
+            lines.add(STALE + 1);
         }
         return CheckedText.encode(lines);
     }
@@ -86,7 +92,8 @@ public record BackupState(
                             .map(BackupState::restore)
                             .toList(),
                     number(values, TIME),
-                    number(values, SEQUENCE));
+                    number(values, SEQUENCE),
+                    number(values, STALE) != 0);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new CorruptSnapshotException(NAME, "is malformed: " + e.getMessage(), e);
         }

@@ -11,7 +11,7 @@ public final class ClusterVersion {
 
     /**
      * The version of Cairn 1.1. It adds spares, keeps failed timers, reports sequence numbers, identifies writes with an idempotency key by
-     * their SHA-256, remembers the time of removed records, and lets a cursor be committed during a NOSPACE alarm.
+     * their SHA-256, remembers the time of removed records, lets a cursor be committed during a NOSPACE alarm, gives each user a share of the cursors, the leases and the entry limit, and names backup schedules.
      */
     public static final int V1_1 = 7;
 
@@ -29,6 +29,8 @@ public final class ClusterVersion {
         }
         boolean added = command instanceof ClusterCommand.SpareCommand
                 || command instanceof MachineControl.ResolveFailedTimers
+                || command instanceof ClusterCommand.RecordBackup backup
+                        && !backup.status().name().isEmpty()
                 || command instanceof Command.RetainIdempotencyKeys;
         return added ? V1_1 : OLDEST;
     }

@@ -76,10 +76,10 @@ public record EntryLimit(long bytes) {
     }
 
     /**
-     * The part of the limit that revoking or expiring a lease may use. Deleting the lease's keys may use all of this
-     * part, so the rest is reserved for the later commands in the entry.
+     * The part of the limit that the end of a lease may use, and likewise all commands of a user who is not an administrator. The rest is
+     * reserved for the other commands in the entry.
      */
-    public long leaseBytes() {
+    public long sharedBytes() {
         return bytes - bytes / 8;
     }
 }

@@ -21,7 +21,7 @@ public record KvRules(Overlay state, EntryBudget budget) {
     private static final long KEY_VALUE_BYTES = 128;
 
     public Outcome range(Range range) {
-        return Query.run(state, range, this::take);
+        return Query.run(state, range, this::take, budget::examined);
     }
 
     public Outcome put(Put put) {

@@ -25,9 +25,11 @@ public final class Query {
     private final Range range;
     private final long at;
     private final Consumer<KeyValue> candidates;
+    private final Runnable examined;
     private long found;
 
-    private Query(State state, Range range, long at, Consumer<KeyValue> candidates) {
+    private Query(State state, Range range, long at, Consumer<KeyValue> candidates, Runnable examined) {
+        this.examined = examined;
         this.state = state;
         this.range = range;
         this.at = at;
@@ -35,19 +37,26 @@ public final class Query {
     }
 
     public static Outcome run(State state, Range range) {
-        return run(state, range, kv -> {});
+        return run(state, range, kv -> {}, () -> {});
     }
 
-    /** @param held a callback for each key-value that may be retained on the heap; may throw */
-    public static Outcome run(State state, Range range, Consumer<KeyValue> held) {
+    /**
+     * @param held a callback for each key-value that may be retained on the heap; may throw
+     * @param examined called for each key that is stepped over; may throw
+     */
+    public static Outcome run(State state, Range range, Consumer<KeyValue> held, Runnable examined) {
         List<KeyValue> kvs = new ArrayList<>();
-        Outcome outcome = scan(state, range, kv -> {
-            held.accept(kv);
-            kvs.add(kv);
-            if (kvs.size() / 2 > range.resultsMax()) {
-                keepResults(range, kvs);
-            }
-        });
+        Outcome outcome = scan(
+                state,
+                range,
+                kv -> {
+                    held.accept(kv);
+                    kvs.add(kv);
+                    if (kvs.size() / 2 > range.resultsMax()) {
+                        keepResults(range, kvs);
+                    }
+                },
+                examined);
         if (!(outcome instanceof Outcome.Range scanned)) {
             return outcome;
         }
@@ -69,7 +78,7 @@ public final class Query {
     }
 
     /** See {@link View#scan}. */
-    public static Outcome scan(State state, Range range, Consumer<KeyValue> candidates) {
+    public static Outcome scan(State state, Range range, Consumer<KeyValue> candidates, Runnable examined) {
         long current = state.revision();
         long at = range.revision() <= 0 ? current : range.revision();
         if (at > current) {
@@ -78,7 +87,7 @@ public final class Query {
         if (at < state.compactedRevision()) {
             return new Outcome.Rejected(current, Outcome.Reason.COMPACTED);
         }
-        Query query = new Query(state, range, at, candidates);
+        Query query = new Query(state, range, at, candidates, examined);
         long count = range.range().isSingle() ? query.single() : query.many();
         return new Outcome.Range(current, List.of(), query.found > range.resultsMax(), count);
     }
@@ -137,6 +146,8 @@ public final class Query {
                 if (count < limit && (!isFiltered() || passes(cursor.withoutValue()))) {
                     found++;
                     candidates.accept(cursor.current(!range.keysOnly() || range.target() == Range.Target.VALUE));
+                } else {
+                    examined.run();
                 }
             }
         }

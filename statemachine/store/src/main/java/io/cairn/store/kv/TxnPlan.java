@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
  * @param nested plans of the transactions inside the branch taken, in order
  */
 public record TxnPlan(boolean succeeded, List<Operation> operations, List<TxnPlan> nested) {
-    public static TxnPlan of(State before, Txn txn) {
+    /** @param examined called for each key that a comparison of a range examines; may throw */
+    public static TxnPlan of(State before, Txn txn, Runnable examined) {
         boolean succeeded = true;
         for (Compare compare : txn.compares()) {
-            if (!holds(before, compare)) {
+            if (!holds(before, compare, examined)) {
                 succeeded = false;
                 break;
             }
@@ -31,7 +32,7 @@ public record TxnPlan(boolean succeeded, List<Operation> operations, List<TxnPla
         List<TxnPlan> nested = new ArrayList<>();
         for (Operation operation : operations) {
             if (operation instanceof Txn inner) {
-                nested.add(of(before, inner));
+                nested.add(of(before, inner, examined));
             }
         }
         return new TxnPlan(succeeded, operations, nested);
@@ -71,7 +72,7 @@ public record TxnPlan(boolean succeeded, List<Operation> operations, List<TxnPla
         return range.revision() != 0 && range.revision() < before.compactedRevision() ? Reason.COMPACTED : null;
     }
 
-    private static boolean holds(State state, Compare compare) {
+    private static boolean holds(State state, Compare compare, Runnable examined) {
         boolean ofValue = compare.target() == Compare.Target.VALUE;
         if (compare.range().isSingle()) {
             return holds(compare, state.current(compare.range().start(), ofValue));
@@ -80,6 +81,7 @@ public record TxnPlan(boolean succeeded, List<Operation> operations, List<TxnPla
         try (State.Cursor cursor = state.cursor(compare.range(), state.revision())) {
             while (cursor.next()) {
                 any = true;
+                examined.run();
                 if (!holds(compare, cursor.current(ofValue))) {
                     return false;
                 }

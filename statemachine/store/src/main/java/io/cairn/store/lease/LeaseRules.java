@@ -1,5 +1,6 @@
 package io.cairn.store.lease;
 
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.Command.LeaseExpire;
 import io.cairn.store.command.Command.LeaseGrant;
 import io.cairn.store.command.Command.LeaseRevoke;
@@ -17,12 +18,15 @@ import io.cairn.store.model.Lease;
  * @param entryId the term and index of the entry that is being applied
  */
 public record LeaseRules(Overlay state, EntryId entryId, EntryBudget budget) {
-    public Outcome grant(LeaseGrant grant) {
+    public Outcome grant(LeaseGrant grant, Tenant tenant) {
         if (state.leases().get(grant.id()) != null) {
             throw new CommandRefusedException(Reason.LEASE_EXISTS);
         }
         Lease lease = new Lease(grant.id(), grant.ttlSeconds(), entryId.index());
         state.leases().add(lease);
+        if (tenant.kind() == Tenant.Kind.USER) {
+            LeaseOwners.granted(state.meta(), lease.id(), tenant.user());
+        }
         return new Outcome.Granted(state.revision(), lease);
     }
 
@@ -59,7 +63,7 @@ public record LeaseRules(Overlay state, EntryId entryId, EntryBudget budget) {
      */
     private Outcome revoke(Lease lease) {
         boolean all = state.leases().keys(lease.id(), key -> {
-            if (budget.used() + EntryBudget.changeOf(key) > budget.limit().leaseBytes()) {
+            if (budget.used() + EntryBudget.changeOf(key) > budget.limit().sharedBytes()) {
                 return false;
             }
             budget.take(EntryBudget.changeOf(key));
@@ -70,6 +74,7 @@ public record LeaseRules(Overlay state, EntryId entryId, EntryBudget budget) {
             return new Outcome.Revoking(state.revision(), lease.id());
         }
         state.leases().remove(lease.id());
+        LeaseOwners.ended(state.meta(), lease.id());
         return new Outcome.Revoked(state.revision(), lease.id());
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * key = 'u' ('l' | 'p') logs 0 name          'p' for a prefix
- * row = id epoch:varint after:varint removal?
+ * row = id (0 owner holds:byte)? epoch:varint after:varint removal?          no epoch is 0
  * </pre>
  *
  * @param epoch the sequence number at which its consumer acquired it
@@ -28,7 +28,21 @@ import org.jspecify.annotations.Nullable;
  * @param missed the last removal of records that the cursor has not passed; null if there is none
  */
 record CursorRow(
-        CursorId id, long epoch, long after, @Nullable LogRemoval missed) {
+        CursorId id,
+        Owner owner,
+        long epoch,
+        long after,
+        @Nullable LogRemoval missed) {
+    /**
+     * Who created a cursor.
+     *
+     * @param user the user whose share it counts against; empty for an administrator, and before cluster version 7
+     * @param holdsRetention whether a retention that waits for cursors, and a deletion, wait for this one
+     */
+    record Owner(String user, boolean holdsRetention) {
+        static final Owner NONE = new Owner("", true);
+    }
+
     private static final Bytes OF_LOG = Bytes.utf8("l");
     private static final Bytes OF_PREFIX = Bytes.utf8("p");
 
@@ -45,16 +59,16 @@ record CursorRow(
     }
 
     static List<CursorRow> all(RowTable table) {
-        return withKeyPrefix(table, UserDataRows.LOG_CURSOR.key());
+        return withKeyPrefix(table, UserDataRows.LOG_CURSOR.key(), CursorRules.COUNT_MAX);
     }
 
-    /** The cursors that the records of this log are for. The cost hardly depends on the number of other cursors. */
-    static List<CursorRow> on(RowTable table, String log) {
+    /** Up to {@code limit} of the cursors that the records of this log are for. The cost hardly depends on the number of other cursors. */
+    static List<CursorRow> on(RowTable table, String log, int limit) {
         byte[] name = Bytes.utf8(log).unsafeArray();
-        List<CursorRow> cursors = new ArrayList<>(withKeyPrefix(table, keyPrefix(OF_LOG, name)));
+        List<CursorRow> cursors = new ArrayList<>(withKeyPrefix(table, keyPrefix(OF_LOG, name), limit));
         Bytes end = Objects.requireNonNull(
                 KeyRange.prefix(keyPrefix(OF_PREFIX, name)).end());
-        for (int length = 0; length <= name.length; ) {
+        for (int length = 0; length <= name.length && cursors.size() < limit; ) {
             List<Map.Entry<Bytes, byte[]>> next =
                     table.first(new KeyRange(keyPrefix(OF_PREFIX, Arrays.copyOf(name, length)), end), 1);
             if (next.isEmpty()) {
@@ -65,7 +79,7 @@ record CursorRow(
                     Bytes.utf8(decode(next.get(0).getValue()).id.logs().text()).unsafeArray();
             int shared = Arrays.equals(prefix, name) ? name.length : Arrays.mismatch(prefix, name);
             if (shared == prefix.length) {
-                cursors.addAll(withKeyPrefix(table, keyPrefix(OF_PREFIX, prefix)));
+                cursors.addAll(withKeyPrefix(table, keyPrefix(OF_PREFIX, prefix), limit - cursors.size()));
             }
             length = shared + 1;
         }
@@ -76,24 +90,28 @@ record CursorRow(
         return UserDataRows.LOG_CURSOR.key(kind, Bytes.unsafeWrap(logs).next());
     }
 
-    private static List<CursorRow> withKeyPrefix(RowTable table, Bytes prefix) {
-        return table.first(KeyRange.prefix(prefix), CursorRules.COUNT_MAX).stream()
+    private static List<CursorRow> withKeyPrefix(RowTable table, Bytes prefix, int limit) {
+        return table.first(KeyRange.prefix(prefix), limit).stream()
                 .map(row -> decode(row.getValue()))
                 .toList();
     }
 
     private static CursorRow decode(byte[] row) {
-        return MetaRows.parse(
-                row,
-                in -> new CursorRow(
-                        CursorId.read(in),
-                        in.readVarint(),
-                        in.readVarint(),
-                        in.remaining() > 0 ? LogRemoval.read(in) : null));
+        return MetaRows.parse(row, in -> {
+            CursorId id = CursorId.read(in);
+            long first = in.readVarint();
+            Owner owner = first == 0 ? new Owner(in.readText(), in.readByte() != 0) : Owner.NONE;
+            long epoch = first == 0 ? in.readVarint() : first;
+            return new CursorRow(id, owner, epoch, in.readVarint(), in.remaining() > 0 ? LogRemoval.read(in) : null);
+        });
     }
 
     byte[] encode() {
-        ByteWriter out = id.write(new ByteWriter()).writeVarint(epoch).writeVarint(after);
+        ByteWriter out = id.write(new ByteWriter());
+        if (!owner.equals(Owner.NONE)) {
+            out.writeVarint(0).writeText(owner.user()).writeByte(owner.holdsRetention() ? 1 : 0);
+        }
+        out.writeVarint(epoch).writeVarint(after);
         return (missed == null ? out : missed.write(out)).toArray();
     }
 
@@ -110,12 +128,13 @@ record CursorRow(
 
     /** Its consumer may have received records before they were removed, so moving past them makes up for a removal. */
     CursorRow movedTo(long sequence) {
-        return new CursorRow(id, epoch, sequence, missed != null && missed.stops(id.logs(), sequence) ? missed : null);
+        return new CursorRow(
+                id, owner, epoch, sequence, missed != null && missed.stops(id.logs(), sequence) ? missed : null);
     }
 
     CursorRow missing(LogRemoval removal) {
         boolean counts = removal.stops(id.logs(), after)
                 && (missed == null || !isOrphan() && (!id.logs().isPrefix() || removal.through() > missed.through()));
-        return counts ? new CursorRow(id, epoch, after, removal) : this;
+        return counts ? new CursorRow(id, owner, epoch, after, removal) : this;
     }
 }

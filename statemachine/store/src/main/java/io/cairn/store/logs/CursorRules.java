@@ -1,11 +1,13 @@
 package io.cairn.store.logs;
 
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.Operation.AcquireCursor;
 import io.cairn.store.command.Operation.CursorWrite;
 import io.cairn.store.command.Operation.MoveCursor;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.engine.Overlay;
 import io.cairn.store.entry.AbortException;
+import io.cairn.store.logs.CursorRow.Owner;
 import io.cairn.store.model.LogGap;
 import java.util.Comparator;
 import java.util.List;
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class CursorRules {
     /** Each trim looks at the cursors on its log, and each cursor has metrics. */
     static final int COUNT_MAX = 1024;
+
+    /** The most cursors that a log may have for each append to trim it. A trim reads and may rewrite every one of them. */
+    private static final int FEW = 8;
 
     /** What reading a cursor counts against the budget, which bounds the time that an entry spends on cursors. */
     private static final long READ_BYTES = 64;
@@ -28,10 +33,11 @@ final class CursorRules {
         this.rows = rows;
     }
 
-    Outcome write(CursorWrite write) {
+    /** See {@link LogRules#write(CursorWrite, Tenant, boolean)}. */
+    Outcome write(CursorWrite write, Tenant tenant, boolean isWriter) {
         CursorRow cursor = CursorRow.load(rows.table(), write.cursor());
         if (write instanceof AcquireCursor acquire) {
-            cursor = save(acquire(acquire, cursor));
+            cursor = save(acquire(acquire, cursor, owner(cursor, tenant, isWriter)));
         } else if (write instanceof MoveCursor move) {
             cursor = save(move(move, cursor));
         } else if (cursor != null) {
@@ -42,10 +48,31 @@ final class CursorRules {
                 : new Outcome.Cursor(state.revision(), cursor.epoch(), cursor.after());
     }
 
-    private CursorRow acquire(AcquireCursor acquire, @Nullable CursorRow cursor) {
-        if (cursor == null && charged(CursorRow.all(rows.table())).size() >= COUNT_MAX) {
+    /** A cursor holds retention from the first time that a writer of its logs acquires it. */
+    private Owner owner(@Nullable CursorRow cursor, Tenant tenant, boolean isWriter) {
+        if (cursor != null) {
+            return new Owner(cursor.owner().user(), isWriter || cursor.owner().holdsRetention());
+        }
+        requireShare(tenant);
+        return new Owner(tenant.user(), isWriter);
+    }
+
+    private void requireShare(Tenant tenant) {
+        List<CursorRow> all = charged(CursorRow.all(rows.table()));
+        if (all.size() >= COUNT_MAX) {
             throw AbortException.rejecting("the cluster has " + COUNT_MAX + " cursors; delete those that are unused");
         }
+        long own = all.stream()
+                .filter(cursor -> cursor.owner().user().equals(tenant.user()))
+                .count();
+        if (!tenant.mayHold(own + 1, all.size() - own, COUNT_MAX)) {
+            throw AbortException.rejecting(
+                    "the user " + tenant.user() + " has " + own + " cursors, which is that user's share of the "
+                            + COUNT_MAX + " that a cluster can have; delete those that are unused");
+        }
+    }
+
+    private CursorRow acquire(AcquireCursor acquire, @Nullable CursorRow cursor, Owner owner) {
         long after = 0;
         if (acquire.resetAfter().isPresent()) {
             after = acquire.resetAfter().getAsLong();
@@ -54,7 +81,7 @@ final class CursorRules {
             after = cursor.after();
             requireNoGap(cursor.gap());
         }
-        return new CursorRow(acquire.cursor(), Sequences.take(rows.table(), 1), after, null);
+        return new CursorRow(acquire.cursor(), owner, Sequences.take(rows.table(), 1), after, null);
     }
 
     /** A restore fences every consumer, because it may have lost the moves that the consumer believes it has made. */
@@ -75,9 +102,16 @@ final class CursorRules {
         }
     }
 
-    /** The cursor on this log that is furthest behind, even if it waits for a reset. */
+    /** Whether the log has so many cursors that it must not be trimmed with each write. */
+    boolean areMany(String log) {
+        return charged(CursorRow.on(rows.table(), log, FEW + 1)).size() > FEW;
+    }
+
+    /** The cursor that is furthest behind among those that hold the retention of this log, even if it waits for a reset. */
     Optional<CursorRow> slowest(String log) {
-        return on(log).stream().min(Comparator.comparingLong(CursorRow::after));
+        return on(log).stream()
+                .filter(cursor -> cursor.owner().holdsRetention())
+                .min(Comparator.comparingLong(CursorRow::after));
     }
 
     /** Marks the cursors that miss records through this removal. */
@@ -91,7 +125,7 @@ final class CursorRules {
     }
 
     private List<CursorRow> on(String log) {
-        return charged(CursorRow.on(rows.table(), log));
+        return charged(CursorRow.on(rows.table(), log, COUNT_MAX));
     }
 
     private List<CursorRow> charged(List<CursorRow> read) {

@@ -2,6 +2,7 @@ package io.cairn.store.logs;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Rejection;
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.Operation.Append;
 import io.cairn.store.command.Operation.CursorWrite;
 import io.cairn.store.command.Operation.DeleteLog;
@@ -106,12 +107,15 @@ public final class LogRules {
         return new Outcome.Trimmed(state.revision(), log.info());
     }
 
-    /** @throws AbortException if the write does not fit the cursor */
-    public Outcome write(CursorWrite write) {
-        Outcome outcome = cursors.write(write);
+    /**
+     * @param isWriter whether the user may write all logs of the cursor. A mere reader must not keep records against their owner's retention
+     * @throws AbortException if the write does not fit the cursor
+     */
+    public Outcome write(CursorWrite write, Tenant tenant, boolean isWriter) {
+        Outcome outcome = cursors.write(write, tenant, isWriter);
         LogSelector logs = write.cursor().logs();
         LogHead log = logs.isPrefix() ? null : LogHead.load(table, logs.text());
-        if (log != null && log.retention().waitsForCursors()) {
+        if (log != null && log.retention().waitsForCursors() && !deferTrim(log)) {
             retain(log);
         }
         return outcome;
@@ -175,11 +179,23 @@ public final class LogRules {
         if (before.isEmpty()) {
             scheduleExpiry(log);
         }
-        save(RetentionCheck.of(log, nowMillis, false).exceedsSize() ? trimToRetention(log) : log);
+        save(RetentionCheck.of(log, nowMillis, false).exceedsSize() && !deferTrim(log) ? trimToRetention(log) : log);
         changed.add(log.name());
 
         return new Outcome.Appended(
                 state.revision(), before.next(), versions.get().hasV11() ? log.lastSequence() : Outcome.NO_SEQUENCE);
+    }
+
+    /** Leaves the trim of a log with many cursors to its timer, so that the cost of a write does not grow with their number. Returns whether it did. */
+    private boolean deferTrim(LogHead log) {
+        if (!versions.get().hasV11() || !cursors.areMany(log.name())) {
+            return false;
+        }
+        Bytes timer = Bytes.utf8(log.name());
+        if (expiries.dueMillis(timer) > nowMillis + EXPIRY_INTERVAL_MILLIS) {
+            expiries.schedule(timer, nowMillis + EXPIRY_INTERVAL_MILLIS);
+        }
+        return true;
     }
 
     private LogHead retain(LogHead before) {

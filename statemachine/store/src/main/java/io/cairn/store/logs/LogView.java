@@ -32,12 +32,23 @@ public final class LogView {
     /**
      * @param after the sequence number of the last record that was consumed
      * @param gap what keeps the cursor from going on; null if nothing does
+     * @param holdsRetention whether a retention that waits for cursors waits for this one
      */
-    public record Cursor(CursorId id, long after, @Nullable LogGap gap) {}
+    public record Cursor(CursorId id, long after, @Nullable LogGap gap, boolean holdsRetention) {}
 
     /** Returns a log's positions, size and retention. Costs one lookup. */
     public LogInfo info(String name) {
         return LogHead.load(table.get(), name).info();
+    }
+
+    /** The number that tells a log from earlier and later logs with its name; it rises with each. 0 if the log does not exist. Costs one lookup. */
+    public long id(String name) {
+        return LogHead.load(table.get(), name).id();
+    }
+
+    /** The sequence number of the last deletion that may have been that of a log with this name; 0 if there was none. Costs a scan. */
+    public long lastDeletion(String name) {
+        return Removals.lastDeletion(table.get(), name);
     }
 
     /** The last sequence number that was given out. Costs one lookup. */
@@ -58,7 +69,8 @@ public final class LogView {
     /** All cursors; their number is bounded. */
     public List<Cursor> cursors() {
         return CursorRow.all(table.get()).stream()
-                .map(row -> new Cursor(row.id(), row.after(), row.gap()))
+                .map(row ->
+                        new Cursor(row.id(), row.after(), row.gap(), row.owner().holdsRetention()))
                 .toList();
     }
 

@@ -69,6 +69,18 @@ final class Removals {
         return kind.key(UserDataRows.sortable(sequence));
     }
 
+    /** See {@link LogView#lastDeletion}. */
+    static long lastDeletion(RowTable table, String log) {
+        AtomicLong last = new AtomicLong(Deletions.load(table).forgotten);
+        table.scan(LogRows.after(UserDataRows.LOG_DELETION, last.get()), (key, row) -> {
+            if (MetaRows.parse(row, LogRemoval::read).gap().log().equals(log)) {
+                last.set(LogRows.suffix(key));
+            }
+            return true;
+        });
+        return last.get();
+    }
+
     /** The time of the log's last record that was trimmed; 0 if there is none, or if it is not known. */
     static long lastTrimmedMillis(RowTable table, LogHead log) {
         byte[] row = log.lastTrim() == 0 ? null : table.row(key(UserDataRows.LOG_TRIM, log.lastTrim()));

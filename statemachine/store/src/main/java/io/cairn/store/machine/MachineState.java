@@ -117,8 +117,15 @@ public record MachineState(
      * @param runsCode whether the operator allows the kept code to run
      */
     public MachineState restored(boolean runsCode) {
-        MachineState equal =
-                with(suspension == null ? null : Suspension.afterStall(suspension.index(), suspension.timeMillis()));
+        List<Kept> relabelled = kept.stream()
+                .map(one -> new Kept(one.code().restored(), one.index(), one.timeMillis()))
+                .toList();
+        MachineState equal = new MachineState(
+                source,
+                relabelled,
+                skipped,
+                agreedIndex,
+                suspension == null ? null : Suspension.afterStall(suspension.index(), suspension.timeMillis()));
         return source == Source.PEERS ? equal : equal.with(runsCode ? Source.KEPT : Source.RESTORED);
     }
 

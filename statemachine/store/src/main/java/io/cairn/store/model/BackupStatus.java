@@ -12,15 +12,19 @@ import java.util.stream.Stream;
  * @param verifiedMillis creation time of the newest verified backup, in epoch milliseconds; 0 if none
  * @param intervalMillis the backup interval; 0 if no backups are expected
  * @param continuous whether the Raft log is archived too
+ * @param name what the operator calls the schedule; empty if it was last reported before cluster version 7
  */
-public record BackupStatus(long schedule, long verifiedMillis, long intervalMillis, boolean continuous) {
+public record BackupStatus(long schedule, long verifiedMillis, long intervalMillis, boolean continuous, String name) {
     /** As the schedule of a report without an interval, ends all schedules. */
     public static final long ALL = 0;
 
     public static final BackupStatus NONE = new BackupStatus(ALL, 0, 0, false);
 
-    /** Each is part of the cluster's metadata. A further schedule replaces the one that has been overdue the longest. */
-    private static final int SCHEDULES_MAX = 16;
+    /** Each is part of the cluster's metadata. Peers refuse a further schedule; one that is applied nevertheless replaces the one that is most overdue. */
+    public static final int SCHEDULES_MAX = 16;
+
+    private static final int CONTINUOUS = 1;
+    private static final int NAMED = 2;
 
     /** Schedules that have ended come last, the newest backup first. */
     private static final Comparator<BackupStatus> MOST_URGENT_FIRST =
@@ -33,7 +37,17 @@ public record BackupStatus(long schedule, long verifiedMillis, long intervalMill
         }
     }
 
-    private boolean hasEnded() {
+    /** A report without a name. */
+    public BackupStatus(long schedule, long verifiedMillis, long intervalMillis, boolean continuous) {
+        this(schedule, verifiedMillis, intervalMillis, continuous, "");
+    }
+
+    /** The name, or a stand-in that the client accepts as well. */
+    public String label() {
+        return name.isEmpty() ? "unnamed-" + Long.toHexString(schedule) : name;
+    }
+
+    public boolean hasEnded() {
         return intervalMillis == 0;
     }
 
@@ -55,8 +69,8 @@ public record BackupStatus(long schedule, long verifiedMillis, long intervalMill
                 .filter(old -> !old.hasEnded())
                 .sorted(MOST_URGENT_FIRST)
                 .toList();
-        BackupStatus next =
-                new BackupStatus(schedule, verifiedMillis == 0 ? previous : verifiedMillis, intervalMillis, continuous);
+        BackupStatus next = new BackupStatus(
+                schedule, verifiedMillis == 0 ? previous : verifiedMillis, intervalMillis, continuous, name);
         return Stream.concat(others.stream().skip(others.size() < SCHEDULES_MAX ? 0 : 1), Stream.of(next))
                 .toList();
     }
@@ -77,13 +91,21 @@ public record BackupStatus(long schedule, long verifiedMillis, long intervalMill
     }
 
     public static BackupStatus read(ByteReader in) {
-        return new BackupStatus(in.readFixed64(), in.readVarint(), in.readVarint(), in.readByte() != 0);
+        long schedule = in.readFixed64();
+        long verified = in.readVarint();
+        long interval = in.readVarint();
+        int flags = in.readByte();
+        return new BackupStatus(
+                schedule, verified, interval, (flags & CONTINUOUS) != 0, (flags & NAMED) != 0 ? in.readText() : "");
     }
 
     public void write(ByteWriter out) {
         out.writeFixed64(schedule)
                 .writeVarint(verifiedMillis)
                 .writeVarint(intervalMillis)
-                .writeByte(continuous ? 1 : 0);
+                .writeByte((continuous ? CONTINUOUS : 0) | (name.isEmpty() ? 0 : NAMED));
+        if (!name.isEmpty()) {
+            out.writeText(name);
+        }
     }
 }

@@ -119,11 +119,14 @@ class RangeCacheTest {
     void shouldNotFillAPageThatChangedWhileItWasRead() {
         fixture.all();
         try (View view = fixture.store.view()) {
-            view.scan(Range.of(KeyRange.all()), kv -> {
-                if (kv.key().text().equals(key(2))) {
-                    fixture.apply(put(key(1), "changed"));
-                }
-            });
+            view.scan(
+                    Range.of(KeyRange.all()),
+                    kv -> {
+                        if (kv.key().text().equals(key(2))) {
+                            fixture.apply(put(key(1), "changed"));
+                        }
+                    },
+                    () -> {});
         }
         assertEquals("changed", fixture.all().get(1).value().text());
     }

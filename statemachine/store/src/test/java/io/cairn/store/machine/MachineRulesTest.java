@@ -25,6 +25,7 @@ import io.cairn.store.command.Operation.Submit;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Outcome.Reason;
 import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.MachineCode;
 import io.cairn.store.offline.Seed;
@@ -227,5 +228,21 @@ class MachineRulesTest {
         open();
 
         assertEquals(suspension, fixture.store.lastEntry().index());
+    }
+
+    @Test
+    void shouldNameRestoredCodeByTheDigestOfItsJar() {
+        MachineCode code = new MachineCode("Shop", 1, "0123", Bytes.utf8("ab"), 2);
+        MachineState state = new MachineState(
+                MachineState.Source.KEPT, List.of(new MachineState.Kept(code, 1, 1)), List.of(), 0, null);
+
+        for (boolean runsCode : new boolean[] {false, true}) {
+            MachineState twice = MachineState.decode(
+                            new ByteReader(state.restored(runsCode).encode()))
+                    .restored(runsCode);
+
+            assertEquals("6162", twice.kept().get(0).code().checksum());
+            assertTrue(twice.kept().get(0).code().claimsToBeFrom(code.checksum()));
+        }
     }
 }

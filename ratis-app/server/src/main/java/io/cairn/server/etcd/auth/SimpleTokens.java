@@ -1,7 +1,9 @@
 package io.cairn.server.etcd.auth;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.server.budget.Shares;
 import io.cairn.store.auth.AuthView;
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.model.PasswordHash;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.TokenKey;
@@ -27,7 +29,7 @@ public final class SimpleTokens implements Tokens {
     private static final String ALGORITHM = "HmacSHA256";
     private static final char SEPARATOR = '.';
 
-    /** Tokens beyond this limit are not renewed by use. Each entry costs a few hundred bytes. */
+    /** Tokens beyond this limit, or beyond their user's share of it, are not renewed by use. Each entry costs a few hundred bytes. */
     private static final int REMEMBERED_MAX = 100_000;
 
     /** A token that was used on this peer. */
@@ -41,9 +43,14 @@ public final class SimpleTokens implements Tokens {
             this.principal = principal;
             this.usedNanos = usedNanos;
         }
+
+        private Tenant tenant() {
+            return Tenant.user(principal.user());
+        }
     }
 
     private final ConcurrentMap<String, Session> sessions = new ConcurrentHashMap<>();
+    private final Shares shares = new Shares(REMEMBERED_MAX);
     private final Duration lifetime;
     private final Clock clock;
     private final AtomicLong sweptNanos;
@@ -132,10 +139,17 @@ public final class SimpleTokens implements Tokens {
     private void remember(String token, Session session) {
         long swept = sweptNanos.get();
         if (session.usedNanos - swept > lifetime.toNanos() && sweptNanos.compareAndSet(swept, session.usedNanos)) {
-            sessions.values().removeIf(old -> session.usedNanos - old.usedNanos > lifetime.toNanos());
+            sessions.forEach((text, old) -> {
+                if (session.usedNanos - old.usedNanos > lifetime.toNanos() && sessions.remove(text, old)) {
+                    shares.release(old.tenant(), 1);
+                }
+            });
         }
-        if (sessions.size() < REMEMBERED_MAX) {
-            sessions.put(token, session);
+        if (shares.tryAcquire(session.tenant(), 1)) {
+            Session replaced = sessions.put(token, session);
+            if (replaced != null) {
+                shares.release(replaced.tenant(), 1);
+            }
         }
     }
 }

@@ -28,7 +28,7 @@ record RangeEncoder(View view, ReadAttempt attempt, ServiceContext context) {
 
     /** Writes the {@link TxnResponse} of a transaction that has only ranges, and returns its outcome without the keys. */
     Outcome txn(Txn txn, ResponseWriter out) {
-        Outcome.Txn branch = (Outcome.Txn) Replies.accepted(view.branch(txn));
+        Outcome.Txn branch = (Outcome.Txn) Replies.accepted(view.branch(txn, this::examined));
         out.merge(TxnResponse.newBuilder()
                 .setHeader(context.header(view.revision()))
                 .setSucceeded(branch.succeeded())
@@ -64,10 +64,17 @@ record RangeEncoder(View view, ReadAttempt attempt, ServiceContext context) {
     }
 
     private Outcome.Range scan(Range range, Consumer<KeyValue> candidates) {
-        return (Outcome.Range) Replies.accepted(view.scan(range, kv -> {
-            attempt.count(kv.key().length() + kv.value().length());
-            candidates.accept(kv);
-        }));
+        return (Outcome.Range) Replies.accepted(view.scan(
+                range,
+                kv -> {
+                    attempt.count(kv.key().length() + kv.value().length());
+                    candidates.accept(kv);
+                },
+                this::examined));
+    }
+
+    private void examined() {
+        attempt.count(0);
     }
 
     /** Writes the candidates that are within the limit. */

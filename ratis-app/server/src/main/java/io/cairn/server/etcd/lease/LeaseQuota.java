@@ -4,6 +4,7 @@ import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.store.View;
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Command.LeaseGrant;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rejects lease grants beyond the number of leases that this peer could hold as the leader, since the leader keeps
- * every deadline on its heap. Otherwise each new leader would run out of memory in turn. Grants that are already in
+ * every deadline on its heap. Otherwise each new leader would run out of memory in turn. Each user has a share of that number. Grants that are already in
  * flight may exceed the limit. Thread-safe.
  */
 final class LeaseQuota implements Proposals {
@@ -43,14 +44,28 @@ final class LeaseQuota implements Proposals {
 
     @Override
     public CompletableFuture<Outcome> propose(Command command, Requester requester) {
-        if (command instanceof LeaseGrant && leases.get() >= leasesMax) {
+        if (isOverQuota(command)) {
             if (warned.compareAndSet(false, true)) {
-                LOG.warn("rejecting new leases while there are {}: --memory-limit allows no more", leasesMax);
+                LOG.warn(
+                        "rejecting new leases of {}: there are {}, and --memory-limit allows {} for all users",
+                        requester.client(),
+                        leases.get(),
+                        leasesMax);
             }
             return CompletableFuture.failedFuture(
                     new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS));
         }
         return proposals.propose(command, requester);
+    }
+
+    private boolean isOverQuota(Command command) {
+        if (command instanceof Command.UserCommand sent && sent.command() instanceof LeaseGrant) {
+            try (View view = views.get()) {
+                long own = view.leasesOf(sent.by().user());
+                return !Tenant.of(view, sent.by()).mayHold(own + 1, leases.get() - own, leasesMax);
+            }
+        }
+        return command instanceof LeaseGrant && leases.get() >= leasesMax;
     }
 
     /** Call on the apply thread, once the entry is published. After a gap, such as an installed snapshot, scans all leases. */

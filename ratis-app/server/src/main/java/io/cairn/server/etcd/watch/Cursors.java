@@ -2,6 +2,7 @@ package io.cairn.server.etcd.watch;
 
 import io.cairn.common.Bytes;
 import io.cairn.consensus.MemoryPlan;
+import io.cairn.server.budget.Shares;
 import io.cairn.server.etcd.watch.WatchCursor.State;
 import io.cairn.statemachine.KeyRange;
 import java.util.ArrayList;
@@ -19,17 +20,22 @@ import org.jspecify.annotations.Nullable;
 final class Cursors {
     private final CursorIndex index = new CursorIndex();
     private final TreeSet<WatchCursor> unsynced = new TreeSet<>(WatchCursor.FURTHEST_BEHIND);
+
+    /** The same cursors, in the order in which they were last queued. */
+    private final Set<WatchCursor> waiting = new LinkedHashSet<>();
+
     private final Set<WatchStream> streams = new LinkedHashSet<>();
-    private final MemoryPlan memory;
+    private final Shares count;
+    private final Shares keyBytes;
     private long cursorsCreated;
-    private long keyBytes;
-    private int ended;
+
     private volatile int active;
     private volatile int synced;
     private volatile int open;
 
     Cursors(MemoryPlan memory) {
-        this.memory = memory;
+        this.count = new Shares(memory.watches());
+        this.keyBytes = new Shares(memory.watchKeyBytes());
     }
 
     /** The number of active watches. Thread-safe. */
@@ -47,8 +53,8 @@ final class Cursors {
         return open;
     }
 
-    boolean hasSpaceFor(WatchSpec spec) {
-        return active + ended < memory.watches() && keyBytes + spec.keyBytes() <= memory.watchKeyBytes();
+    boolean hasSpaceFor(WatchStream stream, WatchSpec spec) {
+        return count.allows(stream.tenant(), 1) && keyBytes.allows(stream.tenant(), spec.keyBytes());
     }
 
     void open(WatchStream stream) {
@@ -60,8 +66,8 @@ final class Cursors {
     WatchCursor add(WatchStream stream, long id, WatchSpec spec, long next) {
         WatchCursor cursor = new WatchCursor(stream, id, spec, cursorsCreated++, next);
         stream.cursors().put(id, cursor);
-        keyBytes += spec.keyBytes();
-        ended++;
+        count.charge(stream.tenant(), 1);
+        keyBytes.charge(stream.tenant(), spec.keyBytes());
         return cursor;
     }
 
@@ -75,6 +81,7 @@ final class Cursors {
     void markUnsynced(WatchCursor cursor) {
         enter(cursor, State.UNSYNCED);
         unsynced.add(cursor);
+        waiting.add(cursor);
     }
 
     /** Marks the cursor as behind and blocked on its stream. */
@@ -87,7 +94,6 @@ final class Cursors {
         if (cursor.state() == State.ENDED) {
             index.add(cursor);
             active++;
-            ended--;
         }
         leave(cursor);
         cursor.state(state);
@@ -97,7 +103,7 @@ final class Cursors {
         if (cursor.state() == State.SYNCED) {
             synced--;
         } else if (cursor.state() == State.UNSYNCED) {
-            unsynced.remove(cursor);
+            hold(cursor);
         }
     }
 
@@ -109,14 +115,13 @@ final class Cursors {
             cursor.clearBatch();
             index.remove(cursor);
             active--;
-            ended++;
         }
     }
 
     void remove(WatchCursor cursor) {
         end(cursor);
-        ended--;
-        keyBytes -= cursor.spec().keyBytes();
+        count.release(cursor.stream().tenant(), 1);
+        keyBytes.release(cursor.stream().tenant(), cursor.spec().keyBytes());
         cursor.stream().cursors().remove(cursor.id());
     }
 
@@ -140,8 +145,20 @@ final class Cursors {
         return unsynced.isEmpty() ? null : unsynced.first();
     }
 
+    @Nullable
+    WatchCursor longestWaiting() {
+        return waiting.isEmpty() ? null : waiting.iterator().next();
+    }
+
+    /** The cursor that is furthest behind among the given one and those ahead of it. */
+    @Nullable
+    WatchCursor from(WatchCursor first) {
+        return unsynced.ceiling(first);
+    }
+
     /** Removes a cursor from the catch-up queue until it is given a new state. */
     void hold(WatchCursor cursor) {
+        waiting.remove(cursor);
         unsynced.remove(cursor);
     }
 

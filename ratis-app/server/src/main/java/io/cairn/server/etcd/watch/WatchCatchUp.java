@@ -8,11 +8,13 @@ import io.cairn.store.model.Events;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Catches lagging cursors up to the broadcaster's head. Each turn serves one page to the cursor furthest behind and to
- * other cursors that the page covers. Many watches resuming from the same revision thus share one pass over the
+ * Catches lagging cursors up to the broadcaster's head. Each turn serves one page to a cursor and to the
+ * other cursors that the page covers. The turns alternate between the cursor that is furthest behind and the one that has waited longest, so that
+ * a client that keeps watching from the oldest revision cannot starve the others. Many watches resuming from the same revision thus share one pass over the
  * history, and a long backlog delays other watches by at most a page.
  */
 final class WatchCatchUp {
@@ -23,6 +25,8 @@ final class WatchCatchUp {
     /** The last page read: the next turn often needs it again. */
     private EventPage last = new EventPage(0, List.of(), 0);
 
+    private boolean byArrival;
+
     WatchCatchUp(Cursors cursors, Delivery delivery, EventBroadcaster broadcaster) {
         this.cursors = cursors;
         this.delivery = delivery;
@@ -31,7 +35,8 @@ final class WatchCatchUp {
 
     /** Runs one catch-up turn; returns whether another turn could make further progress. */
     boolean turn(View view) {
-        WatchCursor first = nextReady();
+        byArrival = !byArrival;
+        WatchCursor first = nextReady(byArrival ? cursors::longestWaiting : cursors::furthestBehind);
         if (first == null) {
             last = new EventPage(0, List.of(), 0);
             return false;
@@ -47,7 +52,7 @@ final class WatchCatchUp {
             delivery.compacted(first, view.compactedRevision());
             return true;
         }
-        gather(page);
+        gather(first, page);
         page.revisions().forEach(this::fill);
         Set<WatchCursor> deferred = events instanceof Events.Large large
                 ? delivery.large(view, large.revision(), view.revision(), view.compactedRevision(), WatchCursor::inTurn)
@@ -64,8 +69,8 @@ final class WatchCatchUp {
         return true;
     }
 
-    private @Nullable WatchCursor nextReady() {
-        for (WatchCursor first = cursors.furthestBehind(); first != null; first = cursors.furthestBehind()) {
+    private @Nullable WatchCursor nextReady(Supplier<@Nullable WatchCursor> queue) {
+        for (WatchCursor first = queue.get(); first != null; first = queue.get()) {
             if (first.stream().listener().ready()) {
                 return first;
             }
@@ -87,10 +92,10 @@ final class WatchCatchUp {
                 : view.events(from, broadcaster.head(), WatchLimits.PAGE);
     }
 
-    /** Moves the furthest-behind cursors that the page covers from the catch-up queue into this turn. */
-    private void gather(EventPage page) {
+    /** Moves the first cursor and the later ones that the page covers from the catch-up queue into this turn. */
+    private void gather(WatchCursor first, EventPage page) {
         while (turn.size() < WatchLimits.CURSORS_PER_TURN) {
-            WatchCursor cursor = nextReady();
+            WatchCursor cursor = nextReady(() -> cursors.from(first));
             if (cursor == null || cursor.next() >= page.next()) {
                 return;
             }

@@ -4,6 +4,7 @@ import io.cairn.consensus.MemoryPlan;
 import io.cairn.server.etcd.watch.WatchCursor.State;
 import io.cairn.server.etcd.watch.WatchListener.Rejection;
 import io.cairn.store.View;
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.RequiredPermission;
 import java.util.Iterator;
@@ -109,8 +110,11 @@ final class WatchDispatcher {
 
     void create(WatchStream stream, WatchSpec spec) {
         try (View view = views.get()) {
+            if (stream.cursors().isEmpty()) {
+                stream.tenant(Tenant.of(view, stream.user()));
+            }
             Rejection denied = check(stream, spec, view);
-            Rejection rejection = denied == null ? check(spec) : denied;
+            Rejection rejection = denied == null ? check(stream, spec) : denied;
             Long id = rejection == null ? stream.assignId(spec.id()) : null;
             if (id == null) {
                 Rejection why = rejection == null ? Rejection.DUPLICATE_ID : rejection;
@@ -121,14 +125,14 @@ final class WatchDispatcher {
         }
     }
 
-    private @Nullable Rejection check(WatchSpec spec) {
+    private @Nullable Rejection check(WatchStream stream, WatchSpec spec) {
         if (spec.start() < 0) {
             return Rejection.COMPACTED;
         }
         if (spec.range().isEmpty()) {
             return Rejection.EMPTY_RANGE;
         }
-        return cursors.hasSpaceFor(spec) ? null : Rejection.TOO_MANY;
+        return cursors.hasSpaceFor(stream, spec) ? null : Rejection.TOO_MANY;
     }
 
     private void begin(WatchStream stream, long id, WatchSpec spec, View view) {

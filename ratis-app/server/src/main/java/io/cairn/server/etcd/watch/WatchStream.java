@@ -1,6 +1,7 @@
 package io.cairn.server.etcd.watch;
 
 import io.cairn.server.etcd.watch.WatchListener.Rejection;
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.model.Principal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ public final class WatchStream {
     private final Map<Long, WatchCursor> cursors = new HashMap<>();
     private final AtomicBoolean readySignalled = new AtomicBoolean();
     private List<WatchCursor> stalled = new ArrayList<>();
+    private Tenant tenant = Tenant.ADMIN;
     private long nextId;
     private long progressDue;
     private boolean closed;
@@ -80,6 +82,15 @@ public final class WatchStream {
     @Nullable
     Principal user() {
         return user;
+    }
+
+    /** Whose share the watches count against. It changes only while the stream has none. */
+    Tenant tenant() {
+        return tenant;
+    }
+
+    void tenant(Tenant next) {
+        tenant = next;
     }
 
     WatchListener listener() {

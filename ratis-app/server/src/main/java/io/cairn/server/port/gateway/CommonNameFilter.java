@@ -3,6 +3,8 @@ package io.cairn.server.port.gateway;
 import io.cairn.server.port.http.Exchange;
 import io.cairn.server.port.http.HttpHandler;
 import io.cairn.server.rpc.Reads;
+import io.cairn.store.auth.Tenant;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -20,6 +22,11 @@ public final class CommonNameFilter implements HttpHandler {
     public CommonNameFilter(HttpHandler api, Reads reads) {
         this.api = api;
         this.reads = reads;
+    }
+
+    @Override
+    public Tenant tenant(HttpHeaders headers) {
+        return api.tenant(headers);
     }
 
     @Override

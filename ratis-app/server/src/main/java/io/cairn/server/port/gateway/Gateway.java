@@ -3,10 +3,14 @@ package io.cairn.server.port.gateway;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.consensus.ClientId;
 import io.cairn.server.budget.FairPool;
+import io.cairn.server.budget.Shares;
 import io.cairn.server.port.http.Exchange;
 import io.cairn.server.port.http.HttpHandler;
+import io.cairn.store.auth.Tenant;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
@@ -48,13 +52,21 @@ public final class Gateway implements HttpHandler, AutoCloseable {
 
     private final FairPool largeResponses = new FairPool("cairn-gateway-print", 1, TASKS_MAX);
     private final ManagedChannel services;
+    private final Function<Metadata, Tenant> tenants;
 
     /**
      * @param services a function that creates the channel to this peer's own services, whose callbacks run on the given
      *     threads
+     * @param tenants a function that identifies the caller of a call with these headers; must not block
      */
-    public Gateway(Function<Executor, ManagedChannel> services) {
+    public Gateway(Function<Executor, ManagedChannel> services, Function<Metadata, Tenant> tenants) {
+        this.tenants = tenants;
         this.services = services.apply(threads);
+    }
+
+    @Override
+    public Tenant tenant(HttpHeaders headers) {
+        return tenants.apply(RequestHeaders.metadata(headers));
     }
 
     @Override
@@ -134,17 +146,26 @@ public final class Gateway implements HttpHandler, AutoCloseable {
         private final Set<GatewayCall> working = ConcurrentHashMap.newKeySet();
         private final Set<GatewayCall> waiting = ConcurrentHashMap.newKeySet();
 
-        /** Returns false if the limit is reached. Concurrent calls may exceed it slightly. */
-        boolean add(GatewayCall call) {
-            return call.waits() ? add(waiting, WAITING_MAX, call) : add(working, WORKING_MAX, call);
-        }
+        private final Shares workingShares = new Shares(WORKING_MAX);
+        private final Shares waitingShares = new Shares(WAITING_MAX);
 
-        private static boolean add(Set<GatewayCall> calls, int max, GatewayCall call) {
-            return calls.size() < max && calls.add(call);
+        /** Returns false if the limit is reached, or the caller has its share of it. */
+        boolean add(GatewayCall call) {
+            return shares(call).tryAcquire(call.tenant(), 1) && calls(call).add(call);
         }
 
         void remove(GatewayCall call) {
-            (call.waits() ? waiting : working).remove(call);
+            if (calls(call).remove(call)) {
+                shares(call).release(call.tenant(), 1);
+            }
+        }
+
+        private Set<GatewayCall> calls(GatewayCall call) {
+            return call.waits() ? waiting : working;
+        }
+
+        private Shares shares(GatewayCall call) {
+            return call.waits() ? waitingShares : workingShares;
         }
 
         int size() {

@@ -1,10 +1,13 @@
 package io.cairn.server.port.gateway;
 
 import com.google.protobuf.Message;
+import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.server.budget.Spool;
 import io.cairn.server.budget.SpoolException;
 import io.cairn.server.port.http.Exchange;
+import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Origin;
+import io.cairn.store.auth.Tenant;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -12,6 +15,7 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import java.io.BufferedWriter;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -80,6 +84,13 @@ final class GatewayCall extends ClientCall.Listener<Response> {
         return route.streamsResponses();
     }
 
+    /** Logins have a fair queue of their own. If they had the share of unauthenticated callers, a flood of these would keep everyone out. */
+    Tenant tenant() {
+        return route.method().equals(AuthGrpc.getAuthenticateMethod())
+                ? Tenant.ADMIN
+                : exchange.request().tenant();
+    }
+
     boolean waits() {
         return route.waits();
     }
@@ -131,6 +142,12 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     }
 
     private String body() {
+        if (exchange.request().tooLarge() && tenant().equals(Tenant.ANONYMOUS)) {
+            throw (exchange.request().headers().contains(HttpHeaderNames.AUTHORIZATION)
+                            ? EtcdError.INVALID_TOKEN
+                            : EtcdError.USER_NAME_EMPTY)
+                    .exception();
+        }
         if (exchange.request().tooLarge()) {
             throw Status.RESOURCE_EXHAUSTED
                     .withDescription("cairn: received a body larger than max")

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
  */
 public final class BrowserGuard {
     private static final String ANY = "*";
+    private static final Set<String> WITHOUT_ORIGIN = Set.of("GET", "HEAD");
     private static final int FORBIDDEN = 403;
     private static final int MISDIRECTED = 421;
 
@@ -47,8 +48,13 @@ public final class BrowserGuard {
         String origin = header(exchange, HttpHeaderNames.ORIGIN);
         boolean listed = origins.contains(ANY) || origins.contains(origin);
         boolean unlistedPage = !origin.isEmpty() && !listed;
+        // A browser sends no Origin with a page's GET or HEAD request to its own host.
+        boolean maybeUnlistedPage = !listed
+                && WITHOUT_ORIGIN.contains(exchange.request().method())
+                && !exchange.request().isProbe();
         // With TLS, the browser has checked the name against the certificate.
-        if (!exchange.secure() && !acceptsHost(host(authority), unlistedPage, exchange.request())) {
+        if (!exchange.secure()
+                && !acceptsHost(host(authority), unlistedPage || maybeUnlistedPage, exchange.request())) {
             reject(exchange, MISDIRECTED, "unknown Host header: add this host name to --host-whitelist, or use TLS");
         } else if (unlistedPage && !origin.equals("http://" + authority) && !origin.equals("https://" + authority)) {
             reject(exchange, FORBIDDEN, "cross-origin request refused: add the origin of this page to --cors");
@@ -62,7 +68,7 @@ public final class BrowserGuard {
         }
     }
 
-    /** Without a whitelist, probes and programs behind a proxy may use any name, as with etcd. */
+    /** Without a whitelist, probes, and programs that post through a proxy, may use any name, as with etcd. */
     private boolean acceptsHost(String host, boolean unlistedPage, Exchange.Request request) {
         if (!whitelist.isEmpty()) {
             return whitelist.contains(ANY) || whitelist.contains(host);

@@ -4,6 +4,7 @@ import io.cairn.server.budget.ClientAddress;
 import io.cairn.server.budget.Spool;
 import io.cairn.server.budget.SpoolException;
 import io.cairn.server.budget.Spools;
+import io.cairn.store.auth.Tenant;
 import io.cairn.tls.endpoint.CommonName;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -20,6 +21,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * One request and its response. Any thread may respond, but only one at a time. No method blocks on the client: unsent
@@ -141,7 +143,8 @@ public final class Exchange {
      *
      * @param parameters the query parameters; a missing value is the empty string
      * @param body the request body; empty if it was too large
-     * @param tooLarge whether the body exceeded the limit of its port
+     * @param tooLarge whether the body exceeded the limit of its port, or the far lower one for an unauthenticated caller
+     * @param tenant whose shares the request counts against
      */
     public record Request(
             HttpVersion version,
@@ -150,10 +153,18 @@ public final class Exchange {
             Map<String, List<String>> parameters,
             HttpHeaders headers,
             byte[] body,
-            boolean tooLarge) {
+            boolean tooLarge,
+            Tenant tenant) {
+        private static final Pattern PROBE = Pattern.compile("/(health|version|metrics|(livez|readyz)(/\\w+)?)");
+
         /** All values of a repeatable parameter. */
         List<String> values(String parameter) {
             return parameters.getOrDefault(parameter, List.of());
+        }
+
+        /** Whether the path is one that probes and scrapers request, under any host name. These show no keys and no records. */
+        boolean isProbe() {
+            return PROBE.matcher(path).matches();
         }
 
         /** Whether the path belongs to the JSON API. */

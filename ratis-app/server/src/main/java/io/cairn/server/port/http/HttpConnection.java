@@ -3,6 +3,7 @@ package io.cairn.server.port.http;
 import io.cairn.common.WarningThrottle;
 import io.cairn.server.budget.ConnectionMemory;
 import io.cairn.server.port.http.Exchange.Request;
+import io.cairn.store.auth.Tenant;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -71,6 +72,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private final int bodyBytesMax;
     private final Deque<Received> ahead = new ArrayDeque<>();
     private @Nullable HttpRequest head;
+    private Tenant tenant = Tenant.ANONYMOUS;
     private @Nullable RequestBody body;
     private @Nullable Received active;
     private @Nullable Exchange current;
@@ -129,7 +131,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             chargeHead();
             head = begun;
             used = true;
-            body = new RequestBody(ctx.channel(), memory, bodyBytesMax, HttpUtil.getContentLength(begun, -1L));
+            tenant = handler.tenant(begun.headers());
+            int bytesMax =
+                    tenant.equals(Tenant.ANONYMOUS) ? Math.min(bodyBytesMax, RequestBody.SMALL_BYTES) : bodyBytesMax;
+            body = new RequestBody(ctx.channel(), memory, bytesMax, HttpUtil.getContentLength(begun, -1L));
         }
         if (part instanceof HttpContent content && head != null && body != null) {
             body.append(content.content());
@@ -152,7 +157,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         long callBytes = CALL_BYTES
                 + (long) RequestBody.COPIES * content.uncoveredBytes()
                 + (current == null ? 0 : HEAD_COPIES * headBytesCharged);
-        if (!memory.beginCall(callBytes)) {
+        if (!admit(callBytes)) {
             reject(ctx, HttpResponseStatus.SERVICE_UNAVAILABLE);
             return;
         }
@@ -164,7 +169,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                         uri.parameters(),
                         request.headers(),
                         content.take(),
-                        content.isTooLarge()),
+                        content.isTooLarge(),
+                        tenant),
                 content,
                 callBytes));
         head = null;
@@ -175,6 +181,17 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         } else if (current == null) {
             next(ctx);
         }
+    }
+
+    private boolean admit(long callBytes) {
+        if (!memory.beginCall(callBytes)) {
+            return false;
+        }
+        boolean admitted = memory.admitCallOf(tenant);
+        if (!admitted) {
+            memory.endCall(callBytes);
+        }
+        return admitted;
     }
 
     private void next(ChannelHandlerContext ctx) {

@@ -4,13 +4,16 @@ import com.codahale.metrics.MetricRegistry;
 import com.google.gson.JsonObject;
 import io.cairn.api.admin.Role;
 import io.cairn.common.Version;
-import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.consensus.ClientId;
+import io.cairn.server.budget.FairPool;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.metrics.PrometheusText;
 import io.cairn.server.rpc.EtcdVersion;
 import io.cairn.server.rpc.PeerInfo;
 import io.cairn.server.rpc.Reads;
+import io.cairn.store.auth.Tenant;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -18,11 +21,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ public final class HttpEndpoints {
     /** Enough for a few blocked probes and a scraper; these endpoints are not meant for heavy load. */
     private static final int THREADS = 4;
 
-    /** Queue capacity; further requests are rejected immediately. */
+    /** Queue capacity. Hosts take turns, and further requests of the busiest are rejected immediately. */
     private static final int WAITING = 64;
 
     private static final int OK = 200;
@@ -47,13 +47,11 @@ public final class HttpEndpoints {
     /** Non-blocking handlers, by path. */
     private final Map<String, HttpHandler> nonBlocking = new HashMap<>(BrowserFile.all());
 
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            0,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(WAITING),
-            DaemonThreads.named("cairn-http"));
+    /** Each port has its own threads, so that the callers of the client port cannot make a liveness probe fail. */
+    private final FairPool metricsPortThreads = new FairPool("cairn-http", THREADS, WAITING);
+
+    private final FairPool clientPortThreads = new FairPool("cairn-client-http", THREADS, WAITING);
+
     private final HttpServer server;
 
     /**
@@ -84,7 +82,7 @@ public final class HttpEndpoints {
                 "/metrics",
                 request -> new Page.Response(OK, PrometheusText.CONTENT_TYPE, PrometheusText.of(List.of(metrics))));
         nonBlocking.put("/cluster", new SharedPage(cluster));
-        server = new HttpServer(this::handle, budgets, 0);
+        server = new HttpServer(exchange -> handle(exchange, metricsPortThreads), budgets, 0);
     }
 
     /**
@@ -103,8 +101,18 @@ public final class HttpEndpoints {
      * @param api the handler for /v3/ and /v3beta/; null if the JSON API is disabled
      */
     public Consumer<ChannelPipeline> forClientPort(@Nullable HttpHandler api, BrowserGuard guard, int bodyBytesMax) {
-        HttpHandler handler = exchange ->
-                guard.handle(exchange, api != null && exchange.request().isApiCall() ? api : this::handle);
+        HttpHandler pages = exchange -> handle(exchange, clientPortThreads);
+        HttpHandler handler = new HttpHandler() {
+            @Override
+            public void handle(Exchange exchange) {
+                guard.handle(exchange, api != null && exchange.request().isApiCall() ? api : pages);
+            }
+
+            @Override
+            public Tenant tenant(HttpHeaders headers) {
+                return api == null ? Tenant.ANONYMOUS : api.tenant(headers);
+            }
+        };
         return connection -> server.serve(connection, handler, bodyBytesMax);
     }
 
@@ -116,23 +124,26 @@ public final class HttpEndpoints {
     /** Stops listening, waits for in-flight responses until the deadline, then aborts the rest. */
     public void close(Duration deadline) {
         server.close(deadline);
-        threads.shutdownNow();
+        metricsPortThreads.stop();
+        clientPortThreads.stop();
     }
 
-    private void handle(Exchange exchange) {
+    private void handle(Exchange exchange, FairPool threads) {
         String path = exchange.request().path();
         if (nonBlocking.containsKey(path)) {
             nonBlocking.get(path).handle(exchange);
         } else if (pages.containsKey(path)) {
-            respond(new Page(pages.get(path)), exchange);
+            respond(new Page(pages.get(path)), exchange, threads);
         } else {
             new Page.Response(404, Page.TEXT, "404 page not found\n").send(exchange);
         }
     }
 
-    private void respond(Page page, Exchange exchange) {
+    private static void respond(Page page, Exchange exchange, FairPool threads) {
+        ClientId host =
+                new ClientId.Connection(new InetSocketAddress(exchange.client().getAddress(), 0));
         try {
-            threads.execute(() -> page.respond(exchange));
+            threads.execute(host, () -> page.respond(exchange));
         } catch (RejectedExecutionException busy) {
             new Page.Response(UNAVAILABLE, Page.TEXT, "too many requests\n").send(exchange);
         }

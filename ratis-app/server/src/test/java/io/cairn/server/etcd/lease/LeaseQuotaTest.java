@@ -1,15 +1,23 @@
 package io.cairn.server.etcd.lease;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.Bytes;
 import io.cairn.server.etcd.watch.LiveStore;
+import io.cairn.store.command.AuthCommand;
 import io.cairn.store.command.BatchResult;
+import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Command.LeaseGrant;
 import io.cairn.store.command.Command.LeaseRevoke;
+import io.cairn.store.model.PasswordHash;
+import io.cairn.store.model.Principal;
+import io.cairn.store.model.TokenKey;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -58,6 +66,34 @@ class LeaseQuotaTest {
         apply(new LeaseRevoke(1));
 
         assertFalse(admits(grant(5)));
+    }
+
+    @Test
+    void shouldGiveEachUserAShareAndReserveLeasesForAdministrators() {
+        quota = new LeaseQuota(16, live::view, (command, requester) -> new CompletableFuture<>());
+        PasswordHash hash = new PasswordHash(Bytes.utf8("hash"));
+        List<String> users = List.of("ana", "bob", "root");
+        users.forEach(user -> apply(new AuthCommand.AddUser(user, false, hash)));
+        apply(
+                new Command.Upgrade(ClusterVersion.V1_1, null),
+                new AuthCommand.GrantRole("root", "root"),
+                new AuthCommand.EnableAuth(new TokenKey(Bytes.utf8("key"))));
+        List<Integer> granted = new ArrayList<>();
+
+        for (String user : users) {
+            int count = 0;
+            for (Command grant;
+                    count < 20
+                            && admits(
+                                    grant = new Command.UserCommand(
+                                            new Principal(user, hash.id()), grant(100L * granted.size() + count + 1)));
+                    count++) {
+                apply(grant);
+            }
+            granted.add(count);
+        }
+
+        assertEquals(List.of(11, 3, 2), granted);
     }
 
     private static Command grant(long id) {

@@ -122,6 +122,22 @@ class WatchDispatcherTest {
     }
 
     @Test
+    void shouldCatchUpAWatchBesideAClientThatKeepsStartingAtTheOldestRevision() {
+        puts(3 * WatchLimits.PAGE_REVISIONS);
+        WatchStream greedy = new WatchStream(NO_PUMP, 2, null, new RecordingWatchListener());
+        dispatcher.open(greedy);
+        dispatcher.create(stream, from(3 * WatchLimits.PAGE_REVISIONS));
+
+        for (long id = 0; id < 10; id++) {
+            dispatcher.create(greedy, from(1));
+            dispatcher.turn();
+            dispatcher.cancel(greedy, id);
+        }
+
+        assertEquals(2, listener.events(0).size());
+    }
+
+    @Test
     void shouldDeferAStalledStreamAndServeTheOthers() {
         RecordingWatchListener reader = new RecordingWatchListener();
         WatchStream other = new WatchStream(NO_PUMP, 2, null, reader);

@@ -30,6 +30,7 @@ import io.cairn.server.port.gateway.Gateway.OpenCalls;
 import io.cairn.server.port.http.ClientPort;
 import io.cairn.server.port.http.HttpEndpoints;
 import io.cairn.server.rpc.FakePeer;
+import io.cairn.store.auth.Tenant;
 import io.cairn.testkit.Await;
 import io.grpc.Context;
 import io.grpc.Server;
@@ -94,8 +95,11 @@ class GatewayIT {
                 .directExecutor()
                 .build()
                 .start();
-        gateway = new Gateway(callbacks ->
-                InProcessChannelBuilder.forName(name).executor(callbacks).build());
+        gateway = new Gateway(
+                callbacks -> InProcessChannelBuilder.forName(name)
+                        .executor(callbacks)
+                        .build(),
+                headers -> Tenant.ADMIN);
         FakePeer peer = new FakePeer();
         endpoints = new HttpEndpoints(
                 TestBudgets.ample(), peer, peer, new MetricRegistry(), () -> "{}", CompletableFuture::new);

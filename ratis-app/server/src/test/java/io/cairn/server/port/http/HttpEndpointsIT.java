@@ -68,8 +68,12 @@ class HttpEndpointsIT {
     void shouldBeReadyWhenThePeerIs() throws Exception {
         assertResponse(200, "ok\n", get("/readyz"));
         assertResponse(200, "ok\n", get("/livez"));
-        String verbose =
-                "[+]peer ok\n[+]data_corruption ok\n[+]serializable_read ok\n[+]linearizable_read ok\n[+]non_learner ok\nok\n";
+        String verbose = "[+]peer ok\n"
+                + "[+]data_corruption ok\n"
+                + "[+]serializable_read ok\n"
+                + "[+]linearizable_read ok\n"
+                + "[+]non_learner ok\n"
+                + "ok\n";
         assertResponse(200, verbose, get("/readyz?verbose"));
         assertResponse(200, "[+]serializable_read ok\nok\n", get("/livez?verbose"));
         assertResponse(200, "ok\n", get("/readyz/linearizable_read"));

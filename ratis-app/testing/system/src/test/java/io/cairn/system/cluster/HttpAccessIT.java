@@ -12,6 +12,7 @@ import io.cairn.testkit.Ports;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -78,11 +79,18 @@ class HttpAccessIT {
     }
 
     @Test
-    void shouldAcceptAnyHostWithoutAnOriginWhenNotOnlyOnLoopback() throws Exception {
+    void shouldAcceptAnyHostFromProgramsAndProbesWhenNotOnlyOnLoopback() throws Exception {
         start("--listen-client-urls=http://127.0.0.1:" + client + ",unix://" + directory.resolve("s"));
 
         assertEquals(200, status(client, PUT, "other.example", ""));
         assertEquals(421, status(client, PUT, "other.example", "http://other.example"));
+        for (String path : List.of(
+                "/v3/log/follow?prefix=", "/v3beta/log/follow?prefix=", "/", "/cluster", "/status", "/a-later-route")) {
+            assertEquals(
+                    421, status(client, "GET " + path, "other.example", ""), "a page's own GET has no Origin: " + path);
+        }
+        assertEquals(200, status(client, "GET /cluster", "n1.example", ""));
+        assertEquals(200, status(client, "GET /metrics", "other.example", ""));
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.cairn.system.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
@@ -138,8 +137,10 @@ class RestoreToMomentIT {
         assertEquals(latest, restoredHash());
         assertEquals(atTime, restoredHash("--at=log@" + (log.info().next() - 1)));
         assertTrue(refusal(machine, "--at=log@1000000").contains("has the append of that record"));
-        assertTrue(cairn(0, "backup", "verify", backups.toString()).contains("were not replayed"));
-        assertFalse(cairn(0, "backup", "verify", backups.toString(), machine).contains("were not replayed"));
+        assertTrue(cairn(1, "backup", "verify", backups.toString()).contains("the archive was not verified"));
+        assertTrue(cairn(0, "backup", "verify", backups.toString(), "--skip-archive")
+                .contains("the archive was not checked"));
+        cairn(0, "backup", "verify", backups.toString(), machine);
         String revert = cairn(
                 0,
                 "revert",
@@ -151,7 +152,8 @@ class RestoreToMomentIT {
                 "--endpoints=" + endpoint());
         assertTrue(revert.contains("the old state is revision " + revision), revert);
 
-        assertTrue(refusal().contains("give that file with --state-machine=FILE, or add --run-code"));
+        assertTrue(
+                refusal().contains("give the file that the cluster ran with --state-machine=FILE, or add --run-code"));
 
         List<Path> files = archived();
         Files.write(files.get(files.size() - 1), new byte[5]);

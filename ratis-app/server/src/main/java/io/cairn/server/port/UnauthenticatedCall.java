@@ -1,0 +1,76 @@
+package io.cairn.server.port;
+
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.server.rpc.EtcdError;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits a call whose caller has not authenticated while authentication is on. Such a call is not rejected at once, because etcd reports
+ * an invalid request before a missing login, and because a login is such a call too. It gets a deadline, and no part of the request budget.
+ */
+final class UnauthenticatedCall<Q> extends SimpleForwardingServerCallListener<Q> {
+    /** As long as a new connection has to send its first bytes. */
+    static final Duration DEADLINE = Duration.ofSeconds(10);
+
+    private static final Status NO_REQUEST = Status.DEADLINE_EXCEEDED.withDescription(
+            "cairn: the request did not arrive within " + DEADLINE.toSeconds() + " s");
+
+    private final Future<?> deadline;
+    private final boolean isPublic;
+
+    private UnauthenticatedCall(ServerCall.Listener<Q> handler, Future<?> deadline, boolean isPublic) {
+        super(handler);
+        this.deadline = deadline;
+        this.isPublic = isPublic;
+    }
+
+    /**
+     * @param call a call that any thread may close
+     * @param noLogin the error for the missing login; null for a method that needs none, whose deadline only applies to its request
+     */
+    static <Q, R> ServerCall.Listener<Q> start(
+            ServerCall<Q, R> call,
+            Metadata headers,
+            ServerCallHandler<Q, R> next,
+            @Nullable EtcdError noLogin,
+            Scheduler scheduler) {
+        GrpcConnection connection = call.getAttributes().get(GrpcConnection.KEY);
+        if (connection != null) {
+            Status tooLarge = Objects.requireNonNullElse(noLogin, EtcdError.REQUEST_TOO_LARGE)
+                    .status();
+            connection.inbound().opening().acceptOnlySmallMessages(() -> call.close(tooLarge, new Metadata()));
+        }
+        ServerCall.Listener<Q> handler = next.startCall(call, headers);
+        Status late = noLogin == null ? NO_REQUEST : noLogin.status();
+        return new UnauthenticatedCall<>(
+                handler, scheduler.schedule(DEADLINE, () -> call.close(late, new Metadata())), noLogin == null);
+    }
+
+    @Override
+    public void onHalfClose() {
+        if (isPublic) {
+            deadline.cancel(false);
+        }
+        super.onHalfClose();
+    }
+
+    @Override
+    public void onCancel() {
+        deadline.cancel(false);
+        super.onCancel();
+    }
+
+    @Override
+    public void onComplete() {
+        deadline.cancel(false);
+        super.onComplete();
+    }
+}

@@ -1,0 +1,100 @@
+package io.cairn.tools.restore;
+
+import io.cairn.store.Store;
+import io.cairn.store.View;
+import io.cairn.tools.Moment;
+import io.cairn.tools.ToolException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Makes sure that {@code LOG@POSITION} means one record. A log that is deleted and written again has the same positions twice. Backups do
+ * not list their logs, so this takes a replay of the newest archive, and of all archives if the log was deleted within them. Use an instance only once.
+ */
+final class PositionCheck {
+    private final Moment.Position position;
+    private final Replayer replayer;
+    private final Path scratch;
+
+    /** The logs of that name that have had the position, by their ID, with the time of that append if an archive has it. */
+    private final SortedMap<Long, Optional<Instant>> candidates = new TreeMap<>();
+
+    private long newestLog;
+
+    /** @param scratch a working directory that does not exist yet */
+    PositionCheck(Moment.Position position, Replayer replayer, Path scratch) {
+        this.position = position;
+        this.replayer = replayer;
+        this.scratch = scratch;
+    }
+
+    /**
+     * @param plans one for each backup, newest first
+     * @throws ToolException with the choices, if the position may mean a record of a log that another one of the same name has replaced
+     */
+    void requireUnambiguous(List<RestorePlan> plans) throws IOException {
+        long lastDeletion = survey(plans.get(0));
+        if (lastDeletion == 0
+                || lastDeletion == survey(plans.get(plans.size() - 1).limit(0))) {
+            return;
+        }
+        for (RestorePlan older : plans.subList(1, plans.size())) {
+            survey(older);
+        }
+        if (!candidates.isEmpty() && candidates.firstKey() != newestLog) {
+            throw new ToolException(position + " is ambiguous: the log " + position.log()
+                    + " was deleted and written again. Name a time instead:" + choices());
+        }
+    }
+
+    /** Collects the candidates of one plan, and returns the sequence number of the log's last deletion at its end; 0 if there was none. */
+    private long survey(RestorePlan plan) throws IOException {
+        Survey survey = new Survey();
+        replayer.observe(plan, scratch, survey);
+        return survey.lastDeletion;
+    }
+
+    private final class Survey implements Consumer<Store> {
+
+        private boolean begun;
+        private long lastLog = -1;
+        private long reachedLog = -1;
+        private long lastDeletion;
+
+        @Override
+        public void accept(Store store) {
+            try (View view = store.view()) {
+                long log = view.logs().id(position.log());
+                newestLog = Math.max(newestLog, log);
+                if (log != reachedLog && view.logs().info(position.log()).next() > position.position()) {
+                    reachedLog = log;
+                    Optional<Instant> time =
+                            begun ? Optional.of(Instant.ofEpochMilli(view.timeMillis())) : Optional.empty();
+                    candidates.merge(log, time, (known, found) -> known.or(() -> found));
+                }
+                if (log != lastLog) {
+                    lastLog = log;
+                    lastDeletion = view.logs().lastDeletion(position.log());
+                }
+                begun = true;
+            }
+        }
+    }
+
+    private String choices() {
+        String choices = candidates.entrySet().stream()
+                .map(log -> "\n  " + log.getValue().map(time -> "--at=" + time).orElse("(in no archive)")
+                        + (log.getKey() == newestLog ? "  the last log of that name" : "  a log that was deleted"))
+                .collect(Collectors.joining());
+        return candidates.containsKey(newestLog)
+                ? choices
+                : choices + "\nThe last log of that name has no record " + position.position();
+    }
+}

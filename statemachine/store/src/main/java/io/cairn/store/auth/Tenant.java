@@ -1,0 +1,68 @@
+package io.cairn.store.auth;
+
+import io.cairn.store.View;
+import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.model.Principal;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whose share of a shared limit a request counts against. See {@link #mayHold} for the shares. Compared by value.
+ *
+ * @param user the name of the user; empty unless the kind is {@link Kind#USER}
+ */
+public record Tenant(Kind kind, String user) {
+    public static final Tenant ADMIN = new Tenant(Kind.ADMIN, "");
+    public static final Tenant ANONYMOUS = new Tenant(Kind.ANONYMOUS, "");
+
+    /** One part in this many of each limit is reserved for administrators. Unauthenticated callers may hold as much. */
+    private static final int RESERVE_DIVISOR = 8;
+
+    /** A user leaves one part in this many of what is available to it, so that the next user finds something. */
+    private static final int HEADROOM_DIVISOR = 4;
+
+    /** The classes of callers. */
+    public enum Kind {
+        /** A user with the root role, or any caller while authentication is off. */
+        ADMIN,
+        /** Any other authenticated user. */
+        USER,
+        /** A caller without valid credentials while authentication is on. */
+        ANONYMOUS
+    }
+
+    public static Tenant user(String name) {
+        return new Tenant(Kind.USER, name);
+    }
+
+    /** The tenant of a caller, according to the users and roles in the view. The principal is null if there is none. */
+    public static Tenant of(View view, @Nullable Principal principal) {
+        return of(principal, permission -> view.denial(principal, permission) == null);
+    }
+
+    static Tenant of(@Nullable Principal principal, Predicate<RequiredPermission> has) {
+        if (has.test(RequiredPermission.ADMIN)) {
+            return ADMIN;
+        }
+        return principal != null && has.test(RequiredPermission.USER) ? user(principal.user()) : ANONYMOUS;
+    }
+
+    /**
+     * Whether this tenant may hold the given amount of a limited resource. Administrators may use all of it. Other tenants leave an
+     * eighth of the limit free. A user may take three quarters of what the other tenants have left of the rest, so no fixed number of
+     * users has to be configured. This is the dynamic threshold of Choudhury and Hahne (IEEE/ACM Transactions on Networking 6(2), 1998).
+     * For example, of 1,024 cursors the first user can create 672, and the second 168.
+     *
+     * @param amount what this tenant would hold in total
+     * @param others what all other tenants hold
+     */
+    public boolean mayHold(long amount, long others, long limit) {
+        long reserve = limit / RESERVE_DIVISOR;
+        long available = limit - reserve - others;
+        return switch (kind) {
+            case ADMIN -> amount <= limit - others;
+            case USER -> amount <= available - available / HEADROOM_DIVISOR;
+            case ANONYMOUS -> amount <= Math.min(available, reserve);
+        };
+    }
+}
