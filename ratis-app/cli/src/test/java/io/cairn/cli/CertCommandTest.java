@@ -10,6 +10,7 @@ import io.cairn.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -126,5 +127,15 @@ class CertCommandTest {
         assertEquals(ExitCode.BAD_ARGS, cert("client", "../x").exitCode());
         assertEquals(ExitCode.BAD_ARGS, cert("client", "ca").exitCode());
         assertEquals(ExitCode.BAD_ARGS, cert("client", "--days=0").exitCode());
+    }
+
+    @Test
+    void shouldNotReportTheRevocationOfACertificateThatItsCaDidNotIssue() throws Exception {
+        assertEquals(ExitCode.OK, cert("ca").exitCode());
+        assertEquals(ExitCode.OK, cert("client", "--for-user=app").exitCode());
+        Files.copy(directory.resolve("ca.pem"), directory.resolve("other.pem"));
+        Files.copy(directory.resolve("client.pem"), directory.resolve("ca.pem"), StandardCopyOption.REPLACE_EXISTING);
+
+        assertTrue(cert("revoke", "other").err().contains("was issued by another CA"));
     }
 }

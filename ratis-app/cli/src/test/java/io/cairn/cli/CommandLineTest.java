@@ -98,4 +98,11 @@ class CommandLineTest {
         CommandLineRun run = CommandLineRun.of("bench", "put", "--consistency=false", "--clients=0");
         assertTrue(run.err().contains("unknown consistency flag \"false\""), run.err());
     }
+
+    @Test
+    void shouldNotTakeTheEndOfTheInputForAPassword() {
+        CommandLineRun run = CommandLineRun.withInput("", "user", "passwd", "root");
+
+        assertEquals(ExitCode.INVALID_INPUT, run.exitCode(), run.err());
+    }
 }

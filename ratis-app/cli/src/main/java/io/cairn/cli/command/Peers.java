@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -41,11 +42,45 @@ public final class Peers {
     public static List<Peer> all(CairnClient client) {
         List<Response<MemberList>> responses =
                 query(client.endpoints(), client.members().async()::listAt);
-        List<Peer> members = located(client, successes(client.endpoints(), responses));
-        if (members.isEmpty()) {
+        Map<String, MemberList> lists = successes(client.endpoints(), responses);
+        if (members(client, lists).isEmpty()) {
             throw new CliException("cannot get the member list: " + whyNoMembers(responses));
         }
+        // An endpoint that is cut off does not know of the members that were added since, but the members that it knows
+        // do.
+        List<String> others = endpoints(members(client, lists)).stream()
+                .filter(endpoint -> !client.endpoints().contains(endpoint))
+                .distinct()
+                .toList();
+        lists.putAll(successes(others, query(others, client.members().async()::listAt)));
+        List<Peer> members = located(client, lists);
+        for (Peer member : members) {
+            MemberList list = lists.get(member.endpoint());
+            if (list != null && list.header().memberId() != member.id()) {
+                throw new CliException(member.label() + ": " + anotherMemberAt(member));
+            }
+        }
         return members;
+    }
+
+    /** The error for a member at whose client URL another member responds. */
+    public static String anotherMemberAt(Peer member) {
+        return "another member responds at " + member.endpoint()
+                + "; correct --advertise-client-urls, or list every member in --endpoints";
+    }
+
+    /**
+     * The client URLs of the members, for the commands that follow etcdctl. Reports each member that has started and has no URL.
+     *
+     * @param skipped receives a line for each such member
+     */
+    public static List<String> clientUrls(List<Member> members, Consumer<String> skipped) {
+        members.stream()
+                .filter(member ->
+                        !member.name().isEmpty() && member.clientUrls().isEmpty())
+                .forEach(member -> skipped.accept(
+                        member.name() + " was left out, since it has no client port; " + CLIENT_PORT_ADVICE));
+        return members.stream().flatMap(member -> member.clientUrls().stream()).toList();
     }
 
     /**
@@ -62,8 +97,9 @@ public final class Peers {
     }
 
     private static List<Peer> located(CairnClient client, Map<String, MemberList> lists) {
-        List<CompletableFuture<Peer>> located =
-                members(lists).stream().map(peer -> locate(client, peer, lists)).toList();
+        List<CompletableFuture<Peer>> located = members(client, lists).stream()
+                .map(peer -> locate(client, peer, lists))
+                .toList();
         return located.stream().map(CompletableFuture::join).toList();
     }
 
@@ -103,7 +139,7 @@ public final class Peers {
             Response<EtcdStatus> response = Response.of(client.status().async().etcd(endpoint));
             if (response instanceof Response.Success<EtcdStatus> given) {
                 long id = given.value().header().memberId();
-                return new Peer(name(members(lists(client)), id), id, endpoint);
+                return new Peer(name(members(client, lists(client)), id), id, endpoint);
             }
             failures = response.error();
         }
@@ -188,7 +224,7 @@ public final class Peers {
 
     /** What to call a member in a message; its id if no endpoint knows its name. */
     public static String label(CairnClient client, long id) {
-        String name = name(members(lists(client)), id);
+        String name = name(members(client, lists(client)), id);
         return name.isEmpty() ? Long.toHexString(id) : name;
     }
 
@@ -198,26 +234,39 @@ public final class Peers {
                 client.endpoints(), query(client.endpoints(), client.members().async()::listAt));
     }
 
+    /** Within the highest term, the list that most members have. */
     private static Optional<MemberList> newest(Map<String, MemberList> lists) {
         return lists.values().stream()
                 .filter(list -> !list.members().isEmpty())
-                .max(Comparator.comparingLong(list -> list.header().term()));
+                .max(Comparator.<MemberList>comparingLong(list -> list.header().term())
+                        .thenComparingLong(list -> lists.values().stream()
+                                .filter(other -> other.members().equals(list.members()))
+                                .map(other -> other.header().memberId())
+                                .distinct()
+                                .count()));
     }
 
-    private static List<Peer> members(Map<String, MemberList> lists) {
+    private static List<Peer> members(CairnClient client, Map<String, MemberList> lists) {
         return newest(lists)
-                .map(list -> list.members().stream().map(Peers::peer).toList())
+                .map(list -> list.members().stream()
+                        .map(member -> peer(member, client.isTlsEnabled()))
+                        .toList())
                 .orElse(List.of())
                 .stream()
                 .sorted(Comparator.comparing(Peer::name))
                 .toList();
     }
 
-    private static Peer peer(Member member) {
-        String endpoint =
-                member.clientUrls().isEmpty() ? "" : member.clientUrls().get(0);
-        boolean started = !member.name().isEmpty();
-        return new Peer(member.label(), member.id(), endpoint.replaceFirst("^http://", ""), started);
+    /** Prefers a URL with the client's scheme. A client with TLS would take an endpoint without a scheme for one with TLS. */
+    private static Peer peer(Member member, boolean tls) {
+        String url = member.clientUrls().stream()
+                .min(Comparator.comparing(candidate -> candidate.startsWith("https://") != tls))
+                .orElse("");
+        return new Peer(
+                member.label(),
+                member.id(),
+                tls ? url : url.replaceFirst("^http://", ""),
+                !member.name().isEmpty());
     }
 
     /**
@@ -240,7 +289,7 @@ public final class Peers {
     private static long memberId(CairnClient client, String nameOrId, String errorPrefix) {
         List<Response<MemberList>> responses =
                 query(client.endpoints(), client.members().async()::listAt);
-        List<Peer> peers = members(successes(client.endpoints(), responses));
+        List<Peer> peers = members(client, successes(client.endpoints(), responses));
         List<Peer> named =
                 peers.stream().filter(peer -> peer.name().equals(nameOrId)).toList();
         if (named.size() == 1) {

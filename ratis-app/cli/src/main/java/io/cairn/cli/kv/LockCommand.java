@@ -76,6 +76,9 @@ public final class LockCommand extends SessionCommand {
             if (code != 0) {
                 throw new CliException(code, "exit status " + code);
             }
+            if (!lock.isHeld()) {
+                throw new CliException("the lock was lost while the command ran");
+            }
             return ExitCode.OK;
         } catch (IOException e) {
             throw new CliException(String.valueOf(e.getMessage()));

@@ -1,7 +1,7 @@
 package io.cairn.cli.machine;
 
 import io.cairn.cli.command.CliCommand;
-import io.cairn.cli.text.ConsoleListener;
+import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Table;
@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,9 +35,10 @@ public final class CommandsCommand extends CliCommand {
 
     @Override
     protected int run() throws IOException {
+        List<String> damage = new ArrayList<>();
         Table table = new Table("index", "time", "user", "command");
         List<Json> json = new ArrayList<>();
-        for (LoggedCommand command : read()) {
+        for (LoggedCommand command : read(damage::add)) {
             table.row(command.index(), command.time(), command.user().isEmpty() ? "-" : command.user(), command.text());
             json.add(new Json()
                     .put("index", command.index())
@@ -45,14 +47,15 @@ public final class CommandsCommand extends CliCommand {
                     .put("command", command.text()));
         }
         output(json, table);
+        if (!damage.isEmpty()) {
+            throw new CliException(damage.get(0));
+        }
         return ExitCode.OK;
     }
 
-    private List<LoggedCommand> read() throws IOException {
+    private List<LoggedCommand> read(Consumer<String> damaged) throws IOException {
         if (dataDir != null) {
-            try (ConsoleListener listener = new ConsoleListener(console())) {
-                return CommandLog.ofDirectory(dataDir, limit, listener);
-            }
+            return CommandLog.ofDirectory(dataDir, limit, damaged);
         }
         try (CairnClient client = globals().connect()) {
             return CommandLog.ofCluster(client, limit, globals().commandTimeout());

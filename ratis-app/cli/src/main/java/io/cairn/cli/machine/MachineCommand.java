@@ -131,7 +131,10 @@ public final class MachineCommand extends CommandGroup {
                         .putBytes("id", timer.id().unsafeArray()));
             }
             output(json, table);
-            return ExitCode.OK;
+            if (json.size() == limit) {
+                console().error("There may be more timers than --limit; cairn machine status counts them");
+            }
+            return MachineStatusCommand.confirm(client, console());
         }
     }
 

@@ -2,7 +2,6 @@ package io.cairn.cli.machine;
 
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.MachineAdmin;
@@ -53,7 +52,7 @@ final class MachineKeysCommand extends ClientCommand {
         if (page.more()) {
             console().error("There are more keys; raise --limit, or give a longer prefix");
         }
-        return ExitCode.OK;
+        return MachineStatusCommand.confirm(client, console());
     }
 
     private void print(Bytes key, Bytes value) {

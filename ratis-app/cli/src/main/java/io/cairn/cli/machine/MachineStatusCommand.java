@@ -1,6 +1,7 @@
 package io.cairn.cli.machine;
 
 import io.cairn.cli.command.ClientCommand;
+import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Printable;
@@ -26,6 +27,18 @@ import picocli.CommandLine.Command;
 final class MachineStatusCommand extends ClientCommand {
     /** As many as the peers' messages have. */
     private static final int CHECKSUM_DIGITS = 12;
+
+    private static final String UNCONFIRMED =
+            "No majority has confirmed that this peer is up to date, so this may be stale; see cairn doctor";
+
+    /** Returns the exit code of a command that has printed the state machine's data, which a peer serves even if it may be stale. */
+    static int confirm(CairnClient client, Console console) {
+        if (client.machineAdmin().status().confirmed()) {
+            return ExitCode.OK;
+        }
+        console.error(UNCONFIRMED);
+        return ExitCode.ERROR;
+    }
 
     static String abbreviate(String checksum) {
         return checksum.substring(0, Math.min(checksum.length(), CHECKSUM_DIGITS));
@@ -59,7 +72,7 @@ final class MachineStatusCommand extends ClientCommand {
         if (!status.inactive().isEmpty()) {
             return "inactive";
         }
-        return status.suspension().isPresent() ? "suspended" : "running";
+        return status.suspension().isPresent() ? "suspended" : status.confirmed() ? "running" : "unconfirmed";
     }
 
     private void print(MachineStatus status) {
@@ -98,6 +111,9 @@ final class MachineStatusCommand extends ClientCommand {
 
     private static List<String> problems(MachineStatus status) {
         List<String> lines = new ArrayList<>();
+        if (state(status).equals("unconfirmed")) {
+            lines.add(UNCONFIRMED);
+        }
         if (!status.inactive().isEmpty()) {
             lines.add(status.inactive());
         }

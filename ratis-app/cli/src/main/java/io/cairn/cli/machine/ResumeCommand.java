@@ -66,6 +66,12 @@ final class ResumeCommand extends ClientCommand {
         }
         String chosen =
                 status.suspension().map(MachineStatus.Suspension::chosenCopy).orElse("");
+        if (!status.confirmed()) {
+            return false;
+        }
+        if (status.suspension().isPresent() && chosen.isEmpty()) {
+            throw new CliException("the state machine was suspended again; see cairn machine status");
+        }
         progress.update(() -> status.members().stream()
                 .filter(member -> !member.copy().equals(chosen))
                 .map(MachineStatus.Member::name)

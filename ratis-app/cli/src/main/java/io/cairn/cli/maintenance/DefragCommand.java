@@ -8,6 +8,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.Header;
 import io.cairn.common.GoDuration;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,8 +25,12 @@ public final class DefragCommand extends ClientCommand {
     protected int run(CairnClient client) {
         Duration given = globals().commandTimeout();
         Duration timeout = given.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : given;
-        int exitCode = ExitCode.OK;
-        for (String endpoint : endpoints(client)) {
+        List<String> skipped = new ArrayList<>();
+        List<String> endpoints =
+                cluster ? Peers.clientUrls(client.members().list().members(), skipped::add) : client.endpoints();
+        skipped.forEach(console()::error);
+        int exitCode = skipped.isEmpty() ? ExitCode.OK : ExitCode.ERROR;
+        for (String endpoint : endpoints) {
             long start = System.nanoTime();
             Response<Header> response =
                     Peers.query(endpoint, e -> client.maintenance().async().defragment(e, timeout));
@@ -40,13 +45,5 @@ public final class DefragCommand extends ClientCommand {
             }
         }
         return exitCode;
-    }
-
-    private List<String> endpoints(CairnClient client) {
-        return cluster
-                ? client.members().list().members().stream()
-                        .flatMap(member -> member.clientUrls().stream())
-                        .toList()
-                : client.endpoints();
     }
 }

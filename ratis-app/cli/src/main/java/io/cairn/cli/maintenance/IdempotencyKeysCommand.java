@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
         name = "idempotency-keys",
         description = {
             "Shows the space that idempotency keys use, and sets how long they are remembered",
-            "A shorter retention also removes the existing keys that are older, within a minute. A write that is"
+            "A shorter retention also removes the existing keys that are older. A write that is"
                     + " repeated with such a key is applied again."
         })
 public final class IdempotencyKeysCommand extends ClientCommand {

@@ -93,7 +93,11 @@ public final class LeaderCommand extends ClientCommand {
             if (away.isEmpty()) {
                 return Peers.memberId(client, args.get(0));
             }
-            return Peers.memberId(client, away) == leader.id() ? successor(client, leader) : leader.id();
+            long id = Peers.memberId(client, away);
+            if (id != leader.id() && Peers.allOrEndpoints(client).stream().noneMatch(peer -> peer.id() == id)) {
+                throw badArguments("no member has the name or ID " + away);
+            }
+            return id == leader.id() ? successor(client, leader) : leader.id();
         }
 
         /**

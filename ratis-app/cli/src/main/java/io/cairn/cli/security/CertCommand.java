@@ -193,9 +193,15 @@ public final class CertCommand extends CommandGroup {
             if (Files.exists(file("crl.pem"))) {
                 revoked.addAll(Pem.revoked(Files.readAllBytes(file("crl.pem"))));
             }
-            revoked.add(Pem.certificates(Files.readAllBytes(file(name + ".pem")))
-                    .get(0)
-                    .getSerialNumber());
+            X509Certificate certificate =
+                    Pem.certificates(Files.readAllBytes(file(name + ".pem"))).get(0);
+            X509Certificate issuer =
+                    Pem.certificates(Files.readAllBytes(file("ca.pem"))).get(0);
+            if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
+                throw new CliException(file(name + ".pem") + " was issued by another CA than " + file("ca.pem")
+                        + ", which cannot revoke it");
+            }
+            revoked.add(certificate.getSerialNumber());
             replace(file("crl.pem"), Pem.text(authority().revoke(revoked, validity())));
             console().line("wrote " + file("crl.pem") + ", revoked: " + revoked.size());
         }

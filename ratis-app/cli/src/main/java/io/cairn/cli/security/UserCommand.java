@@ -60,6 +60,9 @@ public final class UserCommand extends CommandGroup {
             ByteArrayOutputStream line = new ByteArrayOutputStream();
             try {
                 int next = console().in().read();
+                if (next < 0) {
+                    throw new CliException(ExitCode.INVALID_INPUT, "there is no password on standard input");
+                }
                 while (next >= 0 && next != '\n') {
                     line.write(next);
                     next = console().in().read();

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 record ClusterDiagnosis(
         List<Peer> peers,
         List<Response<PeerStatus>> statuses,
-        List<Alarm> alarms,
+        Response<List<Alarm>> alarms,
         Map<Long, Set<String>> clusters,
         Connectivity connectivity,
         SpareAdvice spares) {
@@ -72,7 +72,7 @@ record ClusterDiagnosis(
         return new ClusterDiagnosis(
                 peers,
                 peers.stream().map(members::get).toList(),
-                leaderKnown ? alarms(client) : List.of(),
+                leaderKnown ? alarms(client) : new Response.Success<>(List.of()),
                 clusters(endpoints, responses),
                 connectivity,
                 leaderKnown && running.size() < peers.size() ? SpareAdvice.of(client) : SpareAdvice.NONE);
@@ -140,12 +140,11 @@ record ClusterDiagnosis(
         return clusters;
     }
 
-    /** The active alarms; empty if the leader cannot be queried, which is the bigger problem. */
-    private static List<Alarm> alarms(CairnClient client) {
+    private static Response<List<Alarm>> alarms(CairnClient client) {
         try {
-            return client.maintenance().alarms().alarms();
+            return new Response.Success<>(client.maintenance().alarms().alarms());
         } catch (CairnException unknown) {
-            return List.of();
+            return new Response.Failure<>(String.valueOf(unknown.getMessage()));
         }
     }
 
@@ -161,9 +160,19 @@ record ClusterDiagnosis(
             member(peers.get(i), statuses.get(i), findings);
         }
         findings.addAll(connectivity.findings(hasLeader()));
-        alarms.stream().map(this::alarm).distinct().forEach(findings::add);
+        alarms.either(List::stream, error -> Stream.<Alarm>empty())
+                .map(this::alarm)
+                .distinct()
+                .forEach(findings::add);
         findings.addAll(overdue());
         versions(findings);
+        // Any other finding is the likelier cause, and already rules out a clean result.
+        if (findings.isEmpty() && !alarms.isSuccess()) {
+            findings.add(new Finding(
+                    "",
+                    "the alarms could not be checked: " + alarms.error(),
+                    "run this again; if it persists, read the leader's log"));
+        }
         return findings;
     }
 

@@ -10,6 +10,8 @@ import io.cairn.cli.text.Json;
 import io.cairn.cli.text.KvJson;
 import io.cairn.cli.text.Table;
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
+import io.cairn.client.admin.Maintenance.Alarm;
 import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Status.EtcdStatus;
 import io.cairn.client.admin.Status.KvHash;
@@ -18,6 +20,8 @@ import io.cairn.common.GoDuration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
@@ -34,14 +38,14 @@ public final class EndpointCommand extends CommandGroup {
             description = "use all endpoints from the cluster member list")
     private boolean cluster;
 
-    private List<String> endpoints(CairnClient client) {
+    private List<String> endpoints(CairnClient client, Consumer<String> skipped) {
         if (!cluster) {
             return client.endpoints();
         }
         List<Member> members = Peers.lastKnownMembers(client)
                 .orElseGet(() -> client.members().list())
                 .members();
-        return members.stream().flatMap(member -> member.clientUrls().stream()).toList();
+        return Peers.clientUrls(members, skipped);
     }
 
     /** A command that queries each endpoint. */
@@ -50,8 +54,15 @@ public final class EndpointCommand extends CommandGroup {
         @SuppressWarnings("NullAway.Init") // picocli sets it before it calls anything
         private EndpointCommand group;
 
-        final List<String> endpoints(CairnClient client) {
-            return group.endpoints(client);
+        abstract int run(CairnClient client, List<String> endpoints);
+
+        @Override
+        protected final int run(CairnClient client) {
+            List<String> skipped = new ArrayList<>();
+            List<String> endpoints = group.endpoints(client, skipped::add);
+            skipped.forEach(console()::error);
+            int exitCode = run(client, endpoints);
+            return skipped.isEmpty() ? exitCode : ExitCode.ERROR;
         }
     }
 
@@ -77,9 +88,8 @@ public final class EndpointCommand extends CommandGroup {
         private final List<Json> list = new ArrayList<>();
 
         @Override
-        protected int run(CairnClient client) {
+        int run(CairnClient client, List<String> endpoints) {
             int exitCode = ExitCode.OK;
-            List<String> endpoints = endpoints(client);
             List<Response<EtcdStatus>> responses =
                     Peers.query(endpoints, client.status().async()::etcd);
             for (int i = 0; i < endpoints.size(); i++) {
@@ -152,15 +162,15 @@ public final class EndpointCommand extends CommandGroup {
         private boolean healthy = true;
 
         @Override
-        protected int run(CairnClient client) {
-            List<String> endpoints = endpoints(client);
+        int run(CairnClient client, List<String> endpoints) {
             long start = System.nanoTime();
             List<Response<Duration>> responses =
                     Peers.query(endpoints, client.status().async()::health);
+            String alarms = responses.stream().anyMatch(Response::isSuccess) ? alarms(client) : "";
             for (int i = 0; i < endpoints.size(); i++) {
                 String endpoint = endpoints.get(i);
                 if (responses.get(i) instanceof Response.Success<Duration> given) {
-                    add(endpoint, given.value(), "");
+                    add(endpoint, given.value(), alarms);
                 } else {
                     String why = responses.get(i).error();
                     add(endpoint, Duration.ofNanos(System.nanoTime() - start), why);
@@ -175,6 +185,20 @@ public final class EndpointCommand extends CommandGroup {
                 throw new CliException("unhealthy cluster");
             }
             return ExitCode.OK;
+        }
+
+        /** The error for the active alarms, in the words of etcdctl; empty if there are none. */
+        private static String alarms(CairnClient client) {
+            try {
+                List<Alarm> alarms = client.maintenance().alarms().alarms();
+                return alarms.isEmpty()
+                        ? ""
+                        : alarms.stream()
+                                .map(alarm -> alarm.type() + " ")
+                                .collect(Collectors.joining("", "Active Alarm(s): ", ""));
+            } catch (CairnException unknown) {
+                return "Unable to fetch the alarm list";
+            }
         }
 
         private void add(String endpoint, Duration took, String error) {
@@ -204,10 +228,10 @@ public final class EndpointCommand extends CommandGroup {
         private long revision;
 
         @Override
-        protected int run(CairnClient client) {
+        int run(CairnClient client, List<String> endpoints) {
             Table table = new Table("endpoint", "hash", "hash revision");
             List<Json> list = new ArrayList<>();
-            List<String> endpoints = endpoints(client);
+
             List<Response<KvHash>> responses =
                     Peers.query(endpoints, endpoint -> client.status().async().hashKv(endpoint, revision));
             String failed = "";

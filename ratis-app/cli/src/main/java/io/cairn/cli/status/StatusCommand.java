@@ -49,17 +49,18 @@ public final class StatusCommand extends ClientCommand {
         boolean healthy = true;
         for (int i = 0; i < peers.size(); i++) {
             Peer peer = peers.get(i);
-            if (responses.get(i) instanceof Response.Success<PeerStatus> given) {
+            Response<PeerStatus> response = ownResponse(peer, responses.get(i));
+            if (response instanceof Response.Success<PeerStatus> given) {
                 table.row(cells(peer, given.value()));
                 list.add(json(peer, given.value()));
                 healthy &= given.value().ready();
                 warnIfNotReady(given.value());
             } else {
-                String why = responses.get(i).error();
-                String role = responses.get(i).isRejection() ? UNKNOWN : UNREACHABLE;
+                String why = response.error();
+                String role = response.isRejection() ? UNKNOWN : UNREACHABLE;
                 table.row(unreachableCells(peer, role));
                 list.add(unreachableJson(peer, role, why));
-                console().error(peer.label() + ": " + responses.get(i).errorWithAdvice());
+                console().error(peer.label() + ": " + response.errorWithAdvice());
                 healthy = false;
             }
         }
@@ -77,6 +78,11 @@ public final class StatusCommand extends ClientCommand {
             Peers.successes(peers, responses).values().forEach(this::printTransfers);
         }
         return healthy ? ExitCode.OK : ExitCode.ERROR;
+    }
+
+    private static Response<PeerStatus> ownResponse(Peer peer, Response<PeerStatus> response) {
+        boolean ofAnother = peer.isListed() && response.either(status -> status.id() != peer.id(), error -> false);
+        return ofAnother ? new Response.Failure<>(Peers.anotherMemberAt(peer)) : response;
     }
 
     private void warnIfNotReady(PeerStatus status) {

@@ -56,6 +56,11 @@ public final class HistoryCommand extends ClientCommand {
             changes.forEach(change -> add(table, change, times.get(change.revision()), authors.get(change.revision())));
             printColumns(table);
         }
+        if (!changes.isEmpty() && changes.size() >= limit) {
+            console()
+                    .error("There may be older changes; continue with --rev="
+                            + (changes.get(changes.size() - 1).revision() - 1));
+        }
         return ExitCode.OK;
     }
 

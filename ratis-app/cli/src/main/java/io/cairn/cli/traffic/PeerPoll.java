@@ -23,6 +23,8 @@ final class PeerPoll {
     private final Console console;
     private final Set<Peer> failing = new HashSet<>();
 
+    private boolean complete = true;
+
     PeerPoll(CairnClient client, Console console) {
         this.peers = Peers.all(client);
         this.console = console;
@@ -45,11 +47,17 @@ final class PeerPoll {
                 byPeer.put(peer, given.value());
                 failing.remove(peer);
             } else if (failing.add(peer)) {
+                complete &= !peer.started();
                 console.error("Warning: no data from " + peer.label() + ": "
                         + responses.get(i).error());
             }
         }
         return byPeer;
+    }
+
+    /** An error if any member that has started has failed in any round. */
+    int exitCode() {
+        return complete ? ExitCode.OK : ExitCode.ERROR;
     }
 
     /** Flushes the output and waits for the next round. */

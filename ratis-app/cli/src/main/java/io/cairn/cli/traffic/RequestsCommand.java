@@ -4,7 +4,6 @@ import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.Peers.Peer;
-import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.Printable;
 import io.cairn.client.CairnClient;
@@ -72,7 +71,7 @@ public final class RequestsCommand extends ClientCommand {
             left -= show(peers.query(endpoint -> recording.poll(endpoint, false)), left);
         }
         show(peers.query(endpoint -> recording.poll(endpoint, true)), left);
-        return ExitCode.OK;
+        return peers.exitCode();
     }
 
     /** Prints the requests, and returns how many were printed. */

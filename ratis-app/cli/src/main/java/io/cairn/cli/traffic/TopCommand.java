@@ -102,7 +102,7 @@ public final class TopCommand extends ClientCommand {
             peers.pause(interval);
             show(peers.query(endpoint -> recording.poll(endpoint, once)));
         } while (!once);
-        return ExitCode.OK;
+        return peers.exitCode();
     }
 
     private void show(Map<Peer, Load> loads) {

@@ -18,7 +18,6 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
 import io.cairn.tools.ToolException;
-import io.cairn.tools.ToolListener;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +27,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Reads the most recent commands in a Raft log, oldest first. The log reaches back only to a peer's last purge. Entries
@@ -118,15 +118,15 @@ public final class CommandLog {
      * Reads the commands in the data directory of a stopped peer, and changes nothing. The last ones may never have
      * been committed.
      *
-     * @param listener is warned if the Raft log is damaged
+     * @param damaged receives a line if the Raft log is damaged, in which case the result ends there
      */
-    public static List<LoggedCommand> ofDirectory(Path path, int limit, ToolListener listener) throws IOException {
+    public static List<LoggedCommand> ofDirectory(Path path, int limit, Consumer<String> damaged) throws IOException {
         CommandLog log = new CommandLog(limit);
         try (SurvivingDirectory directory = SurvivingDirectory.open(path)) {
             RaftLogContents.RaftLogDamage damage =
                     directory.raftLog().read(0, log.new Collector()).damage();
             if (damage != null && !damage.torn()) {
-                listener.warn("the Raft log can be read only up to entry " + (damage.index() - 1) + ": " + damage);
+                damaged.accept("the Raft log can be read only up to entry " + (damage.index() - 1) + ": " + damage);
             }
         } catch (StartRefusedException | FaultException e) {
             throw new ToolException(String.valueOf(e.getMessage()), e);

@@ -7,6 +7,7 @@ import io.cairn.client.GetOptions;
 import io.cairn.client.KeyRange;
 import io.cairn.tools.Retry;
 import io.cairn.tools.ToolException;
+import java.util.List;
 
 /**
  * Both sides of a migration.
@@ -52,11 +53,24 @@ public record BothClusters(CairnClient source, CairnClient target, Retry retry) 
     }
 
     /** Whether the source has logs or state machine data. Always false for etcd, which does not implement the call. */
-    boolean sourceHasUserData() {
-        return source.endpoints().stream().map(source.status().async()::peer).toList().stream()
-                .anyMatch(call -> call.handle((status, failure) ->
-                                failure == null && !status.userData().isEmpty())
-                        .join());
+    boolean sourceHasUserData() throws InterruptedException {
+        return retry.untilResponse(this::sourceHasUserDataNow);
+    }
+
+    private boolean sourceHasUserDataNow() {
+        List<String> endpoints = source.endpoints();
+        for (int i = 0; ; i++) {
+            try {
+                return !source.status().peer(endpoints.get(i)).userData().isEmpty();
+            } catch (CairnException failure) {
+                if (failure.kind() == Kind.UNIMPLEMENTED) {
+                    return false;
+                }
+                if (i == endpoints.size() - 1) {
+                    throw failure;
+                }
+            }
+        }
     }
 
     /** Whether the target can be read at the revision before the given revision. */

@@ -1,10 +1,13 @@
 package io.cairn.system.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.api.etcd.KVGrpc;
+import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.server.Peer;
 import io.cairn.server.config.ConfigException;
@@ -20,6 +23,7 @@ import io.netty.handler.ssl.SslProvider;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -66,6 +70,50 @@ class MixedClientUrlsIT {
             writeAndRead(certificates);
         }
         assertEquals("[]", stops.toString());
+    }
+
+    @Test
+    void shouldNotFollowTheMemberListToAPlaintextUrl() throws Exception {
+        String tls = "https://" + HOST + ":" + secure;
+        String plaintext = "http://" + HOST + ":" + plain;
+        try (Peer peer = start(plaintext + "," + tls)) {
+            Await.until("it is ready", () -> peer.info().status().getReady());
+            Path authority = directory.resolve("n1/auto-tls/ca.pem");
+
+            try (CairnClient client = CairnClient.builder(List.of(tls))
+                    .trust(authority)
+                    .connectTimeout(Await.LONG)
+                    .requestTimeout(Await.LONG)
+                    .build()) {
+                assertEquals("n1", client.status().peer(tls).name());
+                assertThat(assertThrows(
+                                CairnException.class, () -> client.status().peer(plaintext)))
+                        .hasMessageContaining("without TLS");
+                assertThrows(
+                        CairnException.class,
+                        () -> client.backups()
+                                .save(plaintext, directory.resolve("backups"), Await.LONG, (done, all) -> {}));
+            }
+            try (CairnClient client = CairnClient.builder(List.of(plaintext))
+                    .trust(authority)
+                    .connectTimeout(Await.LONG)
+                    .requestTimeout(Await.LONG)
+                    .build()) {
+                client.kv().put("k", "v");
+                assertThat(assertThrows(
+                                CairnException.class, () -> client.status().peer("https://" + HOST + ":" + plain)))
+                        .hasMessageContaining("does not use TLS");
+            }
+            assertThat(CliProcess.run(
+                            directory,
+                            0,
+                            "status",
+                            "--endpoints=" + tls,
+                            "--cacert=" + authority,
+                            "--dial-timeout=1m",
+                            "--command-timeout=1m"))
+                    .contains(tls);
+        }
     }
 
     private void writeAndRead(Path certificates) throws Exception {
