@@ -1,0 +1,110 @@
+package io.cairn.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.etcd.MaintenanceGrpc;
+import io.cairn.api.machine.MachineAdminGrpc;
+import io.cairn.cli.Cairn;
+import io.cairn.cli.command.CommandGroup;
+import io.cairn.testkit.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+/** Holds the lists in docs/internals/inventories.md to the code, so that nothing can be added without a rule. */
+class InventoriesTest {
+    /** How the sources bound a queue, a pool or a share, or refuse work because one is full. */
+    private static final Pattern LIMIT =
+            Pattern.compile("TOO_MANY_(REQUESTS|FOLLOWERS)|TOO_BUSY|ENTRY_FULL|\\.mayHold\\("
+                    + "|new (Budget|Shares|FairPool|FairQueue|ArrayBlockingQueue|Semaphore|SynchronousQueue)\\b");
+
+    private static final Pattern SERVER_MODULE =
+            Pattern.compile("ratis-app/(server|consensus|tls)/|statemachine/store/");
+
+    /** How the sources can open a connection to another process. */
+    private static final Pattern CONNECTION = Pattern.compile(String.join(
+            "|",
+            "(Netty|Managed)ChannelBuilder\\.for|Grpc\\.newChannelBuilder|usePlaintext",
+            "new Socket\\(|new Bootstrap\\(\\)|\\b(Socket|Datagram)Channel\\.open",
+            "HttpClient\\.|\\.openConnection\\(|\\.openStream\\(|Exporter\\.builder|S3Client\\.builder"));
+
+    private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
+
+    /** The quoted names in the first column of a section's table, from the rows that have all their cells. */
+    private static Set<String> listed(String section) throws IOException {
+        String page = Files.readString(Checkout.ROOT.resolve("docs/internals/inventories.md"));
+        return Stream.of(page.split("(?m)^## "))
+                .filter(part -> part.startsWith(section + "\n"))
+                .flatMap(String::lines)
+                .filter(line -> line.startsWith("| `") && !line.matches(".*\\| *\\|.*"))
+                .flatMap(row -> QUOTED.matcher(row.split("\\|", 0)[1]).results().map(name -> name.group(1)))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static Set<String> classesWith(Pattern pattern, Predicate<String> path) throws IOException {
+        Set<String> names = new TreeSet<>();
+        for (Path source : TidyTest.sources("src/main/java", ".java")) {
+            if (path.test(Checkout.ROOT.relativize(source).toString())
+                    && pattern.matcher(Files.readString(source)).find()) {
+                names.add(source.getFileName().toString().replace(".java", ""));
+            }
+        }
+        return names;
+    }
+
+    private static Stream<String> commands(Class<?> parent) {
+        return Stream.of(parent.getAnnotation(CommandLine.Command.class).subcommands())
+                .flatMap(child -> {
+                    String name = child.getAnnotation(CommandLine.Command.class).name();
+                    Stream<String> own = CommandGroup.class.isAssignableFrom(child) ? Stream.empty() : Stream.of(name);
+                    return Stream.concat(own, commands(child).map(below -> name + " " + below));
+                });
+    }
+
+    @Test
+    void shouldSayOfEachCommandWhatSuccessMeans() throws IOException {
+        assertThat(listed("Commands"))
+                .containsExactlyInAnyOrderElementsOf(commands(Cairn.class).toList());
+    }
+
+    @Test
+    void shouldSayOfEachEndpointWhatSuccessMeans() throws IOException {
+        String pages = Files.readString(
+                Checkout.ROOT.resolve("ratis-app/server/src/main/java/io/cairn/server/port/http/HttpEndpoints.java"));
+        Stream<String> paths = Pattern.compile("\\.put\\(\\s*\"(/[^\"]*)\"")
+                .matcher(pages)
+                .results()
+                .map(path -> path.group(1));
+        Stream<String> methods = Stream.of(
+                        AdminGrpc.getServiceDescriptor(),
+                        MachineAdminGrpc.getServiceDescriptor(),
+                        MaintenanceGrpc.getServiceDescriptor())
+                .flatMap(service -> service.getMethods().stream())
+                .map(method -> method.getFullMethodName().replaceFirst(".*\\.", ""));
+
+        assertThat(listed("Endpoints"))
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.concat(paths, methods).toList());
+    }
+
+    @Test
+    void shouldSayHowClientsShareEachLimit() throws IOException {
+        assertThat(listed("Shared limits")).containsAll(classesWith(LIMIT, SERVER_MODULE.asPredicate()));
+    }
+
+    @Test
+    void shouldSayWhatDecidesTheSecurityOfEachConnection() throws IOException {
+        assertThat(listed("Connections"))
+                .containsExactlyInAnyOrderElementsOf(
+                        classesWith(CONNECTION, path -> !path.startsWith("ratis-app/testing/")));
+    }
+}
