@@ -111,6 +111,8 @@ step "peers purge while the schedule hangs: it reports the gap, and saves a back
 kill -STOP "$schedule"
 # Entries stay readable until their segment is deleted, so the open segment of 8 MiB must fill up.
 for _ in {1..10}; do head -c 1000000 /dev/zero | cairn --dial-timeout=30s --command-timeout=30s log append filler --raw >/dev/null; done
+expect_failure "a purge of what is not archived" 'cairn backup unschedule' cairn --dial-timeout=30s --command-timeout=30s snapshot create n1
+cairn --dial-timeout=30s --command-timeout=30s backup unschedule "$TARGET"
 cairn --dial-timeout=30s --command-timeout=30s snapshot create >/dev/null
 kill -CONT "$schedule"
 eventually grep -q 'were purged before they were archived' "$work/schedule.log"

@@ -155,7 +155,7 @@ public final class ConnectionMemory {
      * the connection's user has more than its share of the open connections and calls, and the call must be rejected.
      */
     public boolean admitCallOf(Tenant caller) {
-        if (!caller.equals(Tenant.ANONYMOUS) && !caller.equals(tenant)) {
+        if (!caller.equals(Tenant.ANONYMOUS) && !caller.equals(tenant) && budgets.isLoginRequired()) {
             chargeShare(0);
             tenant = caller;
             updateShare();

@@ -80,6 +80,10 @@ public final class PortBudgets {
         loginRequired = authenticationEnabled;
     }
 
+    boolean isLoginRequired() {
+        return loginRequired.getAsBoolean();
+    }
+
     /** What the connections with open calls hold of {@link #connections}, by the tenant who has authenticated on them. */
     Shares shares() {
         return shares;
@@ -145,7 +149,7 @@ public final class PortBudgets {
                         .filter(other -> other != requester && other.isIdle())
                         .min(Comparator.comparingLong(ConnectionMemory::idleSince)))
                 .or(() -> newestOverShare(requester))
-                .or(() -> loginRequired.getAsBoolean() ? oldestUnauthenticated(requester) : Optional.empty());
+                .or(() -> isLoginRequired() ? oldestUnauthenticated(requester) : Optional.empty());
         victim.filter(open::remove).ifPresent(evicted -> evicted.abort(reasonToEvict(evicted), connections));
         return victim.isPresent();
     }
@@ -184,7 +188,7 @@ public final class PortBudgets {
      * @param tenant null for the connections on which nobody has authenticated
      */
     boolean exceedsShare(@Nullable Tenant tenant, Budget budget) {
-        if (Tenant.ADMIN.equals(tenant) || !loginRequired.getAsBoolean()) {
+        if (Tenant.ADMIN.equals(tenant) || !isLoginRequired()) {
             return false;
         }
         long held = held(open.stream().filter(connection -> Objects.equals(connection.tenant(), tenant)), budget);

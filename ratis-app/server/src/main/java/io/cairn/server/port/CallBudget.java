@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Charges the calls of one method for what the transport cannot see: large headers, the heap of a parsed request, and
@@ -68,7 +69,11 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
         MeteredCall metered = new MeteredCall(call, budgets.spools(), connection);
         ServerCall.Listener<InputStream> handler = next.startCall(metered, headers);
         metered.notifyWhenReady(handler);
-        return new Requests(handler, metered, ended);
+        return new Requests(
+                handler,
+                metered,
+                ended,
+                connection == null ? null : connection.inbound().opening().largeRequestError());
     }
 
     /** Names and values are kept both as Netty decoded them and as gRPC converted them. */
@@ -83,11 +88,20 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
     private final class Requests extends SimpleForwardingServerCallListener<InputStream> {
         private final MeteredCall call;
         private final Runnable ended;
+
+        /** Null unless the caller is unauthenticated, and so gets no part of the request budget. */
+        private final @Nullable Status largeRequestError;
+
         private int requestBytes;
         private boolean rejected;
 
-        Requests(ServerCall.Listener<InputStream> handler, MeteredCall call, Runnable ended) {
+        Requests(
+                ServerCall.Listener<InputStream> handler,
+                MeteredCall call,
+                Runnable ended,
+                @Nullable Status largeRequestError) {
             super(handler);
+            this.largeRequestError = largeRequestError;
             this.call = call;
             this.ended = ended;
         }
@@ -132,6 +146,9 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
             long bytes = fieldBytes + inflatedBytes;
             if (bytes == 0) {
                 return;
+            }
+            if (largeRequestError != null) {
+                throw largeRequestError.asRuntimeException();
             }
             MethodDescriptor<?, ?> method = call.getMethodDescriptor();
             boolean retained = method.getType().clientSendsOneMessage();

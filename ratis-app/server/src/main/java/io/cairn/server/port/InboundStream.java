@@ -1,6 +1,7 @@
 package io.cairn.server.port;
 
 import io.cairn.server.budget.ConnectionMemory;
+import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -8,6 +9,7 @@ import io.netty.buffer.UnpooledHeapByteBuf;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.Objects;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +35,8 @@ final class InboundStream {
     private boolean oneMessage = true;
     private Runnable reject = () -> {};
 
-    private @Nullable Runnable rejectLarge;
+    private @Nullable Status largeRequestError;
+    private Consumer<Status> fail = status -> {};
     private @Nullable Future<?> reset;
     private @Nullable ByteBuf prefix;
     private int messageBytes;
@@ -76,9 +79,16 @@ final class InboundStream {
         this.reject = reject;
     }
 
-    /** @param reject a callback that ends the call if a message would need the request budget */
-    void acceptOnlySmallMessages(Runnable reject) {
-        rejectLarge = reject;
+    /** Ends the call with the error, through the callback, if a message would need the request budget. */
+    void acceptOnlySmallMessages(Status error, Consumer<Status> endCall) {
+        largeRequestError = error;
+        fail = endCall;
+    }
+
+    /** Null unless {@link #acceptOnlySmallMessages} was called. */
+    @Nullable
+    Status largeRequestError() {
+        return largeRequestError;
     }
 
     /** Takes over a scheduled reset, to cancel it when the stream closes. */
@@ -193,9 +203,10 @@ final class InboundStream {
     }
 
     private boolean admit(ByteBuf data) {
-        if (rejectLarge != null && !isSmall()) {
+        Status error = largeRequestError;
+        if (error != null && !isSmall()) {
             close();
-            rejectLarge.run();
+            fail.accept(error);
             return false;
         }
         if (isSmall() || admission.tryAdmit(this)) {

@@ -46,7 +46,10 @@ final class UnauthenticatedCall<Q> extends SimpleForwardingServerCallListener<Q>
         if (connection != null) {
             Status tooLarge = Objects.requireNonNullElse(noLogin, EtcdError.REQUEST_TOO_LARGE)
                     .status();
-            connection.inbound().opening().acceptOnlySmallMessages(() -> call.close(tooLarge, new Metadata()));
+            connection
+                    .inbound()
+                    .opening()
+                    .acceptOnlySmallMessages(tooLarge, status -> call.close(status, new Metadata()));
         }
         ServerCall.Listener<Q> handler = next.startCall(call, headers);
         Status late = noLogin == null ? NO_REQUEST : noLogin.status();

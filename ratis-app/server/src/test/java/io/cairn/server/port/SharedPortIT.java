@@ -196,9 +196,18 @@ class SharedPortIT {
         assertThat(TestServer.error(() -> put(connect(), 1 << 20)))
                 .isEqualTo(TestServer.wire(EtcdError.USER_NAME_EMPTY));
 
+        PutRequest inflating = PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("e"))
+                .setValue(ByteString.copyFrom(new byte[100_000]))
+                .build();
+        assertThat(TestServer.error(() -> patient(KVGrpc.newBlockingStub(connect()))
+                        .withCompression("gzip")
+                        .put(inflating)))
+                .isEqualTo(TestServer.wire(EtcdError.USER_NAME_EMPTY));
+
         assertThat(run.server.peer.proposed).isEmpty();
         assertThat(run.server.peer.barriers.get("linearizable"))
-                .as("the large one reached no handler")
+                .as("the large ones reached no handler")
                 .isEqualTo(barriers);
     }
 

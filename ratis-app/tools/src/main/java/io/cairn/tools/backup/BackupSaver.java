@@ -11,6 +11,7 @@ import io.cairn.tools.restore.BackupVerifier;
 import io.cairn.tools.restore.Staging;
 import io.cairn.tools.restore.VerifiedBackup;
 import io.cairn.tools.storage.BackupStore;
+import io.cairn.tools.storage.BackupText;
 import io.cairn.tools.storage.DirectoryBackups;
 import io.cairn.tools.storage.S3Address;
 import io.cairn.tools.storage.Scrub;
@@ -134,6 +135,9 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
     Result save(String endpoint, BackupStore target, boolean stale) throws IOException {
         requireRocksDb();
         BackupSaved saved = receive(endpoint, target, stale);
+        if (stale) {
+            BackupText.labelStale(saved.directory());
+        }
         VerifiedBackup verified = verify(saved.directory());
         BackupStore.Added added = target.add(saved.directory(), listener::info);
         return new Result(saved, verified.named(added.path()), added.uploadedFiles(), added.uploadedBytes(), stale);

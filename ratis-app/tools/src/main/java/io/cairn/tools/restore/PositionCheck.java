@@ -40,17 +40,31 @@ final class PositionCheck {
      * @throws ToolException with the choices, if the position may mean a record of a log that another one of the same name has replaced
      */
     void requireUnambiguous(List<RestorePlan> plans) throws IOException {
-        long lastDeletion = survey(plans.get(0));
-        if (lastDeletion == 0
-                || lastDeletion == survey(plans.get(plans.size() - 1).limit(0))) {
-            return;
-        }
-        for (RestorePlan older : plans.subList(1, plans.size())) {
-            survey(older);
+        try {
+            survey(plans);
+        } catch (IOException | ToolException unreadable) {
+            // What comes after the position must not keep an operator from restoring it.
+            String problem = "cannot check whether " + position.log() + " was deleted and written again: "
+                    + unreadable.getMessage();
+            if (replayer.address().backup().isEmpty()) {
+                throw new ToolException(
+                        problem + ". To take the first such record after a backup, name that backup", unreadable);
+            }
+            replayer.listener().warn(problem);
         }
         if (!candidates.isEmpty() && candidates.firstKey() != newestLog) {
             throw new ToolException(position + " is ambiguous: the log " + position.log()
                     + " was deleted and written again. Name a time instead:" + choices());
+        }
+    }
+
+    private void survey(List<RestorePlan> plans) throws IOException {
+        long lastDeletion = survey(plans.get(0));
+        if (lastDeletion != 0
+                && lastDeletion != survey(plans.get(plans.size() - 1).limit(0))) {
+            for (RestorePlan older : plans.subList(1, plans.size())) {
+                survey(older);
+            }
         }
     }
 

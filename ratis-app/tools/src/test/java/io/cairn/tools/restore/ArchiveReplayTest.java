@@ -194,7 +194,8 @@ class ArchiveReplayTest {
         assertRefused(
                 ArchiveReplay.MissingCodeException.class,
                 ArchiveReplay.NO_LIMIT,
-                "needs the state machine Bank abc: give that file with --state-machine=FILE, or add --run-code");
+                "needs the state machine Bank: give the file that the cluster ran with --state-machine=FILE, or add"
+                        + " --run-code");
     }
 
     @Test

@@ -188,7 +188,10 @@ public final class LogRules {
 
     /** Leaves the trim of a log with many cursors to its timer, so that the cost of a write does not grow with their number. Returns whether it did. */
     private boolean deferTrim(LogHead log) {
-        if (!versions.get().hasV11() || !cursors.areMany(log.name())) {
+        // The timers stand still while a restored cluster holds back what is overdue.
+        if (!versions.get().hasV11()
+                || !cursors.areMany(log.name())
+                || Hold.of(table).expiry()) {
             return false;
         }
         Bytes timer = Bytes.utf8(log.name());

@@ -94,8 +94,7 @@ public record MachineState(
     }
 
     MachineState activating(Kept next) {
-        Stream<Kept> others = kept.stream()
-                .filter(old -> !old.code().checksum().equals(next.code().checksum()));
+        Stream<Kept> others = kept.stream().filter(old -> !old.code().hasChecksumsOf(next.code()));
         List<Kept> all = Stream.concat(Stream.of(next), others).limit(KEPT_MAX).toList();
         return new MachineState(Source.KEPT, all, skipped, agreedIndex, isDiverged() ? suspension : null);
     }

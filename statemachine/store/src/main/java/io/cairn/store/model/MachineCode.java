@@ -34,6 +34,11 @@ public record MachineCode(String name, int version, String checksum, Bytes diges
                 claimedChecksum.isEmpty() ? checksum : claimedChecksum);
     }
 
+    /** Compares what is stored as the checksum, as Cairn 1.0 does. */
+    public boolean hasChecksumsOf(MachineCode other) {
+        return checksum.equals(other.checksum) && claimedChecksum.equals(other.claimedChecksum);
+    }
+
     /** Whether the code is said to come from the file with this checksum. That is enough to run the file in its place. */
     public boolean claimsToBeFrom(String fileChecksum) {
         return fileChecksum.equals(claimedChecksum.isEmpty() ? checksum : claimedChecksum);
