@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.cairn.api.archive.ArchiveFile;
-import io.cairn.api.etcd.HashRequest;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Log;
 import io.cairn.client.Start;
@@ -27,7 +26,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -280,16 +278,14 @@ class RestoreToMomentIT {
         return files;
     }
 
-    private String stateHash() {
-        return HexFormat.of()
-                .toHexDigits(cluster.peer(1)
-                        .client()
-                        .maintenance()
-                        .hash(HashRequest.getDefaultInstance())
-                        .getHash());
+    /** The hash of the peer's present state after a restore, which changes the checksum of the code. No archive is involved. */
+    private String stateHash() throws IOException {
+        Path copy = folder.resolve("copy-" + ++restores);
+        client.backups().save(endpoint(), copy, Await.LONG, (done, all) -> {});
+        return restore(copy, "--run-code").get("state_hash").getAsString();
     }
 
-    /** Whether the state machine may run is part of the state, so the hash is the peer's only if it may. */
+    /** Whether the state machine may run is part of the state, so the hashes are equal only if it may. */
     private String restoredHash(String... flags) throws IOException {
         String[] all = Stream.concat(Stream.of("--run-code"), Stream.of(flags)).toArray(String[]::new);
         return restore(all).get("state_hash").getAsString();
@@ -297,8 +293,12 @@ class RestoreToMomentIT {
 
     /** Returns what the command reports of the only member. */
     private JsonObject restore(String... flags) throws IOException {
+        return restore(backups, flags);
+    }
+
+    private JsonObject restore(Path source, String... flags) throws IOException {
         List<String> args =
-                new ArrayList<>(List.of("backup", "restore", backups.toString(), machine, ONE_MEMBER, "-w=json"));
+                new ArrayList<>(List.of("backup", "restore", source.toString(), machine, ONE_MEMBER, "-w=json"));
         args.add("--all=" + folder.resolve("restore-" + ++restores));
         args.addAll(List.of(flags));
         String json = cairn(0, args.toArray(String[]::new))
