@@ -108,18 +108,24 @@ peer_jvm() {
     "${more[@]}")
 }
 
+# encrypts_bulk_data ARGUMENT...: whether a command may encrypt or hash much data. The optimizing compiler makes that three times as fast,
+# but adds a third to the CPU time of a command that sends one request.
+encrypts_bulk_data() {
+  local words=" $* " bulk=' (migrate|revert|undo|diff|watch|commands|requests|read|keys|--prefix|--from-key) '
+  [[ ! $words =~ \ (backup|import)\ |s3:// ]] || return 0
+  [[ $words${CAIRN_ENDPOINTS:-} =~ https://|--(from-)?(cacert|cert)|--insecure-skip-tls-verify || -n ${CAIRN_CACERT:-}${CAIRN_CERT:-} ]] || return 1
+  [[ $words =~ $bulk || ($words == *" append "* && (-p /dev/stdin || -f /dev/stdin)) ]]
+}
+
 # cli_jvm HOME DIST ARCHIVE ARGUMENT...: sets CLI_JVM for a command with these arguments, all flags but the class path.
-# A command is too short-lived for the optimizing compiler, unless it encrypts or hashes. With CAIRN_SAVE_CLASSES it writes a class archive,
+# A command is too short-lived for the optimizing compiler, unless it encrypts bulk data. With CAIRN_SAVE_CLASSES it writes a class archive,
 # which saves most of the startup time; an incompatible one is ignored.
 # Only the benchmark and the commands that open a store may load native libraries: one request does not pay for loading them, and
 # the JVM's default class archive cannot be used with native access enabled.
 cli_jvm() {
   local home=$1 dist=$2 classes=$3 more jit=(-XX:TieredStopAtLevel=1)
   shift 3
-  if [[ " $* " =~ \ (backup|import)\ |https://|s3://|--(from-)?(cacert|cert)|--insecure-skip-tls-verify || -n ${CAIRN_CACERT:-}${CAIRN_CERT:-} ||
-    ${CAIRN_ENDPOINTS:-} == *https://* ]]; then
-    jit=("${LATE_OPTIMIZER[@]}" "${EARLY_CRYPTOGRAPHY[@]}")
-  fi
+  ! encrypts_bulk_data "$@" || jit=("${LATE_OPTIMIZER[@]}" "${EARLY_CRYPTOGRAPHY[@]}")
   CLI_JVM=("${jit[@]}" -XX:+UseSerialGC -Xshare:auto -Xlog:disable "$NO_LEAK_DETECTION" -Dio.netty.transport.noNative=true)
   quiet_jvm_flags
   if [[ " $* " =~ \ (bench|backup|import|recover|doctor|revert|undo)\  ]]; then

@@ -68,6 +68,16 @@ done
 step "the clients move"
 serves "${SECURE[@]}"
 
+expect_failure "a member that is not listed" 'refusing to connect to http://127.0.0.2:2379 without TLS' \
+  cairn --endpoints=https://127.0.0.1:2479 --cacert="$CERTS/ca.pem" --dial-timeout=30s --command-timeout=30s status
+
+step "only commands that encrypt bulk data pay for the optimizing compiler"
+compiler_level() { CAIRN_CLI_JAVA_OPTS=-XX:+PrintFlagsFinal cairn "$@" --help </dev/null | awk '$2 == "TieredStopAtLevel" {print $4}'; }
+expect "a put" '^1$' compiler_level "${SECURE[@]}" put
+expect "a read without TLS" '^1$' compiler_level "${PLAIN[@]}" log read
+expect "a read" '^4$' compiler_level "${SECURE[@]}" log read
+expect "a backup" '^4$' compiler_level backup verify
+
 step "each peer closes its plaintext port"
 for host in "${HOSTS[@]}"; do
   stop "$host"

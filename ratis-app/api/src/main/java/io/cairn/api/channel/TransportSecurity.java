@@ -59,7 +59,8 @@ public final class TransportSecurity {
     public NettyChannelBuilder channel(Endpoint endpoint) {
         if (!allows(endpoint)) {
             throw new IllegalArgumentException("refusing to connect to " + endpoint.text()
-                    + " without TLS; add the member's https:// URL to the endpoints");
+                    + " without TLS; list the member's https:// URL among the endpoints, and leave out"
+                    + " --cluster if the command has it");
         }
         NettyChannelBuilder builder = endpoint.channel();
         return (usesTls(endpoint)

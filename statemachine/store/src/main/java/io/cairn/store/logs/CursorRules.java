@@ -67,8 +67,8 @@ final class CursorRules {
                 .count();
         if (!tenant.mayHold(own + 1, all.size() - own, COUNT_MAX)) {
             throw AbortException.rejecting(
-                    "the user " + tenant.user() + " has " + own + " cursors, which is that user's share of the "
-                            + COUNT_MAX + " that a cluster can have; delete those that are unused");
+                    "the user " + tenant.user() + " has no share left of " + COUNT_MAX + " cursors: it has " + own
+                            + ", and others have " + (all.size() - own) + "; unused ones must be deleted");
         }
     }
 
