@@ -358,7 +358,7 @@ public final class Execution {
             return sessions.write(once, user, () -> orAborted(() -> run(once.write())));
         }
         if (command instanceof OpenSession open) {
-            return sessions.open(open, user);
+            return sessions.open(open, user, tenant);
         }
         return run(command);
     }

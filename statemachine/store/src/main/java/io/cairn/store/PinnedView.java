@@ -5,6 +5,7 @@ import io.cairn.statemachine.Keys;
 import io.cairn.store.auth.Access;
 import io.cairn.store.auth.AuthTable;
 import io.cairn.store.auth.AuthView;
+import io.cairn.store.auth.Owners;
 import io.cairn.store.command.Operation.Range;
 import io.cairn.store.command.Operation.Txn;
 import io.cairn.store.command.Outcome;
@@ -25,7 +26,6 @@ import io.cairn.store.kv.KeyHistory;
 import io.cairn.store.kv.Query;
 import io.cairn.store.kv.RevisionTimes;
 import io.cairn.store.kv.TxnPlan;
-import io.cairn.store.lease.LeaseOwners;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.machine.MachineRows;
 import io.cairn.store.machine.MachineState;
@@ -134,7 +134,7 @@ public final class PinnedView implements View {
 
     @Override
     public long leasesOf(String user) {
-        return LeaseOwners.count(rows().meta(), user);
+        return Owners.LEASES.count(rows().meta(), user);
     }
 
     @Override

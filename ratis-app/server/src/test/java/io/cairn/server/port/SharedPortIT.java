@@ -39,6 +39,11 @@ import io.grpc.Status;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -224,6 +229,23 @@ class SharedPortIT {
         run.server.peer.barrier.complete(null);
 
         assertThat(Await.result(put).getHeader().getRevision()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldReadOnlyASmallJsonBodyWithoutALogin() throws Exception {
+        int port = ((InetSocketAddress) run.server.address()).getPort();
+        HttpRequest put = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v3/kv/put"))
+                .version(HttpClient.Version.HTTP_1_1)
+                .timeout(Await.LONG)
+                .POST(HttpRequest.BodyPublishers.ofString(
+                        "{\"key\": \"ZQ==\", \"value\": \"" + "A".repeat(100_000) + "\"}"))
+                .build();
+
+        assertThat(HttpClient.newHttpClient()
+                        .send(put, HttpResponse.BodyHandlers.ofString())
+                        .body())
+                .contains(EtcdError.USER_NAME_EMPTY.text());
+        assertThat(run.server.peer.barriers).as("it reached no handler").doesNotContainKey("linearizable");
     }
 
     @Test

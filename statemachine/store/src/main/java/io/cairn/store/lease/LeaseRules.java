@@ -1,5 +1,6 @@
 package io.cairn.store.lease;
 
+import io.cairn.store.auth.Owners;
 import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.Command.LeaseExpire;
 import io.cairn.store.command.Command.LeaseGrant;
@@ -24,9 +25,7 @@ public record LeaseRules(Overlay state, EntryId entryId, EntryBudget budget) {
         }
         Lease lease = new Lease(grant.id(), grant.ttlSeconds(), entryId.index());
         state.leases().add(lease);
-        if (tenant.kind() == Tenant.Kind.USER) {
-            LeaseOwners.granted(state.meta(), lease.id(), tenant.user());
-        }
+        Owners.LEASES.add(state.meta(), lease.id(), tenant);
         return new Outcome.Granted(state.revision(), lease);
     }
 
@@ -74,7 +73,7 @@ public record LeaseRules(Overlay state, EntryId entryId, EntryBudget budget) {
             return new Outcome.Revoking(state.revision(), lease.id());
         }
         state.leases().remove(lease.id());
-        LeaseOwners.ended(state.meta(), lease.id());
+        Owners.LEASES.remove(state.meta(), lease.id());
         return new Outcome.Revoked(state.revision(), lease.id());
     }
 }

@@ -2,6 +2,8 @@ package io.cairn.store.session;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Rejection;
+import io.cairn.store.auth.Owners;
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Command.OpenSession;
 import io.cairn.store.command.Command.RequestId;
@@ -16,11 +18,12 @@ import io.cairn.store.row.LocalRows;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Client sessions, as in section 6.3 of the Raft dissertation: each records its last write and that write's outcome.
- * Slots are allocated round-robin, evicting the oldest session, so no clock is needed.
+ * Slots are allocated round-robin, evicting the oldest session, so no clock is needed. A user who has its share of the slots evicts only its own sessions.
  *
  * <pre>
  * session.next     varint: the slot that is taken next
@@ -60,12 +63,26 @@ public final class Sessions {
     }
 
     /** @param user empty if unauthenticated */
-    public Outcome open(OpenSession open, String user) {
+    public Outcome open(OpenSession open, String user, Tenant tenant) {
         byte[] next = state.meta().row(NEXT);
-        long slot = next == null ? 0 : MetaRows.parse(next, ByteReader::readVarint);
+        long slot = slotFor(tenant, next == null ? 0 : MetaRows.parse(next, ByteReader::readVarint));
+        Owners.SESSIONS.remove(state.meta(), slot);
+        Owners.SESSIONS.add(state.meta(), slot, tenant);
         state.meta().put(NEXT, new ByteWriter().writeVarint((slot + 1) % SLOTS).toArray());
         save(slot, new Row(open.nonce(), user, 0, null));
         return new Outcome.SessionOpened(state.revision(), slot);
+    }
+
+    private long slotFor(Tenant tenant, long next) {
+        if (tenant.kind() != Tenant.Kind.USER
+                || tenant.mayHold(Owners.SESSIONS.count(state.meta(), tenant.user()) + 1, 0, SLOTS)) {
+            return next;
+        }
+        return LongStream.range(next, next + SLOTS)
+                .map(slot -> slot % SLOTS)
+                .filter(slot -> tenant.user().equals(Owners.SESSIONS.of(state.meta(), slot)))
+                .findFirst()
+                .orElse(next);
     }
 
     /**

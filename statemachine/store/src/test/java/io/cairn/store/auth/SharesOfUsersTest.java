@@ -15,6 +15,7 @@ import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Command.LeaseGrant;
 import io.cairn.store.command.Command.LeaseRevoke;
+import io.cairn.store.command.Command.RequestId;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.entry.EntryLimit;
@@ -193,6 +194,22 @@ class SharesOfUsersTest {
         try (View view = fixture.store.view()) {
             assertThat(List.of(view.leasesOf("ana"), view.leasesOf("bob"))).containsExactly(1L, 1L);
         }
+    }
+
+    @Test
+    void shouldKeepAnotherUsersSessionThroughAFloodOfNewOnes() {
+        upgrade();
+        long slot = ((Outcome.SessionOpened) fixture.applyOne(by("bob", new Command.OpenSession(7)))).slot();
+
+        for (int entry = 0; entry < 40; entry++) {
+            fixture.apply(Stream.generate(() -> by("ana", new Command.OpenSession(8)))
+                    .limit(1000)
+                    .toArray(Command[]::new));
+        }
+
+        assertThat(fixture.applyOne(
+                        by("bob", new Command.SessionWrite(new RequestId(slot, 7, 1), Fixture.put("b", "")))))
+                .isInstanceOf(Outcome.Put.class);
     }
 
     @Test

@@ -12,13 +12,19 @@ import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.MemoryPlan;
 import io.cairn.statemachine.KeyRange;
+import io.cairn.store.command.AuthCommand;
 import io.cairn.store.command.Command.Compact;
 import io.cairn.store.command.Operation.Txn;
+import io.cairn.store.model.PasswordHash;
+import io.cairn.store.model.Permission;
+import io.cairn.store.model.Principal;
+import io.cairn.store.model.TokenKey;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -135,6 +141,29 @@ class WatchDispatcherTest {
         }
 
         assertEquals(2, listener.events(0).size());
+    }
+
+    @Test
+    void shouldLeaveWatchesForAdministratorsBesideAUserWhoTakesAllItCan() {
+        PasswordHash hash = new PasswordHash(Bytes.utf8("hash"));
+        Bytes zero = Bytes.EMPTY.next();
+        live.apply(
+                new AuthCommand.AddUser("root", false, hash),
+                new AuthCommand.GrantRole("root", "root"),
+                new AuthCommand.AddUser("eve", false, hash),
+                new AuthCommand.AddRole("all"),
+                new AuthCommand.GrantPermission("all", new Permission(Permission.Type.READ, zero, zero)),
+                new AuthCommand.GrantRole("eve", "all"),
+                new AuthCommand.EnableAuth(new TokenKey(zero)));
+        WatchStream eve = new WatchStream(NO_PUMP, 2, new Principal("eve", 0), new RecordingWatchListener());
+        WatchStream root = new WatchStream(NO_PUMP, 3, new Principal("root", 0), listener);
+        long limit = MemoryPlan.DEFAULT.watches();
+
+        LongStream.range(0, limit).forEach(i -> dispatcher.create(eve, key("k")));
+        dispatcher.create(root, key("k"));
+
+        assertEquals(0.66, (double) eve.cursors().size() / limit, 0.01);
+        assertEquals(1, root.cursors().size());
     }
 
     @Test

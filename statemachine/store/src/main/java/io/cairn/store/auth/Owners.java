@@ -1,0 +1,73 @@
+package io.cairn.store.auth;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.engine.MetaRows;
+import io.cairn.store.model.ByteReader;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.row.RowTable;
+import io.cairn.store.row.TableOverlay;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records which user holds each item of one kind, so that users can be kept to their shares. Items of administrators, and those from before
+ * cluster version 7, have no owner.
+ *
+ * <pre>
+ * KIND.owner.ID      user
+ * KIND.count.USER    varint: the number of that user's items; no row if there is none
+ * </pre>
+ */
+public enum Owners {
+    LEASES("lease"),
+    SESSIONS("session");
+
+    private final String kind;
+
+    Owners(String kind) {
+        this.kind = kind;
+    }
+
+    public long count(RowTable meta, String user) {
+        byte[] row = meta.row(countKey(user));
+        return row == null ? 0 : MetaRows.parse(row, ByteReader::readVarint);
+    }
+
+    /** Null if the item has no owner. */
+    public @Nullable String of(RowTable meta, long id) {
+        byte[] owner = meta.row(ownerKey(id));
+        return owner == null ? null : Bytes.unsafeWrap(owner).text();
+    }
+
+    /** Gives an item without an owner to the tenant, if that is a user. */
+    public void add(TableOverlay meta, long id, Tenant tenant) {
+        if (tenant.kind() == Tenant.Kind.USER) {
+            meta.put(ownerKey(id), Bytes.utf8(tenant.user()).unsafeArray());
+            setCount(meta, tenant.user(), count(meta, tenant.user()) + 1);
+        }
+    }
+
+    /** Takes an item from its owner, if it has one. */
+    public void remove(TableOverlay meta, long id) {
+        String user = of(meta, id);
+        if (user != null) {
+            meta.delete(ownerKey(id));
+            setCount(meta, user, count(meta, user) - 1);
+        }
+    }
+
+    private void setCount(TableOverlay meta, String user, long count) {
+        if (count == 0) {
+            meta.delete(countKey(user));
+        } else {
+            meta.put(countKey(user), new ByteWriter().writeVarint(count).toArray());
+        }
+    }
+
+    private Bytes ownerKey(long id) {
+        return Bytes.utf8(kind + ".owner." + id);
+    }
+
+    private Bytes countKey(String user) {
+        return Bytes.utf8(kind + ".count." + user);
+    }
+}
