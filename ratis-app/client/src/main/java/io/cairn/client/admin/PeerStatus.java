@@ -36,8 +36,8 @@ import java.util.stream.Collectors;
  * @param backupAge age of the newest good scheduled backup known to this peer; empty if there is none
  * @param backupInterval time between scheduled backups; zero if there is no schedule
  * @param backupContinuous whether the schedule archives the Raft log
- * @param backupArchiveAge time since the archive last held all acknowledged writes; known only to a peer from which the
- *     Raft log is being archived
+ * @param backupArchiveAge time since the archive that is furthest behind last held all acknowledged writes; empty until
+ *     the peer has had a report from each continuous schedule
  * @param transfers the snapshots that the peer is sending or receiving
  * @param activeVersions the versions that the cluster runs at, as of the last Raft log entry that this peer has applied
  * @param supportedVersions the highest versions that the peer can run
