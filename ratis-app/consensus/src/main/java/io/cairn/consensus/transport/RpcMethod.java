@@ -15,5 +15,7 @@ public enum RpcMethod {
     HEARTBEAT,
     REQUEST_VOTE,
     INSTALL_SNAPSHOT,
-    START_ELECTION
+    START_ELECTION,
+    /** An empty request with an empty response, which measures the network. Version 1.0.0 responds with a failure. */
+    PING
 }

@@ -85,6 +85,11 @@ record RaceNetwork(LongFunction<Answer> answers, Consumer<Message> sent) impleme
         }
 
         @Override
+        public CompletableFuture<Void> ping(Duration timeout) {
+            return new CompletableFuture<>();
+        }
+
+        @Override
         public void announce(AppendEntriesRequestProto request) {
             unanswered(request.getLeaderTerm());
         }

@@ -134,7 +134,7 @@ class RaftCallGuardIT {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"CALL", "QUICK_CALL"})
+            names = {"CALL", "QUICK_CALL", "PING"})
     void shouldAdmitOnlyRequestsForThisIdentityOnceItHasJoined(RpcMethod method) {
         assertRefused(RaftCallGuard.NOT_YET, method, OWN, TERM);
         send(RpcMethod.CALL);

@@ -79,6 +79,9 @@ class ReplicatorIT {
     /** Holds up replies to entries. */
     private volatile CompletableFuture<?> replies = CompletableFuture.completedFuture(null);
 
+    /** The part of the round trip that is due to the network. */
+    private volatile Duration pingDelay = ROUND_TRIP;
+
     private final AtomicBoolean heartbeatHeld = new AtomicBoolean();
     private RatisServer server;
 
@@ -143,6 +146,17 @@ class ReplicatorIT {
     private void awaitHeartbeats() {
         int before = heartbeats.get();
         Await.until("more heartbeats", () -> heartbeats.get() >= before + 2);
+    }
+
+    @Test
+    void shouldNotMistakeAFollowerThatIsSlowToRespondForADistantOne() {
+        assertTrue(server.raft().roundTripNanos(1) >= ROUND_TRIP.toNanos());
+
+        pingDelay = Duration.ZERO;
+
+        Await.until(
+                "the follower counts as nearby",
+                () -> Pipelining.depth(server.raft().roundTripNanos(1)) == 1);
     }
 
     @Test
@@ -386,6 +400,14 @@ class ReplicatorIT {
     }
 
     private final class Follower extends ScriptedPeer {
+        @Override
+        byte[] ping() throws Exception {
+            new CompletableFuture<>()
+                    .completeOnTimeout(0, pingDelay.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+            return super.ping();
+        }
+
         @Override
         InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) {
             installs.incrementAndGet();

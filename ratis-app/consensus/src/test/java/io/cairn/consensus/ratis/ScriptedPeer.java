@@ -42,7 +42,10 @@ class ScriptedPeer implements AutoCloseable {
                 null,
                 () -> (method, request) -> CompletableFuture.supplyAsync(
                         () -> JavaUtils.callAsUnchecked(
-                                () -> respond(method, request).toByteArray(), CompletionException::new),
+                                () -> method == RpcMethod.PING
+                                        ? ping()
+                                        : respond(method, request).toByteArray(),
+                                CompletionException::new),
                         task -> DaemonThreads.start("scripted-peer", task)));
         return "127.0.0.1:" + port.port();
     }
@@ -54,6 +57,11 @@ class ScriptedPeer implements AutoCloseable {
             case INSTALL_SNAPSHOT -> install(InstallSnapshotRequestProto.parseFrom(request));
             default -> throw new IOException("not scripted");
         };
+    }
+
+    /** Responds at once, like a nearby peer. */
+    byte[] ping() throws Exception {
+        return new byte[0];
     }
 
     /** Grants the vote. */

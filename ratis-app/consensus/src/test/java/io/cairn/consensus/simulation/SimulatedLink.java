@@ -47,6 +47,12 @@ final class SimulatedLink implements FollowerLink {
     }
 
     @Override
+    public CompletableFuture<Void> ping(Duration timeout) {
+        return call("ping", timeout, callee -> CompletableFuture.completedFuture(true))
+                .thenAccept(responded -> {});
+    }
+
+    @Override
     public void announce(AppendEntriesRequestProto request) {
         heartbeat(request, Duration.ofSeconds(3));
     }

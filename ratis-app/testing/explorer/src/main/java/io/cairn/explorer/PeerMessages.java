@@ -23,6 +23,7 @@ final class PeerMessages {
     /** The member id of the sender. */
     static long sender(RpcMethod method, byte[] request) throws IOException {
         return switch (method) {
+            case PING -> throw new IOException("a ping does not name its sender");
             case CALL, QUICK_CALL -> PeerRequest.parseFrom(request).getSender();
             case APPEND_ENTRIES, HEARTBEAT ->
                 sender(AppendEntriesRequestProto.parseFrom(request).getServerRequest());

@@ -85,6 +85,11 @@ final class ProxyNetwork implements AutoCloseable {
 
         @Override
         public CompletableFuture<byte[]> respond(RpcMethod method, byte[] request) throws IOException {
+            if (method == RpcMethod.PING) {
+                // The link of an unknown sender cannot be chosen. A late response leaves it to the heartbeats to
+                // measure the distance.
+                return new CompletableFuture<byte[]>().completeOnTimeout(request, 1, TimeUnit.MINUTES);
+            }
             long sender = PeerMessages.sender(method, request);
             String from = names.getOrDefault(sender, STRANGER);
             established |= !links.separates(from, to);

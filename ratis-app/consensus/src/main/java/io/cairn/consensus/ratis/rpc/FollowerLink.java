@@ -19,6 +19,9 @@ public interface FollowerLink extends Executor {
     /** Sends a request without entries, which does not wait behind those of {@link #append}. */
     CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request, Duration timeout);
 
+    /** Completes when the follower's port has responded, which involves neither Ratis nor the disk. */
+    CompletableFuture<Void> ping(Duration timeout);
+
     /** Like {@link #heartbeat}, but asks for no reply and reports no failure. Call on this link's thread. */
     void announce(AppendEntriesRequestProto request);
 

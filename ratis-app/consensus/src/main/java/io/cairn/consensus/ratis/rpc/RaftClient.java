@@ -1,6 +1,7 @@
 package io.cairn.consensus.ratis.rpc;
 
 import io.cairn.consensus.transport.PeerTransport;
+import io.cairn.consensus.transport.RemoteFailureException;
 import io.cairn.consensus.transport.RpcMethod;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,6 +39,20 @@ record RaftClient(PeerTransport transport, Map<RaftPeerId, String> addresses, Pe
                         throw new CompletionException(e);
                     }
                 });
+    }
+
+    /** Completes when the peer's port has responded. A failure counts as a response, because that is what version 1.0.0 sends. */
+    CompletableFuture<Void> ping(RaftPeerId to, Duration timeout) {
+        String address = addresses.get(to);
+        if (address == null) {
+            return CompletableFuture.failedFuture(new IOException("no address for " + to));
+        }
+        return transport.send(address, RpcMethod.PING, new byte[0], timeout).handle((response, failure) -> {
+            if (failure != null && !(failure instanceof RemoteFailureException)) {
+                throw new CompletionException(failure);
+            }
+            return null;
+        });
     }
 
     /** See {@link PeerTransport#sendOneWay}. */

@@ -76,6 +76,7 @@ public final class RaftService {
         @Override
         public CompletableFuture<byte[]> respond(RpcMethod method, byte[] request) throws IOException {
             return switch (method) {
+                case PING -> CompletableFuture.completedFuture(request);
                 case QUICK_CALL -> calls.handle(request);
                 case CALL ->
                     CompletableFuture.supplyAsync(() -> calls.handle(request), workers)

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Replicates the leader's log to one follower. A nearby follower has one request in flight at a time, a distant one as
  * many as its {@link AppendWindow} allows. The next index advances only with a reply, so a lost request or reply simply
- * leads to the same entries again. Heartbeats travel beside these requests, and measure the distance.
+ * leads to the same entries again. Heartbeats travel beside these requests, and pings measure the distance.
  *
  * <p>Everything runs on the thread of this follower's connections, which may block without delaying other followers.
  * Other threads only read the volatile fields, to avoid waking it for nothing.
@@ -51,6 +51,9 @@ public final class Replicator extends LogAppenderBase {
 
     /** Ratis does not report the end of the leader's own fsync, which an early commit has to wait for. */
     private static final Duration FLUSH_POLL_INTERVAL = Duration.ofNanos(500_000);
+
+    /** The most pings in a row to a follower that seems distant, since a single one may have waited for a core. */
+    private static final int PINGS_MAX = 4;
 
     /** The round trip to a follower that does not respond. */
     static final long UNKNOWN = -1;
@@ -244,7 +247,24 @@ public final class Replicator extends LogAppenderBase {
         getLeaderState().checkHealth(getFollower());
         lag.sample(getRaftLog().getFlushIndex(), getFollower().getMatchIndex());
         timing.expedite(getRaftLog().getLastCommittedIndex());
+        if (reachable) {
+            ping(PINGS_MAX);
+        }
         sendHeartbeat();
+    }
+
+    /**
+     * Measures the distance. A heartbeat alone would not do: until the JVMs have compiled Ratis' code, it takes several milliseconds,
+     * and a nearby follower would be treated as a distant one just when the CPU is scarce.
+     */
+    private void ping(int attempts) {
+        long sentNanos = shared.clock().nanoTime();
+        link.ping(RaftClient.REPLY_TIMEOUT).thenRun(() -> {
+            roundTrip.record(sentNanos, shared.clock().nanoTime());
+            if (attempts > 1 && isDistant()) {
+                ping(attempts - 1);
+            }
+        });
     }
 
     private void resume() {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * The network's round trip to one peer: the shortest that a recent heartbeat took. Load and pauses only ever add to a
+ * The network's round trip to one peer: the shortest that a recent ping or heartbeat took. Load and pauses only ever add to a
  * measurement. One thread records; any may read.
  */
 final class RoundTrip {

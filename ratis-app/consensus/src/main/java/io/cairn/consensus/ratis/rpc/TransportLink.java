@@ -45,6 +45,11 @@ record TransportLink(RaftClient client, RaftPeerId follower, Timekeeper roundTri
     }
 
     @Override
+    public CompletableFuture<Void> ping(Duration timeout) {
+        return client.ping(follower, timeout);
+    }
+
+    @Override
     public void announce(AppendEntriesRequestProto request) {
         client.sendOneWay(follower, RpcMethod.HEARTBEAT, request);
     }
