@@ -39,6 +39,7 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
         }
         if (files.exists()) {
             files.sync(end, contents.last().term());
+            files.trimPadding(contents);
         }
         return new CheckedRaftLog(contents, end);
     }

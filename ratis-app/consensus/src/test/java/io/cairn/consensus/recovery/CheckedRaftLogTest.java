@@ -11,6 +11,7 @@ import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import io.cairn.consensus.ratis.storage.WrittenRaftLog;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,5 +67,16 @@ class CheckedRaftLogTest {
         assertEquals(END, files.read(GOES_ON_AT - 1, null).last().index());
         assertEquals(2, files.read(GOES_ON_AT - 2, null).last().index());
         assertEquals(1, files.firstIndex());
+    }
+
+    @Test
+    void shouldRemoveThePaddingOfTheOpenSegmentAndNothingElse() throws Exception {
+        Path open = files.directory().resolve("log_inprogress_" + (GOES_ON_AT - 1));
+        long padded = Files.size(open);
+
+        CheckedRaftLog.check(directory, files, GOES_ON_AT - 1);
+
+        assertEquals(padded - 10, Files.size(open));
+        assertEquals(END, CheckedRaftLog.check(directory, files, GOES_ON_AT - 1).end());
     }
 }

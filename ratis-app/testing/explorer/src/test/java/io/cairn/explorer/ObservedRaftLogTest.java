@@ -65,7 +65,8 @@ class ObservedRaftLogTest {
     @Test
     void shouldReportAFileThatContradictsWhatItsPeerHasApplied() {
         raftLog.accepted(append("n2", 2, 2, entry(2, 1), entry(2, 2)));
-        RaftLogContents files = new RaftLogContents(1, new EntryId(2, 2), new TreeMap<>(Map.of(1L, 1L, 2L, 2L)), null);
+        RaftLogContents files =
+                new RaftLogContents(1, new EntryId(2, 2), new TreeMap<>(Map.of(1L, 1L, 2L, 2L)), 0, null);
         raftLog.checkFiles("n1", files, 2);
         expectViolation("n1 keeps");
     }
@@ -73,7 +74,7 @@ class ObservedRaftLogTest {
     @Test
     void shouldReportAPeerWhoseLastAppliedEntryWasNeverCommitted() {
         raftLog.accepted(append("n2", 2, 2, entry(1, 1), entry(2, 2)));
-        RaftLogContents files = new RaftLogContents(1, new EntryId(1, 2), new TreeMap<>(Map.of(1L, 1L)), null);
+        RaftLogContents files = new RaftLogContents(1, new EntryId(1, 2), new TreeMap<>(Map.of(1L, 1L)), 0, null);
         raftLog.checkFiles("n1", files, 1);
         assertEquals(List.of(), observations.violations(), "an entry that was not applied may differ");
         raftLog.checkFiles("n1", files, 2);
@@ -83,8 +84,8 @@ class ObservedRaftLogTest {
     @Test
     void shouldAcceptFilesThatAnInstallHasDeleted() {
         raftLog.accepted(append("n2", 2, 2, entry(1, 1), entry(2, 2)));
-        raftLog.checkFiles("n1", new RaftLogContents(1, new EntryId(1, 1), new TreeMap<>(Map.of(1L, 1L)), null), 2);
-        raftLog.checkFiles("n1", new RaftLogContents(0, EntryId.START, new TreeMap<>(), null), 2);
+        raftLog.checkFiles("n1", new RaftLogContents(1, new EntryId(1, 1), new TreeMap<>(Map.of(1L, 1L)), 0, null), 2);
+        raftLog.checkFiles("n1", new RaftLogContents(0, EntryId.START, new TreeMap<>(), 0, null), 2);
         assertEquals(List.of(), observations.violations());
     }
 

@@ -13,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param first index of the first entry, or 0 if empty
  * @param last the last entry, or {@link EntryId#START} if empty
  * @param terms maps the first index of each term to that term
+ * @param openBytes the length of the open segment up to the end of its last entry; 0 if there is no such segment, or it is damaged
  * @param damage the corruption that ended the read early, or null
  */
 public record RaftLogContents(
         long first,
         EntryId last,
         NavigableMap<Long, Long> terms,
+        long openBytes,
         @Nullable RaftLogDamage damage) {
     public RaftLogContents {
         terms = new TreeMap<>(terms);

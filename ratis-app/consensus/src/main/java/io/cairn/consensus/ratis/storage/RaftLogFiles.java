@@ -168,6 +168,16 @@ public record RaftLogFiles(Path directory) {
         DurableFiles.sync(directory);
     }
 
+    /**
+     * Removes the preallocated zeros from the end of the open segment. Ratis does the same when it opens the Raft log, but only after it has
+     * checked each of those bytes again. Ratis must not be running.
+     */
+    public void trimPadding(RaftLogContents contents) throws IOException {
+        if (contents.openBytes() > 0) {
+            DurableFiles.truncate(file(newestFirst().get(0)), contents.openBytes());
+        }
+    }
+
     private List<Segment> newestFirst() throws IOException {
         List<Segment> segments = segments(0);
         Collections.reverse(segments);

@@ -33,6 +33,7 @@ final class RaftLogReader {
     private final @Nullable EntryConsumer consumer;
     private final NavigableMap<Long, Long> terms = new TreeMap<>();
     private long first;
+    private long openBytes;
     private EntryId last = EntryId.START;
 
     /** @param consumer receives the entries; may be null */
@@ -56,7 +57,7 @@ final class RaftLogReader {
                 damage = read(file, segment, i == segments.size() - 1);
             }
         }
-        return new RaftLogContents(first, last, terms, damage);
+        return new RaftLogContents(first, last, terms, openBytes, damage);
     }
 
     private @Nullable RaftLogDamage read(Path path, Segment segment, boolean newest) throws IOException {
@@ -88,6 +89,7 @@ final class RaftLogReader {
             at = frame.end();
             next++;
         }
+        openBytes = segment.open() && newest ? at : 0;
         return null;
     }
 
