@@ -25,6 +25,11 @@ final class FrameCodec extends ByteToMessageDecoder {
 
     private boolean prefaceRead;
 
+    FrameCodec() {
+        // The default would copy the part of a large frame that has arrived again whenever its buffer grows.
+        setCumulator(COMPOSITE_CUMULATOR);
+    }
+
     /** Adds framing to a connection that is not yet active. */
     static void addTo(ChannelPipeline pipeline) {
         pipeline.addLast(

@@ -4,10 +4,12 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
@@ -35,6 +37,12 @@ final class Sockets {
     private static final WriteBufferWaterMark UNSENT =
             new WriteBufferWaterMark(TransportLimits.UNSENT_BYTES_MAX, TransportLimits.UNSENT_BYTES_MAX);
 
+    /** Reads grow up to this size while a large frame arrives. With Netty's 64 KiB, a snapshot would take eight times as many. */
+    private static final int READ_BYTES_MAX = 512 << 10;
+
+    private static final RecvByteBufAllocator READS = new AdaptiveRecvByteBufAllocator(
+            AdaptiveRecvByteBufAllocator.DEFAULT_MINIMUM, AdaptiveRecvByteBufAllocator.DEFAULT_INITIAL, READ_BYTES_MAX);
+
     private Sockets() {}
 
     static EventLoop loop(String name) {
@@ -59,6 +67,7 @@ final class Sockets {
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) TransportLimits.CONNECT_TIMEOUT.toMillis())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.ALLOCATOR, BUFFERS)
+                .option(ChannelOption.RECVBUF_ALLOCATOR, READS)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT);
     }
 
@@ -68,6 +77,7 @@ final class Sockets {
                 .channel(listenerType())
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOCATOR, BUFFERS)
+                .childOption(ChannelOption.RECVBUF_ALLOCATOR, READS)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT);
     }
 }

@@ -1,5 +1,6 @@
 package io.cairn.server.port;
 
+import com.google.protobuf.ByteString;
 import io.cairn.api.log.LogGrpc;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.session.SessionGrpc;
@@ -15,9 +16,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +109,7 @@ final class RoleInterceptor implements ServerInterceptor {
             return EtcdError.LEARNER;
         }
         byte[] version = first(headers, CLIENT_API_VERSION);
-        if (version != null && !isUtf8(version)) {
+        if (version != null && !ByteString.copyFrom(version).isValidUtf8()) {
             return EtcdError.CLIENT_API_VERSION;
         }
         return needsLeader(headers) && !hasLeader(called) ? EtcdError.NO_LEADER : null;
@@ -135,15 +133,6 @@ final class RoleInterceptor implements ServerInterceptor {
     static <T> @Nullable T first(Metadata headers, Metadata.Key<T> key) {
         Iterable<T> all = headers.getAll(key);
         return all == null ? null : all.iterator().next();
-    }
-
-    private static boolean isUtf8(byte[] text) {
-        try {
-            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(text));
-            return true;
-        } catch (CharacterCodingException e) {
-            return false;
-        }
     }
 
     private static final class AsSent implements InternalMetadata.TrustedAsciiMarshaller<byte[]> {

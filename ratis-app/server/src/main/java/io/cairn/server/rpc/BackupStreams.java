@@ -22,6 +22,9 @@ public final class BackupStreams {
     /** A client that reads nothing for this long is dropped, because its snapshot holds disk space. */
     public static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
+    /** Lets the sender read ahead of the network. With gRPC's default of 32 KiB, the two would take turns for every chunk. */
+    private static final int UNSENT_BYTES_MAX = 1 << 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(BackupStreams.class);
 
     /** @param dataLossSuffix the text that is appended to the reason why a backup could not be read */
@@ -53,6 +56,7 @@ public final class BackupStreams {
     public <B> void send(
             ServerCallStreamObserver<?> call, CompletableFuture<B> opened, Consumer<B> close, Body<B> body) {
         Semaphore ready = new Semaphore(0);
+        call.setOnReadyThreshold(UNSENT_BYTES_MAX);
         call.setOnReadyHandler(ready::release);
         call.setOnCancelHandler(ready::release);
         opened.whenComplete((backup, error) -> {
