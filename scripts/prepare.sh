@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Speeds up peer startup, once per build and Java version; start-cluster.sh runs it automatically: prepare.sh
+# Speeds up the startup of peers and of the command line, once per build and Java version; start-cluster.sh runs it automatically: prepare.sh
 # Runs a temporary cluster with TLS and a state machine. One peer is killed and restarted, so that it replays its Raft log and installs
 # a snapshot, and then serves some load. The JVM's archive of the classes that this peer loaded is kept, from Java 25 on together with
 # the list of methods that it compiled. A start then takes less than half of the CPU time.
@@ -13,11 +13,13 @@ source "$CAIRN_HOME/scripts/lib/ports.sh"
 readonly READY_SECONDS=120
 # The JVM writes the archive as it exits, which takes long on a slow machine.
 readonly STOP_SECONDS=180
-readonly LOAD=(--clients=16 --warmup=0s --val-size=256 --key-space=1000)
+readonly LOAD=(--warmup=0s --val-size=256 --key-space=1000)
 # Enough for the JVM to record that it should compile their code.
 readonly APPENDS=150
 # Three, so that the others can go on while the first is down. The first one writes the archive.
 readonly NAMES=(recorded second third)
+# The place of the recorded command line in pids, after the peers.
+readonly CLI_INDEX=3
 # Below the ephemeral ports, above the well-known ones.
 readonly FIRST_PORT=20000 LAST_PORT=30000
 
@@ -107,19 +109,21 @@ await_ready() {
   done
 }
 
+# await_exit INDEX
 await_exit() {
   local deadline=$((SECONDS + STOP_SECONDS))
-  while kill -0 "${pids[0]}" 2>/dev/null; do
+  while kill -0 "${pids[$1]}" 2>/dev/null; do
     ((SECONDS < deadline)) || return 1
     sleep 0.1
   done
-  wait "${pids[0]}" || true
-  unset 'pids[0]'
+  wait "${pids[$1]}" || true
+  unset "pids[$1]"
 }
 
-# load KIND SECONDS: only to load classes. On a busy machine no request may complete in that time, which is not an error.
+# load KIND SECONDS [CLIENTS]: only to load classes. On a busy machine no request may complete in that time, which is not an error.
 load() {
-  "${client[@]}" --endpoints="http://127.0.0.1:${clients[0]},http://127.0.0.1:${clients[1]}" bench "$1" --duration="$2s" "${LOAD[@]}" &>/dev/null || true
+  "${client[@]}" --endpoints="http://127.0.0.1:${clients[0]},http://127.0.0.1:${clients[1]}" bench "$1" --duration="$2s" --clients="${3:-16}" \
+    "${LOAD[@]}" &>/dev/null || true
 }
 
 # use_logs CAIRN...: appends and reads, a few dozen times each.
@@ -134,6 +138,20 @@ use_logs() {
   kill "$follower" 2>/dev/null
 }
 
+# start_recorded_cli: a backup loads nearly all classes that other commands need. The image has no archive for the command line.
+start_recorded_cli() {
+  [[ -z $image ]] || return 0
+  env -i PATH="$PATH" JAVA_HOME="$JAVA_HOME" CAIRN_DATA="$dir" CAIRN_SAVE_CLASSES="$dir/cli-archive" \
+    "$cli" --endpoints="http://127.0.0.1:${clients[1]}" backup save "$dir/backups" &>/dev/null </dev/null &
+  pids[CLI_INDEX]=$!
+}
+
+# keep_cli_archive: the commands of this script already start faster with it.
+keep_cli_archive() {
+  [[ -z $image ]] || return 0
+  await_exit "$CLI_INDEX" && [[ -s $dir/cli-archive ]] && mv "$dir/cli-archive" "$CLI_ARCHIVE"
+}
+
 # recover: leaves the first peer with a Raft log to replay, and so far behind that it needs a snapshot.
 recover() {
   local i others=("${client[@]}" --endpoints="http://127.0.0.1:${clients[1]}")
@@ -142,18 +160,24 @@ recover() {
   done
   await_ready || return 1
   kill_first
+  start_recorded_cli
   "${others[@]}" snapshot create "${NAMES[@]:1}" &>/dev/null || true
   start_recorded
+  keep_cli_archive || true
   await_ready
 }
 
 # serve: first as a follower, then as the leader. An archive that lacks a part of this is better than none.
 serve() {
   local cairn=("${client[@]}" --endpoints="http://127.0.0.1:${clients[0]}")
-  load mixed 2
+  load mixed 1
+  # Only a single client causes enough Raft log entries.
+  load put 2 1
   load watch 1
+  use_logs "${cairn[@]}" || true
   "${cairn[@]}" leader transfer "${NAMES[0]}" &>/dev/null || true
-  load mixed 2
+  load put 1 1
+  load mixed 1
   load txn 1
   load range 1
   load renew 1
@@ -169,7 +193,7 @@ run() {
   recover || return 1
   serve
   kill -TERM "${pids[0]}"
-  await_exit || return 1
+  await_exit 0 || return 1
   [[ -s $dir/archive ]] || return 1
   # A running peer keeps the old file open.
   mv "$dir/archive" "$PEER_ARCHIVE"
@@ -186,7 +210,7 @@ case ${1:-} in
 esac
 require_build
 find_java java
-peer_archive
+class_archives
 if [[ -n $image ]]; then
   peer=$image/usr/bin/cairn-peer
   cli=$image/usr/bin/cairn

@@ -275,19 +275,9 @@ TEXT
 
 # Class archives are specific to one build and one Java version. Without them, startup is only slower.
 prepare_peers() {
-  peer_archive
+  class_archives
   if [[ -w $CAIRN_DIST ]] && ! is_current "$PEER_ARCHIVE"; then
     "$CAIRN_HOME/scripts/prepare.sh" 8>&- || true
-  fi
-}
-
-show_status() {
-  find_java java
-  local archive=$CAIRN_DIST/cairn-cli-$JAVA_MAJOR.jsa
-  if [[ -w $CAIRN_DIST ]] && ! is_current "$archive"; then
-    CAIRN_SAVE_CLASSES=yes "$CAIRN_HOME/scripts/cairn" status -w table
-  else
-    "$CAIRN_HOME/scripts/cairn" status -w table
   fi
 }
 
@@ -328,5 +318,5 @@ wait_until_ready
 [[ -z $machine ]] || printf '%s\n' "$machine" >"$MACHINE_FILE"
 ! is_secure || enable_users
 # Status may fail because another peer is down. The peers started here were confirmed ready above.
-show_status || [[ -z $snapshot ]] || say "If users came with the snapshot, log in to see it: scripts/cairn --user=NAME status"
+"$CAIRN_HOME/scripts/cairn" status -w table || [[ -z $snapshot ]] || say "If users came with the snapshot, log in to see it: scripts/cairn --user=NAME status"
 [[ -n $existed ]] || print_next_steps

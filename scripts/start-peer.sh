@@ -45,7 +45,7 @@ read_arguments() {
 
 java_command() {
   find_java java
-  peer_archive
+  class_archives
   is_current "$PEER_ARCHIVE" || PEER_ARCHIVE=
   peer_jvm "$CAIRN_HOME" "$CAIRN_DIST" "$PEER_ARCHIVE" "${peer_args[@]}"
   command=("$JAVA_HOME/bin/java" "${PEER_JVM[@]}" -cp "$CAIRN_DIST/lib/*" "$PEER_CLASS" "${peer_args[@]}")

@@ -32,7 +32,7 @@ build_if_needed
 [[ -d $CHAOS_LIB ]] || build
 find_java java
 quiet_jvm_flags
-peer_archive
+class_archives
 # Every run starts at least three peers. Mutants run without the class archive: the JVM cannot use it with the agent.
 # Another build brings its own.
 [[ " $* " == *" --mutant "* || -n ${CHAOS_BUILD:-} ]] || is_current "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" || true

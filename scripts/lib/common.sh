@@ -85,17 +85,20 @@ find_java() {
   export JAVA_HOME
 }
 
-# Sets PEER_ARCHIVE, the file that prepare.sh creates for a peer's JVM: an AOT cache or, before Java 25, a class
-# archive.
-peer_archive() {
+# Sets PEER_ARCHIVE and CLI_ARCHIVE, the files that prepare.sh creates for the JVMs of a peer and of the command line: AOT caches or,
+# before Java 25, class archives.
+class_archives() {
   PEER_ARCHIVE=$CAIRN_DIST/cairn-peer-$JAVA_MAJOR.jsa
   ((JAVA_MAJOR < 25)) || PEER_ARCHIVE=${PEER_ARCHIVE%.jsa}.aot
+  # shellcheck disable=SC2034 # used by the scripts that source this
+  CLI_ARCHIVE=$CAIRN_DIST/cairn-cli-${PEER_ARCHIVE##*-}
 }
 
 # is_current ARCHIVE [JARS]: true if no jar was replaced since the archive was created. Java 25 does not check, and would run
-# stale classes. Uses the inode change time: size proves nothing, and our jars have a fixed mtime.
+# stale classes. Uses the inode change time: size proves nothing, and our jars have a fixed mtime. Native libraries
+# are not in the archive, and `perf record` changes that time of theirs by linking them into its cache.
 is_current() {
-  [[ -r $1 && -z $(find "${2:-$CAIRN_DIST/lib}" -newercm "$1" -print -quit) ]]
+  [[ -r $1 && -z $(find "${2:-$CAIRN_DIST/lib}" -name native -prune -o -newercm "$1" -print -quit) ]]
 }
 
 # ---- Building ----

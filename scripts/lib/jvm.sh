@@ -24,28 +24,30 @@ readonly LATE_OPTIMIZER=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocati
 # of 380 MB/s, and SHA-256 at a quarter of its speed.
 readonly EARLY_CRYPTOGRAPHY=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{com.sun.crypto,sun.security}'.provider.*::*,0.01')
 # With an archive of Java 25, the quick compiler (C1) omits the slow profiling code for each method that the archive lists. It compiles
-# such a method after 512 calls instead of 128, which halves its work during a start. It begins to profile it after 32,768 calls, so the
-# optimizing compiler need not be delayed as much.
+# such a method after 256 calls: sooner slows down a restart, and later the first requests. Other methods need 1,000 calls. It begins to
+# profile a listed method after 32,768 calls, so the optimizing compiler need not be delayed as much, except for the loops of a start.
 # The archive is mapped at its own address, so that its pages stay clean. Two flags are diagnostic, and other versions may not have them.
 # Do not add a CompileCommand: the JVM matches its patterns against every queued method before each compilation, which doubled C1's work.
-readonly TRAINED=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2ProfileDelayFactor=100
-  -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=100000 -XX:ArchiveRelocationMode=0)
+readonly TRAINED=(-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0
+  -XX:Tier0InvokeNotifyFreqLog=8 -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500
+  -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2ProfileDelayFactor=100
+  -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=400000 -XX:Tier4BackEdgeThreshold=2000000)
 
 # For the run that records the archive, from Java 25 on. A method that was compiled in that run is compiled early in later ones, and
 # spared the slow profiling code until it has become hot. So the run compiles all that it calls often, and optimizes nothing:
 # later starts would repeat that at once, when they can least afford it.
 readonly NEVER=2000000000
-# Code that runs once for each request is recorded after a fifth as many calls.
-readonly TRAINING=(-XX:Tier3InvocationThreshold=400 -XX:Tier3MinInvocationThreshold=200
-  -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{org.apache.ratis,io.cairn,io.netty,io.grpc}'.*::*,0.2'
+# Most of the request path runs once for each Raft log entry, and the run is too short for more than a few hundred entries. So a method
+# is compiled after 64 calls, and stays in the compiler's queue even if its load has ended meanwhile.
+readonly TRAINING=(-XX:Tier0InvokeNotifyFreqLog=5 -XX:Tier3{,Min}InvocationThreshold=64 -XX:TieredCompileTaskTimeout="$NEVER"
   -XX:Tier4{Invocation,MinInvocation,Compile,BackEdge}Threshold="$NEVER")
 
 # A Java agent or remote JMX adds its module, and the JVM drops an archive that was created with other modules.
 readonly AGENT_MODULES=--add-modules=java.instrument,jdk.management.agent
 
-# What a start would otherwise search for in every jar, load for a profiler that is not there, and generate for each reflective call.
+# What a start would otherwise search for in every jar, and load for a profiler that is not there.
 readonly QUICK_START=(-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN
-  -Dio.netty.jfr.enabled=false -Djdk.reflect.useNativeAccessorOnly=true)
+  -Dio.netty.jfr.enabled=false)
 # Netty would record a stack trace for one buffer in 128.
 readonly NO_LEAK_DETECTION=-Dio.netty.leakDetection.level=disabled
 
@@ -74,7 +76,6 @@ class_archive() {
   archive=()
   if [[ -n ${CAIRN_SAVE_CLASSES:-} ]]; then
     archive=("$save=$CAIRN_SAVE_CLASSES")
-    ((JAVA_MAJOR < 25)) || archive+=("${TRAINING[@]}")
   elif [[ -r $1 ]]; then
     archive=("$use=$1")
   fi
@@ -93,6 +94,7 @@ peer_jvm() {
     archive+=("$AGENT_MODULES")
   fi
   [[ $JAVA_MAJOR != 25 || ${archive[0]:-} != -XX:AOTCache=* ]] || jit+=("${TRAINED[@]}")
+  [[ ${archive[0]:-} != -XX:AOTCacheOutput=* ]] || jit=("${TRAINING[@]}")
   # Returns flushed memtables to the operating system.
   ((JAVA_MAJOR < 22)) || trim=(-XX:TrimNativeHeapInterval=10000)
   read -r -a gc <<<"${CAIRN_GC:-$gc}"
@@ -118,27 +120,24 @@ encrypts_bulk_data() {
 }
 
 # cli_jvm HOME DIST ARCHIVE ARGUMENT...: sets CLI_JVM for a command with these arguments, all flags but the class path.
-# A command is too short-lived for the optimizing compiler, unless it encrypts bulk data. With CAIRN_SAVE_CLASSES it writes a class archive,
-# which saves most of the startup time; an incompatible one is ignored.
-# Only the benchmark and the commands that open a store may load native libraries: one request does not pay for loading them, and
-# the JVM's default class archive cannot be used with native access enabled.
+# A command is too short-lived for the optimizing compiler, unless it encrypts bulk data. The class archive saves most of its startup time.
+# Only the benchmark and the commands that open a store load native libraries. Without an archive, the others are not given native
+# access, which would prevent the JVM from using its default archive. With one, all commands need the flags that it was created with.
 cli_jvm() {
-  local home=$1 dist=$2 classes=$3 more jit=(-XX:TieredStopAtLevel=1)
+  local home=$1 dist=$2 archive more jit=(-XX:TieredStopAtLevel=1)
+  class_archive "$3"
   shift 3
   ! encrypts_bulk_data "$@" || jit=("${LATE_OPTIMIZER[@]}" "${EARLY_CRYPTOGRAPHY[@]}")
-  CLI_JVM=("${jit[@]}" -XX:+UseSerialGC -Xshare:auto -Xlog:disable "$NO_LEAK_DETECTION" -Dio.netty.transport.noNative=true)
+  # The archive does not record what to compile, because each command runs different code.
+  [[ ${archive[0]:-} != -XX:AOTCacheOutput=* ]] || jit+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining)
+  CLI_JVM=("${jit[@]}" -XX:+UseSerialGC -Xlog:disable "${archive[@]}" "$NO_LEAK_DETECTION" -Dio.netty.transport.noNative=true)
   quiet_jvm_flags
-  if [[ " $* " =~ \ (bench|backup|import|recover|doctor|revert|undo)\  ]]; then
+  if [[ -n ${archive[0]:-} || " $* " =~ \ (bench|backup|import|recover|doctor|revert|undo)\  ]]; then
     peer_jvm_flags
     QUIET_FLAGS=("${PEER_FLAGS[@]}" -Djava.library.path="$dist/lib/native")
   fi
   # The JDK's TLS starts sooner than the native one, and supports more kinds of keys.
   [[ " $* " == *" bench "* ]] || CLI_JVM+=(-Dio.netty.handler.ssl.noOpenSsl=true)
-  if [[ -n ${CAIRN_SAVE_CLASSES:-} ]]; then
-    CLI_JVM+=(-XX:ArchiveClassesAtExit="$classes")
-  elif [[ -r $classes ]]; then
-    CLI_JVM+=(-XX:SharedArchiveFile="$classes")
-  fi
   read -r -a more <<<"${CAIRN_CLI_JAVA_OPTS:-}"
   CLI_JVM+=("${QUIET_FLAGS[@]}" -Dlogback.configurationFile="$home/conf/logback-cli.xml" "${more[@]}")
 }

@@ -39,7 +39,7 @@ require_clusters() {
   require_etcd
   build_if_needed
   find_java javac
-  peer_archive
+  class_archives
   is_current "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" >&2
 }
 

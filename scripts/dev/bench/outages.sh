@@ -45,6 +45,12 @@ responds() {
   fi
 }
 
+# pause SECONDS: like sleep, but starts no process. Fifty processes per second would take an eighth of a core from the servers.
+pause() {
+  [[ -n ${silence:-} ]] || exec {silence}<> <(:)
+  read -r -t "$1" -u "$silence" || true
+}
+
 # await_any SYSTEM put|get SERVER...
 await_any() {
   local server port ports=() deadline=$((SECONDS + RECOVERY_SECONDS_MAX))
@@ -55,7 +61,7 @@ await_any() {
     for port in "${ports[@]}"; do
       ! responds "$1" "$port" "$2" || return 0
     done
-    sleep 0.02
+    pause 0.02
   done
   die "$1 has not recovered after $RECOVERY_SECONDS_MAX s: $(tail -n 3 "$DIR/$1"/*.out)"
 }

@@ -1,6 +1,8 @@
 import io.cairn.cli.Cairn;
+import io.cairn.cli.Subcommands;
 import io.cairn.cli.text.Console;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
@@ -9,20 +11,20 @@ final class CommandReference {
     public static void main(String[] args) throws ReflectiveOperationException {
         Method run = Cairn.class.getDeclaredMethod("run", Console.class, String[].class);
         run.setAccessible(true);
-        print(run, Cairn.class, "cairn");
+        print(run, Subcommands.ALL, "cairn");
     }
 
-    private static void print(Method run, Class<?> command, String words) throws ReflectiveOperationException {
+    private static void print(Method run, List<Class<?>> subcommands, String words) throws ReflectiveOperationException {
         String[] arguments = Stream.of((words + " --help").split(" ")).skip(1).toArray(String[]::new);
         System.out.println("## " + words + "\n\n```");
         if (!run.invoke(null, new Console(System.in, System.out, System.err), arguments).equals(0)) {
             throw new IllegalStateException(words + " has no help");
         }
         System.out.println("```\n");
-        for (Class<?> subcommand : command.getAnnotation(Command.class).subcommands()) {
+        for (Class<?> subcommand : subcommands) {
             Command declared = subcommand.getAnnotation(Command.class);
             if (!declared.hidden()) {
-                print(run, subcommand, words + " " + declared.name());
+                print(run, List.of(declared.subcommands()), words + " " + declared.name());
             }
         }
     }

@@ -16,7 +16,7 @@ etcd=$("$CAIRN_HOME/scripts/dev/test/etcd.sh")
 [[ -n $etcd ]] || die "needs Go, which builds these tests"
 build_if_needed
 find_java java
-peer_archive
+class_archives
 is_current "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" || true
 
 mkdir -p "$DIR"

@@ -1,52 +1,11 @@
 package io.cairn.cli;
 
-import io.cairn.cli.backup.BackupCommand;
-import io.cairn.cli.backup.ImportCommand;
-import io.cairn.cli.backup.RecoverCommand;
-import io.cairn.cli.bench.BenchCommand;
 import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.command.GlobalOptions;
-import io.cairn.cli.kv.CompactionCommand;
-import io.cairn.cli.kv.DelCommand;
-import io.cairn.cli.kv.ElectCommand;
-import io.cairn.cli.kv.GetCommand;
-import io.cairn.cli.kv.LeaseCommand;
-import io.cairn.cli.kv.LockCommand;
-import io.cairn.cli.kv.PutCommand;
-import io.cairn.cli.kv.TxnCommand;
-import io.cairn.cli.kv.WatchCommand;
-import io.cairn.cli.logs.LogCommand;
-import io.cairn.cli.machine.CommandsCommand;
-import io.cairn.cli.machine.MachineCommand;
-import io.cairn.cli.machine.QueryCommand;
-import io.cairn.cli.machine.SubmitCommand;
-import io.cairn.cli.maintenance.AlarmCommand;
-import io.cairn.cli.maintenance.CheckCommand;
-import io.cairn.cli.maintenance.DefragCommand;
-import io.cairn.cli.maintenance.HashCommand;
-import io.cairn.cli.maintenance.IdempotencyKeysCommand;
-import io.cairn.cli.maintenance.SnapshotCommand;
-import io.cairn.cli.maintenance.UpgradeCommand;
-import io.cairn.cli.members.LeaderCommand;
-import io.cairn.cli.members.MemberCommand;
-import io.cairn.cli.migrate.MigrateCommand;
-import io.cairn.cli.security.AuthenticationCommand;
-import io.cairn.cli.security.CertCommand;
-import io.cairn.cli.security.RoleCommand;
-import io.cairn.cli.security.UserCommand;
-import io.cairn.cli.status.DoctorCommand;
-import io.cairn.cli.status.EndpointCommand;
-import io.cairn.cli.status.StatusCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
-import io.cairn.cli.traffic.HistoryCommand;
-import io.cairn.cli.traffic.RequestsCommand;
-import io.cairn.cli.traffic.TopCommand;
-import io.cairn.cli.undo.DiffCommand;
-import io.cairn.cli.undo.RevertCommand;
-import io.cairn.cli.undo.UndoCommand;
 import io.cairn.common.GoDuration;
 import io.cairn.common.Version;
 import io.cairn.tools.Moment;
@@ -87,53 +46,7 @@ import picocli.CommandLine.TypeConversionException;
         mixinStandardHelpOptions = true,
         abbreviateSynopsis = true,
         versionProvider = Cairn.VersionCommand.class,
-        scope = CommandLine.ScopeType.INHERIT,
-        subcommands = {
-            LogCommand.class,
-            SubmitCommand.class,
-            QueryCommand.class,
-            MachineCommand.class,
-            CommandsCommand.class,
-            PutCommand.class,
-            GetCommand.class,
-            DelCommand.class,
-            TxnCommand.class,
-            CompactionCommand.class,
-            WatchCommand.class,
-            LockCommand.class,
-            ElectCommand.class,
-            LeaseCommand.class,
-            EndpointCommand.class,
-            AlarmCommand.class,
-            DefragCommand.class,
-            IdempotencyKeysCommand.class,
-            MemberCommand.class,
-            LeaderCommand.MoveLeader.class,
-            AuthenticationCommand.class,
-            UserCommand.class,
-            RoleCommand.class,
-            CertCommand.class,
-            StatusCommand.class,
-            DoctorCommand.class,
-            TopCommand.class,
-            RequestsCommand.class,
-            HistoryCommand.class,
-            DiffCommand.class,
-            UndoCommand.class,
-            RevertCommand.class,
-            LeaderCommand.class,
-            UpgradeCommand.class,
-            SnapshotCommand.class,
-            BackupCommand.class,
-            ImportCommand.class,
-            MigrateCommand.class,
-            RecoverCommand.class,
-            CheckCommand.class,
-            HashCommand.class,
-            BenchCommand.class,
-            Cairn.VersionCommand.class,
-            Cairn.Completion.class
-        })
+        scope = CommandLine.ScopeType.INHERIT)
 public final class Cairn extends CommandGroup implements CliCommand.Root {
     /** How long DNS results are cached, which is less than a peer takes to restart. */
     private static final String NAME_CACHE_SECONDS = "1";
@@ -172,7 +85,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
             return ExitCode.BAD_ARGS;
         }
         ErrorHandler errors = new ErrorHandler(console);
-        CommandLine command = new CommandLine(new Cairn(console))
+        CommandLine command = commandLine(console, Subcommands.neededFor(args))
                 .registerConverter(Duration.class, Cairn::duration)
                 .registerConverter(Moment.class, Cairn::moment)
                 .setOut(new PrintWriter(console.out(), false, StandardCharsets.UTF_8))
@@ -191,6 +104,12 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
             command.getErr().flush();
             console.flush();
         }
+    }
+
+    static CommandLine commandLine(Console console, List<Class<?>> subcommands) {
+        CommandLine root = new CommandLine(new Cairn(console));
+        subcommands.forEach(root::addSubcommand);
+        return root;
     }
 
     /** Flushes the output and returns the final exit code. A command whose output was lost counts as failed. */

@@ -7,7 +7,6 @@ import io.cairn.cli.text.ExitCode;
 import io.cairn.common.Version;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,8 +66,7 @@ class CommandLineTest {
     @Test
     void shouldListEveryCommandByTaskBeforeTheGlobalOptions() {
         String help = CommandLineRun.of("--help").out();
-        Set<String> commands = Stream.of(
-                        Cairn.class.getAnnotation(Command.class).subcommands())
+        Set<String> commands = Subcommands.ALL.stream()
                 .map(command -> command.getAnnotation(Command.class).name())
                 .collect(Collectors.toSet());
         for (String command : commands) {

@@ -20,7 +20,8 @@ import picocli.CommandLine.Model.OptionSpec;
 
 @Tag("thorough")
 class HelpTest {
-    private static final CommandSpec ROOT = new CommandLine(new Cairn(Console.ofProcess())).getCommandSpec();
+    private static final CommandSpec ROOT =
+            Cairn.commandLine(Console.ofProcess(), Subcommands.ALL).getCommandSpec();
     private static final Pattern OPTION_LINE = Pattern.compile("(?m)^  (?:-\\w, |    )--(?:\\[no-])?([a-z-]+)");
 
     static Stream<List<String>> subcommands() {

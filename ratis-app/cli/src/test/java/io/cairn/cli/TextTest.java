@@ -82,7 +82,7 @@ class TextTest {
 
     @Test
     void shouldTakeBooleanFlagsWithValues() {
-        CommandLine root = new CommandLine(new Cairn(Console.ofProcess()));
+        CommandLine root = Cairn.commandLine(Console.ofProcess(), Subcommands.ALL);
         assertArrayEquals(
                 new String[] {"get", "--prefix", "a", "--", "--hex=true"},
                 BooleanFlags.normalized(root, "get", "--prefix=true", "--hex=false", "a", "--", "--hex=true"));

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.api.admin.AdminGrpc;
 import io.cairn.api.etcd.MaintenanceGrpc;
 import io.cairn.api.machine.MachineAdminGrpc;
-import io.cairn.cli.Cairn;
+import io.cairn.cli.Subcommands;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.testkit.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -61,19 +62,19 @@ class InventoriesTest {
         return names;
     }
 
-    private static Stream<String> commands(Class<?> parent) {
-        return Stream.of(parent.getAnnotation(CommandLine.Command.class).subcommands())
-                .flatMap(child -> {
-                    String name = child.getAnnotation(CommandLine.Command.class).name();
-                    Stream<String> own = CommandGroup.class.isAssignableFrom(child) ? Stream.empty() : Stream.of(name);
-                    return Stream.concat(own, commands(child).map(below -> name + " " + below));
-                });
+    private static Stream<String> commands(List<Class<?>> siblings) {
+        return siblings.stream().flatMap(child -> {
+            CommandLine.Command declared = child.getAnnotation(CommandLine.Command.class);
+            String name = declared.name();
+            Stream<String> own = CommandGroup.class.isAssignableFrom(child) ? Stream.empty() : Stream.of(name);
+            return Stream.concat(own, commands(List.of(declared.subcommands())).map(below -> name + " " + below));
+        });
     }
 
     @Test
     void shouldSayOfEachCommandWhatSuccessMeans() throws IOException {
         assertThat(listed("Commands"))
-                .containsExactlyInAnyOrderElementsOf(commands(Cairn.class).toList());
+                .containsExactlyInAnyOrderElementsOf(commands(Subcommands.ALL).toList());
     }
 
     @Test
