@@ -24,12 +24,12 @@ readonly LATE_OPTIMIZER=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocati
 # of 380 MB/s, and SHA-256 at a quarter of its speed.
 readonly EARLY_CRYPTOGRAPHY=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{com.sun.crypto,sun.security}'.provider.*::*,0.01')
 # With an archive of Java 25, the quick compiler (C1) omits the slow profiling code for each method that the archive lists. It compiles
-# such a method after 256 calls: sooner slows down a restart, and later the first requests. Other methods need 1,000 calls. It begins to
+# such a method after 512 calls instead of 128, which halves its work during a start. Other methods need 1,000 calls. It begins to
 # profile a listed method after 32,768 calls, so the optimizing compiler need not be delayed as much, except for the loops of a start.
 # The archive is mapped at its own address, so that its pages stay clean. Two flags are diagnostic, and other versions may not have them.
 # Do not add a CompileCommand: the JVM matches its patterns against every queued method before each compilation, which doubled C1's work.
 readonly TRAINED=(-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0
-  -XX:Tier0InvokeNotifyFreqLog=8 -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500
+  -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500
   -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2ProfileDelayFactor=100
   -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=400000 -XX:Tier4BackEdgeThreshold=2000000)
 
