@@ -17,6 +17,7 @@
 #   transfer   a wiped peer, a backup and a restore, with 1 GiB of records
 #   huge       a wiped peer with 10 GB of records; needs 45 GB of disk, and runs only if it is named
 # Beside another commit:
+#   idle       the memory after a load, the threads and the CPU time of idle peers, and a call of the command line
 #   steady     the rates after five minutes of writes, when the JIT compiler has finished; runs only if it is named
 # --with adds a build of another commit to the systems that take turns, and --only compares with nothing else.
 # Each group takes a few minutes. --short only shows that everything runs. Exits with 1 if a turn or a group failed.
@@ -269,9 +270,23 @@ group_embedded() {
   take_turns
 }
 
+group_idle() {
+  local new="memory of a new server" after="the same a minute after a load"
+  each start_log_server
+  once "$new" mb memory
+  each append 16384 256 "$warm_seconds"
+  each append 256 4096 "$warm_seconds"
+  once "the same at the end of a load" mb memory
+  sleep $((60 / shrink))
+  once "$after" mb memory
+  once "threads of an idle server" threads threads
+  once "CPU time of three idle servers in a second" ms idle
+  row "one call of the command line" ms cli_call
+  take_turns
+}
+
 group_api() {
   each start_cluster
-  once "memory of one server after its start" mb memory
   warm put --clients=64
   row "serializable get, 64 clients" rate cairn_bench get --clients=64 --consistency=s
   row "transaction, 64 clients" rate cairn_bench txn --clients=64
@@ -279,7 +294,6 @@ group_api() {
   row "lease renewal, 64 clients" rate cairn_bench renew --clients=64
   row "four gets for each put, 16 clients" rate cairn_bench mixed --clients=16
   take_turns
-  once "CPU time of three idle servers in a second" ms idle
 }
 
 # run_group NAME: in a subshell, so that a failure ends only this group.
@@ -287,7 +301,7 @@ run_group() (
   set -e
   trap drop_clusters EXIT
   trap 'exit 130' INT TERM
-  local -A others=([logs]="kafka nats" [bytes]=" " [embedded]="SOFAJRaft Aeron" [restart]="etcd zookeeper" [transfer]=" " [steady]=" ")
+  local -A others=([logs]="kafka nats" [bytes]=" " [embedded]="SOFAJRaft Aeron" [restart]="etcd zookeeper" [transfer]=" " [idle]=" " [steady]=" ")
   read -r -a systems <<<"cairn ${base:+base} $([[ -n $only ]] || say "${others[$1]:-etcd}")"
   begin_table "$1"
   "group_$1"
@@ -307,7 +321,7 @@ for argument; do
       ;;
   esac
 done
-((${#groups[@]} > 0)) || groups=(logs bytes embedded distance size million age small start restart transfer)
+((${#groups[@]} > 0)) || groups=(logs bytes embedded distance size million age small start restart transfer idle)
 
 require_clusters
 require_generator

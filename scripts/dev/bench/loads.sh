@@ -163,6 +163,12 @@ directory_size() { if [[ $1 == etcd ]]; then megabytes "$DIR/etcd/e4"; else mega
 
 memory() { say "mb $(memory_mb "$1")"; }
 
+# threads SYSTEM: of the server that has the most.
+threads() { pids "$1" | while read -r pid; do sed -n 's/^Threads:\s*/threads /p' "/proc/$pid/status"; done | sort -k 2 -n | tail -n 1; }
+
+# cli_call cairn|base
+cli_call() { timed own_cli "$1" log append bench0 record; }
+
 idle() {
   local before
   before=$(cpu_ms "$1")

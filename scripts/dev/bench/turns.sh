@@ -2,7 +2,7 @@
 # Lets Cairn and other systems take turns at loads, and prints the medians as Markdown. Sourced after clusters.sh and figures.sh.
 #
 # A load is a function that is called as LOAD SYSTEM ARGUMENT... and prints lines of "FIGURE NUMBER". The figures are rate (a second),
-# p50, p99, ms and cpu (milliseconds), switches, mb, written and copied (bytes for each byte), and the counts of requests, errors and timeouts. WORDS name a row. A load may read
+# p50, p99, ms and cpu (milliseconds), switches, mb, threads, written and copied (bytes for each byte), and the counts of requests, errors and timeouts. WORDS name a row. A load may read
 # the variables words and round of its turn.
 
 # Lines of words, system, round, figure and number, separated by tabs. Each group begins a new file.
@@ -156,7 +156,7 @@ show() {
 show_beside() {
   local label both failed=
   label="${3:-$1} | $(name_of "$other")"
-  local -A units=([rate]="a second" [p50]=ms [p99]=ms [ms]=ms [cpu]=ms [mb]=MB [written]=bytes [copied]=bytes)
+  local -A units=([rate]="a second" [p50]=ms [p99]=ms [ms]=ms [cpu]=ms [mb]=MB [threads]=threads [written]=bytes [copied]=bytes)
   both=$(medians "$1" "$2")
   if [[ -z $both ]]; then
     say "| $label | failed | | | | | | |"

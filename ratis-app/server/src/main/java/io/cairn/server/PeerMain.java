@@ -94,6 +94,7 @@ public final class PeerMain {
                     endpoint.hostPort());
         }
         warnOfUnusedArchive();
+        HeapShrinker.start();
         Runtime.getRuntime().addShutdownHook(new Thread(PeerMain::stop, "stop"));
         // This also keeps the JVM alive: all other threads of an idle peer are daemons.
         new RepairLoop((failStop, isDamaged) -> serve(config, failStop, isDamaged), PeerMain::failStop, Clock.SYSTEM)

@@ -1,0 +1,131 @@
+package io.cairn.server;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import io.cairn.common.concurrent.SharedScheduler;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * Returns the heap to the operating system when a load has ended. G1 resizes the heap only during a collection, and an idle peer has none.
+ * The flags that would make it collect periodically and keep little free space are harmful under load, so they are set only for a few
+ * seconds. The collections are concurrent, and do not stop the peer. Only for a peer that has its JVM to itself. Not thread-safe.
+ */
+final class HeapShrinker {
+    static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+
+    /** A peer counts as idle after this many polls without a collection. Under load, G1 collects at least once a second. */
+    static final int IDLE_POLLS = 4;
+
+    /** Enough for several marking cycles, since the first one finds most of the old generation still referenced. */
+    static final int SHRINKING_POLLS = 2;
+
+    /** A heap of up to this size, which is a little more than that of a new peer, is not worth the collections. */
+    private static final long COMMITTED_BYTES_MIN = 64L << 20;
+
+    /** The heap must have grown by this factor since it was last shrunk, so that a large live heap is not marked over and over. */
+    private static final double GROWTH_MIN = 1.25;
+
+    /** The JVM rejects a minimum above the maximum, so these are set in this order, and restored in the opposite order. */
+    private static final List<Flag> SHRINKING = List.of(
+            new Flag("MinHeapFreeRatio", "0"),
+            new Flag("MaxHeapFreeRatio", "20"),
+            new Flag("G1PeriodicGCInterval", "1500"));
+
+    private record Flag(String name, String value) {}
+
+    /** The heap of a JVM, and its manageable flags. */
+    interface Heap {
+        long collections();
+
+        long committedBytes();
+
+        String flag(String name);
+
+        void setFlag(String name, String value);
+    }
+
+    private final Heap heap;
+
+    /** The values to restore, in that order; empty unless the heap is being shrunk. */
+    private final Deque<Flag> replaced = new ArrayDeque<>();
+
+    private long collections;
+    private int polls;
+    private long shrunkBytes;
+
+    HeapShrinker(Heap heap) {
+        this.heap = heap;
+    }
+
+    /** Watches the heap of this JVM until it exits. */
+    static void start() {
+        SharedScheduler.every(POLL_INTERVAL, new HeapShrinker(new OwnHeap())::poll);
+    }
+
+    void poll() {
+        long before = collections;
+        collections = heap.collections();
+        if (!replaced.isEmpty()) {
+            if (++polls >= SHRINKING_POLLS) {
+                restoreFlags();
+            }
+        } else if (collections != before) {
+            polls = 0;
+        } else if (++polls >= IDLE_POLLS) {
+            polls = 0;
+            if (hasGrown() && heap.flag("UseG1GC").equals("true")) {
+                SHRINKING.forEach(this::replace);
+            }
+        }
+    }
+
+    private boolean hasGrown() {
+        return heap.committedBytes() > Math.max(COMMITTED_BYTES_MIN, GROWTH_MIN * shrunkBytes);
+    }
+
+    private void replace(Flag flag) {
+        replaced.push(new Flag(flag.name(), heap.flag(flag.name())));
+        heap.setFlag(flag.name(), flag.value());
+    }
+
+    private void restoreFlags() {
+        while (!replaced.isEmpty()) {
+            Flag flag = replaced.pop();
+            heap.setFlag(flag.name(), flag.value());
+        }
+        polls = 0;
+        shrunkBytes = heap.committedBytes();
+    }
+
+    private static final class OwnHeap implements Heap {
+        @Override
+        public long collections() {
+            return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                    .mapToLong(GarbageCollectorMXBean::getCollectionCount)
+                    .sum();
+        }
+
+        @Override
+        public long committedBytes() {
+            return Runtime.getRuntime().totalMemory();
+        }
+
+        @Override
+        public String flag(String name) {
+            return flags().getVMOption(name).getValue();
+        }
+
+        @Override
+        public void setFlag(String name, String value) {
+            flags().setVMOption(name, value);
+        }
+
+        private static HotSpotDiagnosticMXBean flags() {
+            return ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+        }
+    }
+}
