@@ -10,7 +10,6 @@ import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.GrantedVotes;
 import io.cairn.consensus.ratis.repair.InstallRequests;
 import io.cairn.consensus.ratis.repair.ReplyExecutor;
-import io.cairn.consensus.ratis.repair.SegmentChannel;
 import io.cairn.consensus.ratis.storage.CommitIndexFile;
 import io.cairn.consensus.ratis.storage.Preallocation;
 import io.cairn.consensus.ratis.storage.RaftLogDurability;
@@ -174,7 +173,6 @@ final class RatisStateMachine extends BaseStateMachine {
         try {
             if (raftLogFiles().ensure()) {
                 Objects.requireNonNull(preallocation).extendOpenSegment();
-                SegmentChannel.install(division().getRaftLog());
             }
             return raftLogFiles().flush(index + 1, raft.term());
         } catch (IOException failure) {

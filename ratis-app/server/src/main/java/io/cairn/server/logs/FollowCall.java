@@ -5,7 +5,6 @@ import io.cairn.api.log.FollowRequest;
 import io.cairn.api.log.FollowResponse;
 import io.cairn.api.log.Heartbeat;
 import io.cairn.api.log.ReadRequest;
-import io.cairn.consensus.transport.EventLoops;
 import io.cairn.server.budget.Spool;
 import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.EtcdError;
@@ -40,7 +39,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's Follow call. Its work runs in short turns, mostly on the read threads and one at a time, and nothing is read or
+ * One client's Follow call. Its work runs in short turns, on the read threads and one at a time, and nothing is read or
  * sent unless the client has consumed what came before. So a client that never reads costs one page.
  */
 final class FollowCall implements StreamObserver<FollowRequest> {
@@ -59,16 +58,10 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     /** Then it serves followers for this long, or until it has sent a page's worth of bytes. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** While the peer has no more followers than this, new records are read on event loops, which saves a thread switch. */
-    private static final int EVENT_LOOP_FOLLOWERS_MAX = 8;
-
     private final ServiceContext context;
     private final Subscriptions subscriptions;
     private final ServerCallStreamObserver<FollowResponse> call;
     private final Caller caller = Caller.ofCall();
-
-    /** Null for a call from this process. */
-    private final @Nullable Executor eventLoop = EventLoops.current();
 
     /** Holds at most {@link #STEPS_PER_TURN} requests, and two events for each follower. */
     private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
@@ -115,32 +108,6 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     private void submit(Runnable event) {
         events.add(event);
         if (scheduled.compareAndSet(false, true)) {
-            scheduleTurn();
-        }
-    }
-
-    /** Runs on the apply thread. */
-    private void changed(long id, boolean justWritten) {
-        events.add(() -> wake(followers.get(id)));
-        if (!scheduled.compareAndSet(false, true)) {
-            return;
-        }
-        if (!justWritten || eventLoop == null || subscriptions.count() > EVENT_LOOP_FOLLOWERS_MAX) {
-            scheduleTurn();
-            return;
-        }
-        try {
-            eventLoop.execute(this::turnIfCaughtUp);
-        } catch (RejectedExecutionException stopped) {
-            // The call has ended with its event loop.
-        }
-    }
-
-    /** If the change is all there is to do, its records were just written, and reading them does not wait for the disk. */
-    private void turnIfCaughtUp() {
-        if (due.isEmpty() && events.size() == 1) {
-            turn();
-        } else {
             scheduleTurn();
         }
     }
@@ -216,8 +183,9 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         ReadRequest request = created.getCreate();
         EtcdError invalid = LogRequests.check(created);
         LogSelector logs = invalid == null ? LogRequests.selector(request) : null;
-        Subscriptions.Subscription subscription =
-                logs == null ? null : subscriptions.add(logs, caller.tenant(), justWritten -> changed(id, justWritten));
+        Subscriptions.Subscription subscription = logs == null
+                ? null
+                : subscriptions.add(logs, caller.tenant(), () -> submit(() -> wake(followers.get(id))));
         if (logs == null || subscription == null) {
             handled++;
             reject(id, (invalid != null ? invalid : EtcdError.TOO_MANY_FOLLOWERS).exception());

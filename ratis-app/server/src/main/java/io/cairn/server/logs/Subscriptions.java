@@ -31,23 +31,17 @@ public final class Subscriptions implements LogListener {
         this.shares = new Shares(memory.followers());
     }
 
-    /** Runs on the apply thread, and must not block. */
-    public interface Listener {
-        /** @param justWritten whether the change is that of one entry, rather than of a snapshot that was installed */
-        void changed(boolean justWritten);
-    }
-
     /** One follower's interest in its logs. It begins as changed. */
     public final class Subscription implements AutoCloseable {
         private final LogSelector logs;
         private final Tenant tenant;
-        private final Listener wake;
+        private final Runnable wake;
         private boolean changed = true;
 
         /** While changed, the sequence number before the first change. */
         private long quietThrough;
 
-        private Subscription(LogSelector logs, Tenant tenant, Listener wake) {
+        private Subscription(LogSelector logs, Tenant tenant, Runnable wake) {
             this.tenant = tenant;
             this.logs = logs;
             this.wake = wake;
@@ -73,11 +67,11 @@ public final class Subscriptions implements LogListener {
             }
         }
 
-        private void change(boolean justWritten) {
+        private void change() {
             if (!changed) {
                 changed = true;
                 quietThrough = sequence;
-                wake.changed(justWritten);
+                wake.run();
             }
         }
 
@@ -87,8 +81,12 @@ public final class Subscriptions implements LogListener {
         }
     }
 
-    /** Returns null if this peer has as many followers as it can hold, or the tenant has its share of them. */
-    public synchronized @Nullable Subscription add(LogSelector logs, Tenant tenant, Listener wake) {
+    /**
+     * Returns null if this peer has as many followers as it can hold, or the tenant has its share of them.
+     *
+     * @param wake runs on the apply thread, and must not block
+     */
+    public synchronized @Nullable Subscription add(LogSelector logs, Tenant tenant, Runnable wake) {
         if (!shares.tryAcquire(tenant, 1)) {
             return null;
         }
@@ -143,11 +141,11 @@ public final class Subscriptions implements LogListener {
     }
 
     private void changed(LogSelector logs) {
-        subscribed.getOrDefault(logs, Set.of()).forEach(subscription -> subscription.change(true));
+        subscribed.getOrDefault(logs, Set.of()).forEach(Subscription::change);
     }
 
     @Override
     public synchronized void changedAll() {
-        subscribed.values().forEach(same -> same.forEach(subscription -> subscription.change(false)));
+        subscribed.values().forEach(same -> same.forEach(Subscription::change));
     }
 }

@@ -16,7 +16,6 @@ record GrpcConnection(ConnectionMemory memory, InboundFrames inbound, OutboundFr
         OutboundFrames outbound = new OutboundFrames(http2, before.channel(), memory);
         before.pipeline()
                 .addAfter(before.name(), null, new UnfinishedFrames(memory))
-                .addAfter(before.name(), null, new PingAcks())
                 .addLast(outbound);
         return new GrpcConnection(memory, new InboundFrames(http2, memory, messageBytesMax), outbound);
     }

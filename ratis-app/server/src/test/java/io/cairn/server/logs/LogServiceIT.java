@@ -466,7 +466,7 @@ class LogServiceIT {
     void shouldRefuseOnlyTheFollowerThatIsOneTooMany() {
         Following following = followEmpty(1, new Metadata());
         LongStream.range(1, MemoryPlan.DEFAULT.followers())
-                .forEach(i -> run.server.subscriptions.add(LogSelector.log("other"), Tenant.ADMIN, justWritten -> {}));
+                .forEach(i -> run.server.subscriptions.add(LogSelector.log("other"), Tenant.ADMIN, () -> {}));
 
         assertEquals(
                 EtcdError.TOO_MANY_FOLLOWERS.text(),

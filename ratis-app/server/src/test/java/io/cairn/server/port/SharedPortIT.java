@@ -250,7 +250,7 @@ class SharedPortIT {
 
     @Test
     void shouldLeaveFollowersForOtherUsers() {
-        Stream.generate(() -> run.server.subscriptions.add(LOG, Tenant.user("eve"), justWritten -> {}))
+        Stream.generate(() -> run.server.subscriptions.add(LOG, Tenant.user("eve"), () -> {}))
                 .takeWhile(Objects::nonNull)
                 .forEach(added -> {});
         long ofEve = run.server.subscriptions.count();

@@ -315,8 +315,7 @@ class ErrorTableIT {
                 row(wire(EtcdError.DUPLICATE_FOLLOWER), t -> t.followTwice()),
                 row(wire(EtcdError.TOO_MANY_FOLLOWERS), t -> {
                     Stream.generate(() -> LogSelector.log("l"))
-                            .takeWhile(
-                                    log -> t.run.server.subscriptions.add(log, Tenant.ADMIN, justWritten -> {}) != null)
+                            .takeWhile(log -> t.run.server.subscriptions.add(log, Tenant.ADMIN, () -> {}) != null)
                             .forEach(log -> {});
                     t.followTwice();
                 }),

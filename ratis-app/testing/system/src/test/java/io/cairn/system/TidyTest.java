@@ -116,13 +116,13 @@ class TidyTest {
         assertEquals(List.of(), without);
     }
 
-    /** SegmentChannel passes on a sync of Ratis. The test kit cannot depend on cairn-common. */
+    /** The test kit cannot depend on cairn-common. */
     @Test
     void shouldSyncRenameAndDeleteTreesOnlyInDurableFiles() throws IOException {
         Pattern byHand =
                 Pattern.compile("\\.force\\(|getFD\\(|OpenOption.D?SYNC|ATOMIC_MOVE|sorted\\(Comparator.reverseOrder");
         assertEquals(
-                Set.of("DurableFiles.java", "SegmentChannel.java", "Directories.java"),
+                Set.of("DurableFiles.java", "Directories.java"),
                 Set.copyOf(
                         having(sources("src/main/java"), f -> lines(f).stream().anyMatch(byHand.asPredicate()))));
     }

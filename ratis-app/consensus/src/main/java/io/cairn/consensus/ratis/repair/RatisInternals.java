@@ -8,7 +8,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLConnection;
-import java.nio.channels.FileChannel;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +23,6 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIndex;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.AwaitToRun;
-import org.apache.ratis.util.function.CheckedFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,9 +62,6 @@ public final class RatisInternals {
     private final Field segmentCache;
     private final Field logWorker;
     private final Field safeCacheEvictIndex;
-    private final Field segmentStream;
-    private final Field segmentBuffer;
-    private final Field segmentChannel;
 
     private final Method getOpenSegment;
     private final Method rollOpenSegment;
@@ -108,9 +103,6 @@ public final class RatisInternals {
             segmentCache = field(loader, SEGMENTED_LOG, "cache");
             logWorker = field(loader, SEGMENTED_LOG, "fileLogWorker");
             safeCacheEvictIndex = field(loader, SEGMENTED_LOG + "Worker", "safeCacheEvictIndex");
-            segmentStream = field(loader, SEGMENTED_LOG + "Worker", "out");
-            segmentBuffer = field(loader, SEGMENTED_LOG + "OutputStream", "out");
-            segmentChannel = field(loader, SEGMENTED + "BufferedWriteChannel", "fileChannel");
 
             getOpenSegment = method(loader, SEGMENTED_LOG + "Cache", "getOpenSegment");
             rollOpenSegment = method(loader, SEGMENTED_LOG + "Cache", "rollOpenSegment", boolean.class);
@@ -246,17 +238,6 @@ public final class RatisInternals {
      */
     void wrapServerExecutor(Division division, UnaryOperator<ExecutorService> wrapper) throws IllegalAccessException {
         serverExecutor.set(division, wrapper.apply((ExecutorService) serverExecutor.get(division)));
-    }
-
-    /**
-     * Replaces the channel through which the open segment is written. Call on the log thread, during a flush.
-     *
-     * @throws IllegalAccessException if the JVM denies writes to final fields
-     */
-    void wrapSegmentChannel(RaftLog raftLog, CheckedFunction<FileChannel, FileChannel, IOException> wrapper)
-            throws IllegalAccessException, IOException {
-        Object buffer = read(segmentBuffer, read(segmentStream, read(logWorker, raftLog)));
-        segmentChannel.set(buffer, wrapper.apply((FileChannel) segmentChannel.get(buffer)));
     }
 
     /** The thread that evicts segments from the log's cache. */
