@@ -111,6 +111,7 @@ class QuietFollowersTest {
             slowest = quiet.compareTo(slowest) > 0 ? quiet : slowest;
             read(followers.get(0));
         }
-        assertTrue(slowest.toMillis() >= 10 && slowest.toMillis() < 50, slowest::toString);
+        // A follower that the majority does not need may first get the entry itself 5 ms late.
+        assertTrue(slowest.toMillis() < 15, slowest::toString);
     }
 }
