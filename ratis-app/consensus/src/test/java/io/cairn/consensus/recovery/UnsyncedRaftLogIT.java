@@ -16,6 +16,7 @@ import io.cairn.testkit.LossyDisks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -62,8 +63,10 @@ class UnsyncedRaftLogIT {
             Path segment = new WrittenRaftLog(directory.raft(), CLUSTER)
                     .term(1)
                     .put(1, 1, "a")
-                    .open(PREALLOCATED);
+                    .open(0);
             open(directory);
+            // The start has removed any padding, and Ratis adds it again before its first write.
+            Files.write(segment, new byte[PREALLOCATED], StandardOpenOption.APPEND);
             disk.sync();
             appendAndFailToSync(disk, segment, WrittenRaftLog.putBytes(1, 2, "b"));
             open(directory);
