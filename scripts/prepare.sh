@@ -13,7 +13,7 @@ source "$CAIRN_HOME/scripts/lib/ports.sh"
 readonly READY_SECONDS=120
 # The JVM writes the archive as it exits, which takes long on a slow machine.
 readonly STOP_SECONDS=180
-readonly LOAD=(--warmup=0s --val-size=256 --key-space=1000)
+readonly LOAD=(--clients=16 --warmup=0s --val-size=256 --key-space=1000)
 # Enough for the JVM to record that it should compile their code.
 readonly APPENDS=150
 # Three, so that the others can go on while the first is down. The first one writes the archive.
@@ -120,10 +120,9 @@ await_exit() {
   unset "pids[$1]"
 }
 
-# load KIND SECONDS [CLIENTS]: only to load classes. On a busy machine no request may complete in that time, which is not an error.
+# load KIND SECONDS: only to load classes. On a busy machine no request may complete in that time, which is not an error.
 load() {
-  "${client[@]}" --endpoints="http://127.0.0.1:${clients[0]},http://127.0.0.1:${clients[1]}" bench "$1" --duration="$2s" --clients="${3:-16}" \
-    "${LOAD[@]}" &>/dev/null || true
+  "${client[@]}" --endpoints="http://127.0.0.1:${clients[0]},http://127.0.0.1:${clients[1]}" bench "$1" --duration="$2s" "${LOAD[@]}" &>/dev/null || true
 }
 
 # use_logs CAIRN...: appends and reads, a few dozen times each.
@@ -170,14 +169,10 @@ recover() {
 # serve: first as a follower, then as the leader. An archive that lacks a part of this is better than none.
 serve() {
   local cairn=("${client[@]}" --endpoints="http://127.0.0.1:${clients[0]}")
-  load mixed 1
-  # Only a single client causes enough Raft log entries.
-  load put 2 1
+  load mixed 2
   load watch 1
-  use_logs "${cairn[@]}" || true
   "${cairn[@]}" leader transfer "${NAMES[0]}" &>/dev/null || true
-  load put 1 1
-  load mixed 1
+  load mixed 2
   load txn 1
   load range 1
   load renew 1

@@ -281,6 +281,7 @@ group_idle() {
   once "$after" mb memory
   once "threads of an idle server" threads threads
   once "CPU time of three idle servers in a second" ms idle
+  each archive_cli
   row "one call of the command line" ms cli_call
   take_turns
 }

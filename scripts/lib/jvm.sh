@@ -24,30 +24,29 @@ readonly LATE_OPTIMIZER=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocati
 # of 380 MB/s, and SHA-256 at a quarter of its speed.
 readonly EARLY_CRYPTOGRAPHY=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{com.sun.crypto,sun.security}'.provider.*::*,0.01')
 # With an archive of Java 25, the quick compiler (C1) omits the slow profiling code for each method that the archive lists. It compiles
-# such a method after 512 calls instead of 128, which halves its work during a start. Other methods need 1,000 calls. It begins to
-# profile a listed method after 32,768 calls, so the optimizing compiler need not be delayed as much, except for the loops of a start.
+# such a method after 512 calls instead of 128, which halves its work during a start. It begins to profile it after 32,768 calls, so the
+# optimizing compiler need not be delayed as much, except for the loops of a start.
 # The archive is mapped at its own address, so that its pages stay clean. Two flags are diagnostic, and other versions may not have them.
 # Do not add a CompileCommand: the JVM matches its patterns against every queued method before each compilation, which doubled C1's work.
-readonly TRAINED=(-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0
-  -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500
-  -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2ProfileDelayFactor=100
-  -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=400000 -XX:Tier4BackEdgeThreshold=2000000)
+readonly TRAINED=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2ProfileDelayFactor=100
+  -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=400000 -XX:Tier4BackEdgeThreshold=2000000
+  -XX:ArchiveRelocationMode=0)
 
 # For the run that records the archive, from Java 25 on. A method that was compiled in that run is compiled early in later ones, and
 # spared the slow profiling code until it has become hot. So the run compiles all that it calls often, and optimizes nothing:
 # later starts would repeat that at once, when they can least afford it.
 readonly NEVER=2000000000
-# Most of the request path runs once for each Raft log entry, and the run is too short for more than a few hundred entries. So a method
-# is compiled after 64 calls, and stays in the compiler's queue even if its load has ended meanwhile.
-readonly TRAINING=(-XX:Tier0InvokeNotifyFreqLog=5 -XX:Tier3{,Min}InvocationThreshold=64 -XX:TieredCompileTaskTimeout="$NEVER"
+# Code that runs once for each request is recorded after a fifth as many calls.
+readonly TRAINING=(-XX:Tier3InvocationThreshold=400 -XX:Tier3MinInvocationThreshold=200
+  -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{org.apache.ratis,io.cairn,io.netty,io.grpc}'.*::*,0.2'
   -XX:Tier4{Invocation,MinInvocation,Compile,BackEdge}Threshold="$NEVER")
 
 # A Java agent or remote JMX adds its module, and the JVM drops an archive that was created with other modules.
 readonly AGENT_MODULES=--add-modules=java.instrument,jdk.management.agent
 
-# What a start would otherwise search for in every jar, and load for a profiler that is not there.
+# What a start would otherwise search for in every jar, load for a profiler that is not there, and generate for each reflective call.
 readonly QUICK_START=(-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN
-  -Dio.netty.jfr.enabled=false)
+  -Dio.netty.jfr.enabled=false -Djdk.reflect.useNativeAccessorOnly=true)
 # Netty would record a stack trace for one buffer in 128.
 readonly NO_LEAK_DETECTION=-Dio.netty.leakDetection.level=disabled
 
