@@ -38,11 +38,8 @@ public final class ProposalLimits {
      */
     static final int QUIET_WRITE_BYTES_MAX = 16 << 10;
 
-    /**
-     * The longest that a batch or an entry waits for more commands; docs/internals/decisions.md has the measurements. Only a cluster
-     * whose writes take half as long waits that long, for example one that has just started.
-     */
-    static final Duration LINGER = Duration.ofMillis(24);
+    /** The longest that a batch or an entry waits for more commands. docs/internals/decisions.md has the measurements. */
+    static final Duration LINGER = Duration.ofMillis(8);
 
     /**
      * Lingering is also limited to this multiple of the latency of the last batch or entry, so that a fast cluster
@@ -65,8 +62,8 @@ public final class ProposalLimits {
      */
     static final int LINGER_MISSES_MAX = 4;
 
-    /** How long lingering pauses: ten times as long as the waits that timed out can have taken, so that few writes pay for the next attempt. */
-    static final Duration LINGER_PAUSE = Duration.ofSeconds(1);
+    /** How long lingering pauses: the time of about a hundred entries, so that few writes pay for the next attempt. */
+    static final Duration LINGER_PAUSE = Duration.ofMillis(250);
 
     /** Target entry size when combining batches. */
     static final int ENTRY_BYTES_GOAL = 2 << 20;

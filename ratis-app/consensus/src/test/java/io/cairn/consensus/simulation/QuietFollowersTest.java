@@ -111,7 +111,6 @@ class QuietFollowersTest {
             slowest = quiet.compareTo(slowest) > 0 ? quiet : slowest;
             read(followers.get(0));
         }
-        // A follower that the majority does not need may first get the entry itself 5 ms late.
-        assertTrue(slowest.toMillis() < 15, slowest::toString);
+        assertTrue(slowest.toMillis() >= 10 && slowest.toMillis() < 50, slowest::toString);
     }
 }

@@ -6,12 +6,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Decides when one follower hears of commits: at once if one of its clients waits, and otherwise with the next
- * entry or after a short delay. Indices are in Ratis' numbering. Thread-safe.
+ * Decides when one follower hears of commits: at once if one of its clients waits, with the next entry if it has readers, and otherwise
+ * at intervals. Indices are in Ratis' numbering. Thread-safe.
  */
 final class CommitTiming {
     /** If no client of the follower is waiting, the next entry gets this long to carry the commit index for free. */
-    static final Duration DELAY = Duration.ofMillis(3);
+    private static final Duration DELAY = Duration.ofMillis(3);
+
+    /**
+     * A follower without readers hears of commits only this often. It then applies several entries in a row, which costs a fraction of
+     * waking for each.
+     */
+    private static final Duration INTERVAL = Duration.ofMillis(20);
 
     /** A peer whose clients watch keys or follow a log asks for a read index every two seconds. */
     private static final Duration READERS_TIMEOUT = Duration.ofSeconds(5);
@@ -46,5 +52,15 @@ final class CommitTiming {
     /** Whether clients of the follower have read lately, or may be waiting for changes. */
     boolean hasReaders() {
         return clock.nanoTime() - readersUntilNanos < 0;
+    }
+
+    /** The highest commit index to tell the follower for now. */
+    long limit() {
+        return hasReaders() ? Long.MAX_VALUE : awaited.get();
+    }
+
+    /** How long after an entry its commit is sent at the latest. */
+    Duration delay() {
+        return hasReaders() ? DELAY : INTERVAL;
     }
 }

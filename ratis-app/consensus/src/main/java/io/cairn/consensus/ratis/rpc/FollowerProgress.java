@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -37,7 +38,7 @@ final class FollowerProgress {
     private final LogAppender appender;
     private final FollowerInfo follower;
     private final RaftLog raftLog;
-
+    private final LongSupplier commitLimit;
     private final LongConsumer unreadable;
     private final CatchUpChoice choice;
 
@@ -61,13 +62,14 @@ final class FollowerProgress {
     /**
      * Ratis creates appenders under the server's monitor, so the current term is the leader's.
      *
+     * @param commitLimit the highest commit index to tell the follower for now; thread-safe
      * @param unreadable is told the index of each entry that stays unreadable, for example because its segment is corrupt
      */
-    FollowerProgress(LogAppender appender, LongConsumer unreadable, CatchUpChoice choice) {
+    FollowerProgress(LogAppender appender, LongSupplier commitLimit, LongConsumer unreadable, CatchUpChoice choice) {
         this.choice = choice;
         this.unreadable = unreadable;
         this.appender = appender;
-
+        this.commitLimit = commitLimit;
         this.follower = appender.getFollower();
         this.raftLog = appender.getRaftLog();
         Division leader = appender.getServer();
@@ -80,7 +82,12 @@ final class FollowerProgress {
 
     /** The highest commit index that the follower could accept once it has the entries before {@code next}. Thread-safe. */
     long commit(long next) {
-        return Math.min(Math.max(raftLog.getLastCommittedIndex(), offered), next - 1);
+        return Math.min(Math.max(limitedCommit(), offered), next - 1);
+    }
+
+    /** An early commit is never limited: a follower that has used one confirms its entries only by accepting it again. */
+    private long limitedCommit() {
+        return Math.min(raftLog.getLastCommittedIndex(), commitLimit.getAsLong());
     }
 
     /** Lets the follower commit as much as is safe before the leader does. */
@@ -188,7 +195,7 @@ final class FollowerProgress {
     private AppendEntriesRequestProto request(long next, List<LogEntryProto> entries, long early) {
         AppendEntriesRequestProto.Builder request =
                 template.toBuilder().setServerRequest(nextHeader()).addAllEntries(entries);
-        long commit = raftLog.getLastCommittedIndex();
+        long commit = limitedCommit();
         TermIndex previous = appender.getPrevious(next);
         if (previous != null) {
             // The follower may commit only as far as this request verifies its log.

@@ -108,7 +108,7 @@ public final class Replicator extends LogAppenderBase {
         this.link = link;
         this.timing = new CommitTiming(shared.clock());
         this.choice = shared.choice();
-        this.progress = new FollowerProgress(this, shared.unreadable()::set, choice);
+        this.progress = new FollowerProgress(this, timing::limit, shared.unreadable()::set, choice);
         this.lag = new FollowerLag(
                 shared.clock(), shared.electionTimeout(), getRaftLog().getNextIndex() - 1);
         this.shared = shared;
@@ -315,7 +315,9 @@ public final class Replicator extends LogAppenderBase {
                 // Ratis notifies this replicator again once it has adopted that configuration.
                 return;
             }
-            delayedCommit.cancel(false);
+            if (timing.hasReaders()) {
+                delayedCommit.cancel(false);
+            }
             sendInOrder(request, next);
         }
     }
@@ -410,8 +412,8 @@ public final class Replicator extends LogAppenderBase {
 
     private void scheduleCommit() {
         if (delayedCommit.isDone()) {
-            delayedCommit = link.schedule(
-                    CommitTiming.DELAY, () -> expedite(getFollower().getMatchIndex()));
+            delayedCommit =
+                    link.schedule(timing.delay(), () -> expedite(getFollower().getMatchIndex()));
         }
     }
 
