@@ -167,7 +167,10 @@ memory() { say "mb $(memory_mb "$1")"; }
 threads() { pids "$1" | while read -r pid; do sed -n 's/^Threads:\s*/threads /p' "/proc/$pid/status"; done | sort -k 2 -n | tail -n 1; }
 
 # archive_cli cairn|base: version 1.0.0 creates the class archive of its command line in start-cluster.sh, which the benchmark does not run.
-archive_cli() { compgen -G "$(home_of "$1")/ratis-app/target/cairn/cairn-cli-$JAVA_MAJOR.*" || CAIRN_SAVE_CLASSES=yes own_cli "$1" status -w table; }
+archive_cli() {
+  [[ $1 == base ]] || return 0
+  compgen -G "$BASE_HOME/ratis-app/target/cairn/cairn-cli-$JAVA_MAJOR.*" || CAIRN_SAVE_CLASSES=yes own_cli base status -w table
+}
 
 # cli_call cairn|base
 cli_call() { timed own_cli "$1" log append bench0 record; }

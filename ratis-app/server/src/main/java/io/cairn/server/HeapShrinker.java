@@ -12,15 +12,15 @@ import java.util.List;
 /**
  * Returns the heap to the operating system when a load has ended. G1 resizes the heap only during a collection, and an idle peer has none.
  * The flags that would make it collect periodically and keep little free space are harmful under load, so they are set only for a few
- * seconds. The collections are concurrent, and do not stop the peer. Only for a peer that has its JVM to itself. Not thread-safe.
+ * seconds. The collections are concurrent, with only short pauses. Only for a peer that has its JVM to itself. Not thread-safe.
  */
 final class HeapShrinker {
     static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-    /** A peer counts as idle after this many polls without a collection. Under load, G1 collects at least once a second. */
+    /** A peer counts as idle after this many polls without a collection. A light load may count as idle too. */
     static final int IDLE_POLLS = 4;
 
-    /** Enough for several marking cycles, since the first one finds most of the old generation still referenced. */
+    /** Ten seconds, which is enough for several marking cycles of a heap of the default size. */
     static final int SHRINKING_POLLS = 2;
 
     /** A heap of up to this size, which is a little more than that of a new peer, is not worth the collections. */
