@@ -12,7 +12,8 @@ source "${BASH_SOURCE[0]%/*}/memory.sh"
 # An entry of up to 2 MiB needs no region of its own, which only a marking cycle would free.
 # A peer has no classes to unload, and looking for them makes each of the frequent marking cycles pause for 15 ms instead of 1.
 # With the default of 40% free, a small heap stays so full that one marking cycle follows another.
-readonly DEFAULT_GC='-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxTenuringThreshold=2 -XX:GCTimeRatio=49 -XX:-ClassUnloadingWithConcurrentMark -XX:MinHeapFreeRatio=65'
+# A peer changes few old objects, so it needs no refinement thread, which would wake 15 times per second even when the peer is idle.
+readonly DEFAULT_GC='-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxTenuringThreshold=2 -XX:GCTimeRatio=49 -XX:-ClassUnloadingWithConcurrentMark -XX:MinHeapFreeRatio=65 -XX:G1ConcRefinementThreads=0'
 # In a small heap a full collection is short, and G1 would round each large value up to whole regions.
 readonly SMALL_GC='-XX:+UseSerialGC -XX:MaxNewSize=16m'
 # Shallow inlining cuts the CPU time of the optimizing compiler (C2), which competes with requests after every start.

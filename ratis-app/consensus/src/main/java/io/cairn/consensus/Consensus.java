@@ -1,5 +1,7 @@
 package io.cairn.consensus;
 
+import io.cairn.common.concurrent.IdleBackoff;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.command.BatchResult;
 import java.util.List;
@@ -26,6 +28,14 @@ public interface Consensus extends Proposals, ReadBarrier {
 
     /** This peer's role and progress, and its connections to the others. */
     Replica replica();
+
+    /**
+     * Creates a scheduler for background work, whose tasks may block. Its periodic tasks run up to {@value IdleBackoff#FACTOR} times less often
+     * while this peer is idle, that is, while it is healthy and its Raft log has not changed for some seconds. The caller closes it.
+     *
+     * @param name the name of the thread that runs a task
+     */
+    Scheduler backgroundScheduler(String name);
 
     /** Registers a listener. Call before the Raft log starts, or the listener misses entries. */
     void register(Listener listener);

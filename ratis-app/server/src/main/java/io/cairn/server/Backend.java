@@ -28,7 +28,7 @@ record Backend(
                 host.consensus().memory(),
                 failStop));
         replicated.store().listen(watches);
-        watches.start();
+
         resources.push(new WatchHeartbeat(replicated.consensus(), watches));
         Housekeeping housekeeping = resources.push(new Housekeeping(
                 replicated,

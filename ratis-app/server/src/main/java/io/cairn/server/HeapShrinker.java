@@ -1,7 +1,7 @@
 package io.cairn.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import io.cairn.common.concurrent.SharedScheduler;
+import io.cairn.common.concurrent.PooledScheduler;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -63,7 +63,7 @@ final class HeapShrinker {
 
     /** Watches the heap of this JVM until it exits. */
     static void start() {
-        SharedScheduler.every(POLL_INTERVAL, new HeapShrinker(new OwnHeap())::poll);
+        new PooledScheduler("heap-shrinker").every(POLL_INTERVAL, new HeapShrinker(new OwnHeap())::poll);
     }
 
     void poll() {

@@ -5,7 +5,6 @@ import com.codahale.metrics.MetricRegistry;
 import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
-import io.cairn.common.concurrent.SharedScheduler;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.FailStop;
@@ -172,7 +171,7 @@ public final class Peer implements AutoCloseable {
                         machineHost.results(),
                         () -> restartsItself && evidence.recentTime().isEmpty(),
                         failStop,
-                        SharedScheduler.newScheduler()))
+                        node.backgroundScheduler("divergence-check")))
                 .start();
         var etcdHost = new ApiServer.Host(
                 options, machineHost, witnesses, loops, tls.client(), config.tlsProtocols(), metrics, failStop);

@@ -160,7 +160,7 @@ class ApiServerCloseIT {
                     URI.create(clientPort().url() + "/cluster").toURL().openStream()) {
                 assertEquals('{', page.read());
             }
-            assertTrue(threads().containsAll(List.of("watch-pump", "quota", "cairn-overview")), threads()::toString);
+            assertTrue(threads().containsAll(List.of("cairn-overview")), threads()::toString);
         }
         assertReleased();
     }

@@ -1,11 +1,17 @@
 package io.cairn.common.concurrent;
 
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** Threads of a peer: each has a name for thread dumps, and none keeps the process alive. */
 public final class DaemonThreads {
+    /** Long enough that a steady load never starts a thread, and short enough that an idle peer soon has none. */
+    private static final long KEEP_ALIVE_SECONDS = 20;
+
     private DaemonThreads() {}
 
     /** Creates an unstarted thread. */
@@ -22,6 +28,17 @@ public final class DaemonThreads {
     /** Returns a factory for thread pools that gives all its threads the same name. */
     public static ThreadFactory named(String name) {
         return task -> of(name, task);
+    }
+
+    /**
+     * Creates a pool of at most this many threads, which end when they have had no task for a few seconds.
+     *
+     * @param queue holds the tasks that wait for a thread; further tasks are rejected
+     */
+    public static ThreadPoolExecutor pool(String name, int threads, BlockingQueue<Runnable> queue) {
+        var pool = new ThreadPoolExecutor(threads, threads, KEEP_ALIVE_SECONDS, TimeUnit.SECONDS, queue, named(name));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /** A single-threaded executor for immediate, delayed and periodic tasks. */

@@ -17,4 +17,9 @@ public interface Scheduler extends Executor, AutoCloseable {
     /** Drops the pending tasks and interrupts the running one. Does not wait for it. */
     @Override
     void close();
+
+    /** Like {@link #close}, but waits up to the timeout for the running task to end. The default suits tasks that never block. */
+    default void closeAndAwait(Duration timeout) {
+        close();
+    }
 }

@@ -27,12 +27,12 @@ public final class DiskWatch implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /**
-     * With this much free space, checks are less frequent: a writer at 500 MB/s uses a fortieth of it between two
+     * With this much free space, checks are less frequent: a writer at 500 MB/s uses an eighth of it between two
      * checks.
      */
     private static final long AMPLE_BYTES = 4L << 30;
 
-    private static final Duration AMPLE_POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration AMPLE_POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** Backoff after a rebuild fails for lack of space. */
     private static final Duration REBUILD_BACKOFF = Duration.ofSeconds(10);

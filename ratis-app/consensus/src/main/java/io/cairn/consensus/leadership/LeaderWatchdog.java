@@ -8,6 +8,7 @@ import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.PingResponse;
 import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -69,14 +70,16 @@ public final class LeaderWatchdog implements AutoCloseable {
     /** Rises while the leader is behind, and falls with the work that it completes in time. */
     private long behindNanos;
 
-    private boolean wasBehind;
+    /** Whether the last poll found this leader behind. Other threads read it. */
+    private volatile boolean wasBehind;
+
     private int doublings;
     private long handedOverNanos;
 
     /**
      * Registers the calls that other peers' watchdogs make.
      *
-     * @param scheduler a thread of its own, since a transfer can wait for a lock of Ratis; closed with this watchdog
+     * @param scheduler a scheduler whose tasks may block, since a transfer can wait for a lock of Ratis; closed with this watchdog
      */
     public LeaderWatchdog(
             MemberChanges raft,
@@ -104,6 +107,21 @@ public final class LeaderWatchdog implements AutoCloseable {
 
     public void start() {
         scheduler.every(limits.pollInterval(), this::poll);
+    }
+
+    /**
+     * Whether this leader keeps up and all members respond. As long as that holds and there are no writes, the scheduler may poll less
+     * often. Thread-safe; never blocks.
+     */
+    public boolean isHealthy() {
+        for (Participant member : raft.configuration().current()) {
+            if (member.id() != ownId
+                    && raft.silentMillis(member.id())
+                            > limits.heartbeatOverdue().toMillis()) {
+                return false;
+            }
+        }
+        return !wasBehind;
     }
 
     private void poll() {
@@ -137,10 +155,14 @@ public final class LeaderWatchdog implements AutoCloseable {
         estimates.clear();
     }
 
-    /** Grows by one interval with each poll, so that a pause of this process does not count as the voter's silence. */
+    /**
+     * Grows by one interval with each poll, so that a pause of this process does not count as the voter's silence. Until a heartbeat is
+     * overdue, polls may be further apart, so that time counts in full.
+     */
     private long silenceOf(long voter) {
-        long polled =
-                silentNanos.getOrDefault(voter, 0L) + limits.pollInterval().toNanos();
+        long before = Math.max(
+                silentNanos.getOrDefault(voter, 0L), limits.heartbeatOverdue().toNanos());
+        long polled = before + limits.pollInterval().toNanos();
         return voter == ownId ? 0 : Math.min(polled, TimeUnit.MILLISECONDS.toNanos(raft.silentMillis(voter)));
     }
 

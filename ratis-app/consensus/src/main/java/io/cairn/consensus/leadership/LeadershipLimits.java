@@ -28,6 +28,11 @@ record LeadershipLimits(Duration electionTimeout) {
         return electionTimeout.multipliedBy(3).dividedBy(2);
     }
 
+    /** 750 ms. A follower that has been silent for this long has missed a heartbeat. */
+    Duration heartbeatOverdue() {
+        return electionTimeout.multipliedBy(3).dividedBy(4);
+    }
+
     /** 2 s, in which a follower is sent four heartbeats. */
     Duration silenceMax() {
         return electionTimeout.multipliedBy(2);

@@ -25,7 +25,6 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,8 +57,7 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
             BooleanSupplier stopping,
             Clock clock) {
         this.leader = new LeaderMembers(raft, store, proposals, calls, learnersMax, electionTimeout, stopping, clock);
-        this.thread = new ThreadPoolExecutor(
-                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), DaemonThreads.named("members"));
+        this.thread = DaemonThreads.pool("members", 1, new ArrayBlockingQueue<>(WAITING_MAX));
     }
 
     @Override

@@ -2,6 +2,9 @@ package io.cairn.consensus.node;
 
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.IdleBackoff;
+import io.cairn.common.concurrent.PooledScheduler;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.StepLoop;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.FailStop;
@@ -46,6 +49,7 @@ record Core(
         RatisLog raft,
         PeerNetwork network,
         StepLoop proposerLoop,
+        IdleBackoff backoff,
         ConsensusMetrics metrics,
         FailStop failStop) {
 
@@ -79,6 +83,7 @@ record Core(
                 raft,
                 new PeerNetwork(identity.id(), raft::configuration, calls, new PeerService(identity.id(), clusterId)),
                 transport.newStepLoop(),
+                new IdleBackoff(),
                 metrics,
                 host.failStop());
     }
@@ -101,5 +106,10 @@ record Core(
 
     void serve(CallCase kind, PeerService.Call call) {
         network.service().serve(kind, call);
+    }
+
+    /** See {@link io.cairn.consensus.Consensus#backgroundScheduler}. */
+    Scheduler backgroundScheduler(String name) {
+        return backoff.applyTo(new PooledScheduler(name));
     }
 }

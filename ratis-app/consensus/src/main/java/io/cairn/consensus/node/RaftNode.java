@@ -4,9 +4,9 @@ import com.codahale.metrics.MetricRegistry;
 import io.cairn.common.CloseStack;
 import io.cairn.common.HostPort;
 import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.SharedScheduler;
-import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.common.concurrent.TimerScheduler;
 import io.cairn.consensus.AppliedRaftLog;
 import io.cairn.consensus.Consensus;
 import io.cairn.consensus.ConsensusOptions;
@@ -45,6 +45,7 @@ import io.cairn.consensus.propose.Forwarder;
 import io.cairn.consensus.propose.GroupCommit;
 import io.cairn.consensus.propose.ProposeService;
 import io.cairn.consensus.propose.Proposer;
+import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.consensus.ratis.RatisServer;
 import io.cairn.consensus.ratis.metrics.RatisRegistries;
 import io.cairn.consensus.ratis.repair.RatisInternals;
@@ -103,6 +104,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
     private final Storage storage;
     private final MemberFeatures features;
     private final ClusterClock clock;
+    private final Scheduler idleCheck;
     private final LeaderWatchdog watchdog;
     private final Proposer proposer;
     private final VersionGate gate;
@@ -141,9 +143,13 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 core.raft()::clusterCommit, () -> core.progress().delivered().index(), storage::isCutOff, core.clock());
         listeners = new ConsensusListeners(core.raft(), core.metrics(), core.proposerLoop());
         clock = resources.push(new ClusterClock(
-                core.id(), core.raft()::configuration, core.calls(), core.clock(), SharedScheduler.newScheduler()));
+                core.id(),
+                core.raft()::configuration,
+                core.calls(),
+                core.clock(),
+                new PooledScheduler("cluster-clock")));
         core.serve(CallCase.CLOCK, clock);
-        Scheduler timer = resources.push(new ThreadScheduler("proposer-timer"));
+        Scheduler timer = resources.push(new TimerScheduler());
         GroupCommit groupCommit = groupCommit(timer);
         Forwarder forwarder = new Forwarder(core.id(), groupCommit, core.calls(), timer, core.proposerLoop()::wake);
         proposer = resources.push(proposer(forwarder, lag, slow));
@@ -166,6 +172,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         startup = new StartupSequence(core, ratis, bootstrap, readIndex, proposer, features);
         memberWatch = resources.push(memberWatch());
         watchdog = resources.push(watchdog(new NodeProgress(core, storage, groupCommit, forwarder)));
+        idleCheck = resources.push(new PooledScheduler("idle-check"));
         replica = new LocalReplica(
                 core,
                 storage,
@@ -215,7 +222,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 core.network(),
                 core.options().electionTimeout(),
                 core.clock(),
-                new ThreadScheduler("leader-watchdog"));
+                backgroundScheduler("leader-watchdog"));
     }
 
     private int clusterVersion() {
@@ -226,7 +233,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         ReplicatedState store = core.store();
         LongSupplier now =
                 () -> Math.max(store.cluster().timeMillis(), clock.millis().orElse(0));
-        return new Ticker(core.raft()::leads, store::nextDueMillis, now, proposer, new ThreadScheduler("ticker"));
+        return new Ticker(core.raft()::leads, store::nextDueMillis, now, proposer, new PooledScheduler("ticker"));
     }
 
     private WriteTrace.Source traces() {
@@ -241,7 +248,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 storage.pressure()::rejectsEntries,
                 slow,
                 core.clock(),
-                new ThreadScheduler("read-timer"),
+                new PooledScheduler("read-timer"),
                 EventLoops::afterReading);
     }
 
@@ -284,10 +291,10 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 silenceMax,
                 applier::isStopping,
                 core.clock()));
-        service.watchVoters(resources.push(SharedScheduler.newScheduler()));
+        service.watchVoters(resources.push(backgroundScheduler("spare-takeover")));
         core.serve(CallCase.MEMBER_CHANGE, service);
         core.serve(CallCase.JOIN, new JoinService(core.raft(), core.store(), proposer, silenceMax));
-        core.serve(CallCase.REMOVED, new Removal(this::removed, SharedScheduler.newScheduler()));
+        core.serve(CallCase.REMOVED, new Removal(this::removed, new PooledScheduler("removal")));
         return new MemberCalls(
                 core.id(),
                 core.raft(),
@@ -296,7 +303,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 core.progress().appliedIndex(),
                 core.store(),
                 core.clock(),
-                SharedScheduler.newScheduler());
+                new PooledScheduler("member-calls"));
     }
 
     /** Stops this peer on a new thread, because stopping involves a disk write that the callers must not wait for. */
@@ -314,7 +321,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 core.store(),
                 core.options().electionTimeout(),
                 this::removed,
-                SharedScheduler.newScheduler());
+                backgroundScheduler("member-watch"));
     }
 
     private Bootstrap bootstrap() throws IOException {
@@ -361,6 +368,14 @@ public final class RaftNode implements Consensus, AutoCloseable {
         storage.start();
         clock.start();
         memberWatch.start(core.directory().identity(), storedIndex);
+        IdleDetector idle = new IdleDetector(core.raft()::lastIndex, this::isHealthy, core.backoff(), core.clock());
+        idleCheck.every(IdleDetector.pollInterval(core.options().electionTimeout()), idle::poll);
+    }
+
+    private boolean isHealthy() {
+        RatisLog raft = core.raft();
+        return core.progress().delivered().index() >= raft.lastIndex()
+                && (raft.leads() ? watchdog.isHealthy() : raft.hearsLeader());
     }
 
     /**
@@ -403,7 +418,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 core.calls(),
                 core.store()::cluster,
                 core.clock(),
-                SharedScheduler.newScheduler(),
+                new PooledScheduler("leader-transfer"),
                 task -> DaemonThreads.start("transfer", task));
     }
 
@@ -421,6 +436,11 @@ public final class RaftNode implements Consensus, AutoCloseable {
     @Override
     public Replica replica() {
         return replica;
+    }
+
+    @Override
+    public Scheduler backgroundScheduler(String name) {
+        return core.backgroundScheduler(name);
     }
 
     @Override

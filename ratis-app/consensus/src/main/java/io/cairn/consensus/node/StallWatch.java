@@ -1,9 +1,8 @@
 package io.cairn.consensus.node;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.SharedScheduler;
-import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.Stalls;
 import io.cairn.consensus.disk.DiskProbe;
 import io.cairn.consensus.ratis.RatisLog;
@@ -17,14 +16,15 @@ final class StallWatch implements AutoCloseable {
     private final DiskProbe disk;
     private final StallTimer raftLog;
     private final StallTimer apply;
-    private final Scheduler polls = SharedScheduler.newScheduler();
+    private final Scheduler polls;
 
     StallWatch(Core core) {
         Clock clock = core.clock();
         RatisLog raft = core.raft();
+        polls = core.backgroundScheduler("stall-watch");
         applyWaitMax = core.options().electionTimeoutMax();
         disk = new DiskProbe(
-                DiskProbe.touching(core.directory().raft(), clock), clock, new ThreadScheduler("disk-probe"));
+                DiskProbe.touching(core.directory().raft(), clock), clock, new PooledScheduler("disk-probe"));
         raftLog = new StallTimer(raft::flushIndex, raft::lastIndex, clock);
         apply = new StallTimer(() -> core.progress().delivered().index(), raft::commit, clock);
     }

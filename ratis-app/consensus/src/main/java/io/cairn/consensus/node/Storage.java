@@ -2,7 +2,7 @@ package io.cairn.consensus.node;
 
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
-import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.disk.DiskPressure;
@@ -36,7 +36,8 @@ record Storage(Snapshotting snapshots, DiskWatch disk, DiskPressure pressure) {
                 proposals,
                 core.metrics(),
                 core.failStop(),
-                clock));
+                clock,
+                core.backgroundScheduler("snapshotter")));
         DiskPressure pressure = new DiskPressure(core.id(), core.raft(), core.calls(), clock);
         DiskWatch disk = resources.push(new DiskWatch(
                 options.disk(),
@@ -49,7 +50,7 @@ record Storage(Snapshotting snapshots, DiskWatch disk, DiskPressure pressure) {
                 pressure::update,
                 core.failStop(),
                 clock,
-                new ThreadScheduler("disk-watch")));
+                new PooledScheduler("disk-watch")));
         core.serve(CallCase.DISK, pressure);
         return new Storage(snapshots, disk, pressure);
     }

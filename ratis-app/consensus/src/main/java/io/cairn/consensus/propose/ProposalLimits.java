@@ -90,7 +90,7 @@ public final class ProposalLimits {
     static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /** The check interval when idle; any new command wakes the proposer. */
-    static final Duration IDLE_POLL_INTERVAL = Duration.ofMillis(250);
+    static final Duration IDLE_POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** Maximum committed but unapplied entries; beyond this, responses would be too late. As in etcd. */
     public static final long LAG_MAX = 5000;

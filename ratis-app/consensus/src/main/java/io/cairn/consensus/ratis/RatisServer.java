@@ -1,8 +1,8 @@
 package io.cairn.consensus.ratis;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.MemoryPlan;
 import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.raft.CommitListener;
@@ -93,7 +93,7 @@ public final class RatisServer implements AutoCloseable {
     private final EntryPause pause;
     private final ElectionTimer timer;
     private final ApplySignal applySignal = new ApplySignal();
-    private final Scheduler queueThread = new ThreadScheduler("raft-calls");
+    private final Scheduler callScheduler = new PooledScheduler("raft-calls");
     private final RaftCallGuard guard;
     private final Replicators replicators;
     private final RaftRpc rpc;
@@ -107,12 +107,8 @@ public final class RatisServer implements AutoCloseable {
 
     private boolean closed;
 
-    /**
-     * The resources that are released when a Ratis division closes.
-     *
-     * @param timers the thread that polls the election timer
-     */
-    private record Opened(RatisLog.Running running, Scheduler timers) {}
+    /** The resources that are released when a Ratis division closes. */
+    private record Opened(RatisLog.Running running, ElectionPoller poller) {}
 
     RatisServer(
             Options options, Connections connections, long clusterId, Configuration members, TermDurability durability)
@@ -130,7 +126,7 @@ public final class RatisServer implements AutoCloseable {
                 new RatisFollower(raft::division, durability, install, applySignal),
                 elections,
                 () -> pause.isPaused(options.id()),
-                queueThread);
+                callScheduler);
         replicators = new Replicators(pause, connections.costs(), options.electionTimeout(), Clock.SYSTEM);
         rpc = new RaftRpc(
                 options.listen(),
@@ -236,10 +232,10 @@ public final class RatisServer implements AutoCloseable {
         RatisLog.Running running = new RatisLog.Running(division, replicators, timer, new CompletableFuture<>());
         raft.open(running);
         division.getRaftLog().updateCommitIndex(machine(division).storedCommit() - 1, raft.term(), false);
-        Scheduler timers = new ThreadScheduler("raft-timers");
+        ElectionPoller poller = new ElectionPoller(timer, () -> guard.pollElectionTimer(raft.role()));
         timer.start();
-        timers.every(timer.pollInterval(), () -> guard.pollElectionTimer(raft.role()));
-        opened = new Opened(running, timers);
+        opened = new Opened(running, poller);
+        poller.wake();
     }
 
     private RaftServer server() {
@@ -287,7 +283,7 @@ public final class RatisServer implements AutoCloseable {
             ratis.close();
             return;
         }
-        last.timers().close();
+        last.poller().close();
         last.running().closed().complete(null);
         CacheEviction.stop(last.running().division());
         Scheduler watch = FailedApplyThread.watch(last.running().division());
@@ -313,8 +309,10 @@ public final class RatisServer implements AutoCloseable {
 
         @Override
         public void died(RaftPeerId leader) {
-            if (raft.leader() == RaftIds.id(leader)) {
+            Opened current = opened;
+            if (current != null && raft.leader() == RaftIds.id(leader)) {
                 timer.leaderDied();
+                current.poller().wake();
             }
         }
     }
@@ -340,7 +338,7 @@ public final class RatisServer implements AutoCloseable {
             RaftServer server = started;
             closeLog(server == null ? rpc : server);
         } finally {
-            queueThread.close();
+            callScheduler.close();
             traffic.close();
         }
     }

@@ -1,7 +1,7 @@
 package io.cairn.consensus.ratis;
 
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.raft.CommitListener;
 import io.cairn.consensus.raft.RaftState;
 import io.cairn.consensus.raft.RefusedException;
@@ -70,7 +70,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private final TermDurability durability;
     private final GrantedVotes votes;
     private final InstallRequests install;
-    private final Scheduler commitSync = new ThreadScheduler("commit-sync");
+    private final Scheduler commitSync = new PooledScheduler("commit-sync");
     private volatile @Nullable CommitIndexFile commitIndex;
     private volatile @Nullable RaftLogDurability raftLogFiles;
     private volatile @Nullable Preallocation preallocation;

@@ -24,9 +24,6 @@ public final class SnapshotSchedule {
     /** At 100 MB of Raft log a second, the Raft log grows by about one segment between polls. */
     public static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** After this many polls without a new entry, polling slows down by the same factor. */
-    private static final int IDLE_SLOWDOWN = 10;
-
     /**
      * How far the Raft log is applied.
      *
@@ -60,8 +57,6 @@ public final class SnapshotSchedule {
     private volatile long raftLogBytes;
     private ApplyPoint last;
     private long lastNanos;
-    private long indexAtLastPoll;
-    private long idlePolls;
 
     /** The snapshot up to which a purge was requested. */
     private long requestedIndex;
@@ -74,13 +69,6 @@ public final class SnapshotSchedule {
         this.clock = clock;
         this.last = new ApplyPoint(start, 0);
         this.lastNanos = clock.nanoTime();
-    }
-
-    /** Whether this poll can be skipped. Measuring the Raft log would otherwise be most of an idle peer's work. */
-    public boolean skipsPoll(ApplyPoint applied) {
-        idlePolls = applied.index() == indexAtLastPoll && policy.canWait(raftLogBytes) ? idlePolls + 1 : 0;
-        indexAtLastPoll = applied.index();
-        return idlePolls > IDLE_SLOWDOWN && idlePolls % IDLE_SLOWDOWN != 0;
     }
 
     /** Records the Raft log's size on disk. */

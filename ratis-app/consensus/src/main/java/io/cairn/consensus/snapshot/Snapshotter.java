@@ -89,7 +89,7 @@ final class Snapshotter implements SnapshotService.Listener {
     }
 
     private void poll() {
-        if (isStopped() || schedule.skipsPoll(state.applied())) {
+        if (isStopped()) {
             return;
         }
         try {

@@ -2,8 +2,8 @@ package io.cairn.consensus.snapshot;
 
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.Proposals;
@@ -35,7 +35,7 @@ public final class Snapshotting implements AutoCloseable {
     private final LocalState state;
     private final OutgoingTransfers outgoing;
     private final SnapshotSchedule schedule;
-    private final Scheduler snapshotThread = new ThreadScheduler("snapshotter");
+    private final Scheduler scheduler;
     private final Snapshotter snapshotter;
     private final Flusher flusher;
     private final SnapshotControl control;
@@ -46,6 +46,7 @@ public final class Snapshotting implements AutoCloseable {
      * Creates the components and registers their services with the network.
      *
      * @param incoming the directory for a snapshot that is being received
+     * @param scheduler takes the snapshots, which blocks; closed with these components
      */
     public Snapshotting(
             ConsensusOptions options,
@@ -56,7 +57,9 @@ public final class Snapshotting implements AutoCloseable {
             Proposals proposals,
             ConsensusMetrics metrics,
             FailStop failStop,
-            Clock clock) {
+            Clock clock,
+            Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.state = state;
         outgoing = new OutgoingTransfers(
                 state.snapshots()::newestIndex,
@@ -70,7 +73,7 @@ public final class Snapshotting implements AutoCloseable {
         Snapshot newest = state.snapshots().newest();
         schedule = new SnapshotSchedule(
                 policy(options), newest == null ? EntryId.START : newest.lastIncluded(), turns, holds, clock);
-        snapshotter = new Snapshotter(state, raft, schedule, metrics::snapshotTaken, failStop, clock, snapshotThread);
+        snapshotter = new Snapshotter(state, raft, schedule, metrics::snapshotTaken, failStop, clock, scheduler);
         control = new SnapshotAdmin(state, raft, schedule, snapshotter, holds, peers, clock);
 
         var source = new SnapshotService.Source(
@@ -81,13 +84,13 @@ public final class Snapshotting implements AutoCloseable {
                 state.provenance()::sources,
                 // During a dispute, the operator chooses whose data is copied by choosing the leader.
                 () -> !raft.leads() && state.store().cluster().alarms().contains(CheckStatus.DISPUTE));
-        sender = new SnapshotService(source, outgoing, snapshotter, clock, new ThreadScheduler("snapshot-sender"));
+        sender = new SnapshotService(source, outgoing, snapshotter, clock, new PooledScheduler("snapshot-sender"));
         TransferSpace space = TransferSpace.of(options.disk(), options.dataDir());
         flusher = new Flusher(state.store(), state.progress().meter()::replayTime, () -> space.bytes() > 0, failStop);
         var receiver = new SnapshotFetcher.Receiver(
                 network.ownId(), options.name(), raft, incoming, space::bytes, BlockCheck.STORE, failStop);
         fetcher = new SnapshotFetcher(
-                receiver, state, network.calls(), snapshotter, clock, new ThreadScheduler("snapshot-fetcher"));
+                receiver, state, network.calls(), snapshotter, clock, new PooledScheduler("snapshot-fetcher"));
 
         sender.register(network.service());
         turns.register(network.service());
@@ -112,7 +115,7 @@ public final class Snapshotting implements AutoCloseable {
     /** Call once the Raft log exists. */
     public void start() {
         snapshotter.start();
-        flusher.start(snapshotThread);
+        flusher.start(scheduler);
         fetcher.start();
     }
 

@@ -1,7 +1,6 @@
 package io.cairn.consensus.transport;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -21,7 +20,7 @@ final class FrameCodec extends ByteToMessageDecoder {
     /** "CAIRN/2\n" in ASCII. Unreleased builds sent version 1, and must not form a cluster with this build. */
     static final long PREFACE = 0x434149524E2F320AL;
 
-    private static final int HEADER_BYTES = 9;
+    static final int HEADER_BYTES = 9;
 
     private boolean prefaceRead;
 
@@ -39,22 +38,6 @@ final class FrameCodec extends ByteToMessageDecoder {
                         0,
                         TimeUnit.MILLISECONDS),
                 new FrameCodec());
-    }
-
-    /** Thread-safe. A failure is reported to the pipeline. */
-    static void write(Channel connection, Frame frame) {
-        ByteBuf bytes = connection.alloc().ioBuffer(HEADER_BYTES + frame.body().length);
-        bytes.writeInt(frame.body().length)
-                .writeByte(frame.type())
-                .writeInt(frame.id())
-                .writeBytes(frame.body());
-        connection.writeAndFlush(bytes).addListener(write -> {
-            // A closed connection has already reported its failure, and has no handlers left: Netty would log each
-            // pending write.
-            if (!write.isSuccess() && connection.isActive()) {
-                connection.pipeline().fireExceptionCaught(write.cause());
-            }
-        });
     }
 
     @Override
@@ -108,7 +91,7 @@ final class FrameCodec extends ByteToMessageDecoder {
         if (!(event instanceof IdleStateEvent idle)) {
             super.userEventTriggered(ctx, event);
         } else if (idle.state() == IdleState.WRITER_IDLE) {
-            write(ctx.channel(), new Frame(Frame.KEEP_ALIVE, 0, new byte[0]));
+            FrameWriter.send(ctx.channel(), new Frame(Frame.KEEP_ALIVE, 0, new byte[0]));
         } else {
             ctx.fireExceptionCaught(new IOException("silent for " + TransportLimits.SILENCE_MAX.toSeconds() + " s"));
         }

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One outgoing connection and its requests in flight. Once it has failed, it stays failed. Confined to its event loop. */
 final class PeerConnection {
+    private record Request(RpcMethod method, int id, Payload body) {}
+
     private record Pending(CompletableFuture<byte[]> response, Future<?> timeout) {}
 
     private final EventLoop loop;
@@ -35,7 +37,7 @@ final class PeerConnection {
     private final Map<Integer, Pending> pending = new HashMap<>();
 
     /** Requests that wait for the connection, by id. */
-    private final Map<Integer, Frame> unsent = new LinkedHashMap<>();
+    private final Map<Integer, Request> unsent = new LinkedHashMap<>();
 
     private @Nullable Channel channel;
     private @Nullable IOException failure;
@@ -88,7 +90,7 @@ final class PeerConnection {
         return failure != null && System.nanoTime() - createdNanos >= TransportLimits.RECONNECT_AFTER.toNanos();
     }
 
-    void send(RpcMethod method, byte[] request, Duration timeout, CompletableFuture<byte[]> response) {
+    void send(RpcMethod method, Payload request, Duration timeout, CompletableFuture<byte[]> response) {
         if (failure != null) {
             response.completeExceptionally(failure);
         } else if (pending.size() >= TransportLimits.IN_FLIGHT_MAX || channel != null && !channel.isWritable()) {
@@ -98,21 +100,21 @@ final class PeerConnection {
             int id = lastId;
             Future<?> timer = loop.schedule(() -> expire(id, timeout), timeout.toNanos(), TimeUnit.NANOSECONDS);
             pending.put(id, new Pending(response, timer));
-            write(new Frame(method.ordinal(), id, request));
+            write(new Request(method, id, request));
         }
     }
 
-    void sendOneWay(RpcMethod method, byte[] request) {
+    void sendOneWay(RpcMethod method, Payload request) {
         if (failure == null && channel != null && channel.isWritable()) {
-            FrameCodec.write(channel, new Frame(method.ordinal(), Frame.ONE_WAY, request));
+            write(new Request(method, Frame.ONE_WAY, request));
         }
     }
 
-    private void write(Frame request) {
+    private void write(Request request) {
         if (channel == null) {
             unsent.put(request.id(), request);
         } else {
-            FrameCodec.write(channel, request);
+            FrameWriter.send(channel, request.method().ordinal(), request.id(), request.body());
         }
     }
 

@@ -116,7 +116,7 @@ public final class PeerPort implements AutoCloseable {
             respond(request).whenComplete((body, failure) -> {
                 inFlight.decrementAndGet();
                 if (id != Frame.ONE_WAY && connection.isActive()) {
-                    FrameCodec.write(
+                    FrameWriter.send(
                             connection,
                             failure == null ? new Frame(Frame.RESPONSE, id, body) : Frame.failure(id, failure));
                 }

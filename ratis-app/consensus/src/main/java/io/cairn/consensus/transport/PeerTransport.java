@@ -51,7 +51,7 @@ public final class PeerTransport implements AutoCloseable {
 
     /** Sends one of Cairn's own calls; see {@link RpcMethod#QUICK_CALL}. */
     public CompletableFuture<byte[]> call(String address, byte[] request, Duration timeout, boolean quick) {
-        return send(address, quick ? RpcMethod.QUICK_CALL : RpcMethod.CALL, request, timeout);
+        return send(address, quick ? RpcMethod.QUICK_CALL : RpcMethod.CALL, Payload.of(request), timeout);
     }
 
     /**
@@ -59,7 +59,7 @@ public final class PeerTransport implements AutoCloseable {
      * {@link java.net.SocketTimeoutException} at the timeout, or with another {@link IOException} if the connection
      * fails. A failed request may have been executed.
      */
-    public CompletableFuture<byte[]> send(String address, RpcMethod method, byte[] request, Duration timeout) {
+    public CompletableFuture<byte[]> send(String address, RpcMethod method, Payload request, Duration timeout) {
         CompletableFuture<byte[]> response = new CompletableFuture<>();
         try {
             loop.execute(() -> {
@@ -76,7 +76,7 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     /** Sends a request that gets no response, and is dropped if its connection is down or full. Call on {@link #thread}. */
-    public void sendOneWay(String address, RpcMethod method, byte[] request) {
+    public void sendOneWay(String address, RpcMethod method, Payload request) {
         PeerConnection connection = connections.get(new Route(address, method));
         if (connection != null) {
             connection.sendOneWay(method, request);

@@ -1,6 +1,7 @@
 package io.cairn.consensus.ratis;
 
 import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.consensus.transport.Payload;
 import io.cairn.consensus.transport.PeerPort;
 import io.cairn.consensus.transport.PeerTransport;
 import io.cairn.consensus.transport.RpcMethod;
@@ -31,7 +32,8 @@ class ScriptedPeer implements AutoCloseable {
     static byte[] send(int port, RpcMethod method, MessageLite request) throws IOException {
         try (PeerTransport transport = new PeerTransport("test", null)) {
             return IOUtils.getFromFuture(
-                    transport.send("127.0.0.1:" + port, method, request.toByteArray(), Await.LONG), method::name);
+                    transport.send("127.0.0.1:" + port, method, Payload.of(request.toByteArray()), Await.LONG),
+                    method::name);
         }
     }
 

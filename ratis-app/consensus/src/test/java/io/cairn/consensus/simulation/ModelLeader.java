@@ -71,7 +71,7 @@ final class ModelLeader implements LeaderState {
             }
         }
         append(LogEntryProto.newBuilder().setConfigurationEntry(RaftConfigurationProto.getDefaultInstance()));
-        replicators.values().forEach(Replicator::startSending);
+        replicators.values().forEach(Replicator::start);
     }
 
     void stop() {

@@ -92,10 +92,7 @@ final class ModelSnapshots {
     private void poll() {
         checkBound();
         SnapshotSchedule.ApplyPoint applied = applied();
-        if (!wanted && schedule.skipsPoll(applied)) {
-            start();
-            return;
-        }
+
         schedule.raftLogMeasured((disk.raftLog.next() - disk.raftLog.start()) * Scenario.ENTRY_BYTES);
         if (schedule.isRaftLogFull()) {
             peer.record(Event.LOG_FULL, () -> "from " + (disk.raftLog.start() + 1) + " to " + disk.raftLog.next());

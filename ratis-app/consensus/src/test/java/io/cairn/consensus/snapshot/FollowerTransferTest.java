@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.SimulatedTime;
-import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.peer.PeerService;
 import io.cairn.consensus.raft.ScriptedRaft;
@@ -137,7 +137,7 @@ class FollowerTransferTest {
                 ScriptedBlockCheck.NONE,
                 (what, cause) -> {});
         // Everything runs on this one thread, which is also the only one to move the time.
-        fetcher = peer.fetcher(self, this::carry, new ThreadScheduler("fetcher"));
+        fetcher = peer.fetcher(self, this::carry, new PooledScheduler("fetcher"));
     }
 
     @AfterEach

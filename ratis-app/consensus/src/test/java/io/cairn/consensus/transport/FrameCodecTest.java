@@ -23,7 +23,7 @@ class FrameCodecTest {
     @Test
     void shouldDecodeByteByByteAndHideKeepAlives() {
         sender.pipeline().fireUserEventTriggered(IdleStateEvent.WRITER_IDLE_STATE_EVENT);
-        FrameCodec.write(sender, new Frame(2, -7, new byte[] {1, 2, 3}));
+        FrameWriter.send(sender, new Frame(2, -7, new byte[] {1, 2, 3}));
         assertEquals(3, sender.outboundMessages().size(), "preface, keep-alive and frame");
         for (ByteBuf sent = sender.readOutbound(); sent != null; sent = sender.readOutbound()) {
             while (sent.isReadable()) {
@@ -55,7 +55,7 @@ class FrameCodecTest {
     @Test
     void shouldNotReportTheWritesThatFailOnAClosedConnection() {
         sender.close();
-        FrameCodec.write(sender, new Frame(2, 1, new byte[0]));
+        FrameWriter.send(sender, new Frame(2, 1, new byte[0]));
         assertDoesNotThrow(sender::checkException);
     }
 }

@@ -92,7 +92,7 @@ class PeerTransportIT {
     void shouldDeliverAOneWayRequestAndSendNothingBack() throws Exception {
         call(Await.LONG);
         received();
-        transport.thread().execute(() -> transport.sendOneWay("localhost:" + number, RpcMethod.CALL, ONE));
+        transport.thread().execute(() -> transport.sendOneWay("localhost:" + number, RpcMethod.CALL, Payload.of(ONE)));
         assertNotNull(received());
 
         try (Socket caller = new Socket("127.0.0.1", number)) {

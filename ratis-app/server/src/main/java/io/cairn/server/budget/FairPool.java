@@ -9,7 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** A fixed-size thread pool that serves clients round-robin, one task at a time. Thread-safe. */
+/** A bounded thread pool that serves clients round-robin, one task at a time. Thread-safe. */
 public final class FairPool {
     private final int waitingMax;
     private final FairQueue<Runnable> queue = new FairQueue<>();
@@ -24,8 +24,7 @@ public final class FairPool {
      */
     public FairPool(String name, int threads, int waitingMax) {
         this.waitingMax = waitingMax;
-        this.threads = new ThreadPoolExecutor(
-                threads, threads, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named(name));
+        this.threads = DaemonThreads.pool(name, threads, new LinkedBlockingQueue<>());
     }
 
     /** @throws RejectedExecutionException if the queue is full or the pool has stopped */

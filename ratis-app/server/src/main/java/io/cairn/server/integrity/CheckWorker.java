@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,7 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
     private final Clock clock;
 
     /** Runs the checks. Its queue stays short, because each check cancels the previous one. */
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(DaemonThreads.named("check-reader"));
+    private final ExecutorService thread = DaemonThreads.pool("check-reader", 1, new LinkedBlockingQueue<>());
 
     private volatile @Nullable Job job;
 

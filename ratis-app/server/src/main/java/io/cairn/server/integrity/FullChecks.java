@@ -4,7 +4,6 @@ import io.cairn.api.admin.DescribeCheckResponse;
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.Replica;
 import io.cairn.consensus.Requester;
@@ -57,9 +56,9 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     private final UnrepairedDamage damage;
     private final CheckWorker worker;
     private final CheckSurvey survey;
-    private final Scheduler thread = new ThreadScheduler("check");
+    private final Scheduler scheduler;
 
-    /** Confined to {@link #thread}. */
+    /** Confined to {@link #scheduler}. */
     private final CheckSchedule schedule;
 
     /** The index of the last check whose verdict on this peer has been handled without stopping the peer. */
@@ -70,6 +69,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         this.witnesses = witnesses;
         this.replicated = replicated;
         this.replica = replicated.consensus().replica();
+        this.scheduler = replicated.consensus().backgroundScheduler("check");
         this.settings = settings;
         this.failStop = failStop;
         this.damage = new UnrepairedDamage(
@@ -83,7 +83,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
 
     /** Call once the peer has joined its cluster. */
     public void start() {
-        thread.every(POLL_INTERVAL, this::poll);
+        scheduler.every(POLL_INTERVAL, this::poll);
     }
 
     /**
@@ -157,7 +157,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
                 && witnesses.areMajority(outvoted.majority()).join()) {
             String message = "after entry " + index + ", the hash of all its data differs from that of a majority";
             failStop.stop(message, new FailStop.OutvotedException(message, index, outvoted.majority()));
-            thread.close();
+            scheduler.close();
         } else if (hasEnded(tally)) {
             dispute(tally);
             judged.publish(index);
@@ -238,6 +238,6 @@ public final class FullChecks implements CheckControl, AutoCloseable {
 
     @Override
     public void close() {
-        CloseStack.inOrder(worker, thread);
+        CloseStack.inOrder(worker, scheduler);
     }
 }

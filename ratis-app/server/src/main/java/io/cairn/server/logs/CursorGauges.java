@@ -2,8 +2,8 @@ package io.cairn.server.logs;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.metrics.MetricName;
 import io.cairn.server.rpc.Reads;
@@ -23,7 +23,7 @@ public final class CursorGauges implements AutoCloseable {
     private final MetricRegistry registry;
     private final Reads reads;
     private final CursorLags lags;
-    private final Scheduler scheduler = new ThreadScheduler("cursor-gauges");
+    private final Scheduler scheduler = new PooledScheduler("cursor-gauges");
     private volatile Map<String, Long> values = Map.of();
 
     public CursorGauges(MetricRegistry registry, Reads reads, CursorLags lags) {

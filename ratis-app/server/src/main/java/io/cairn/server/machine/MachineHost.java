@@ -5,8 +5,8 @@ import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.SharedScheduler;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.Consensus;
 import io.cairn.consensus.FailStop;
@@ -77,7 +77,8 @@ public final class MachineHost implements AutoCloseable {
     /** The resources that {@link #stop} closes. */
     private final CloseStack services = new CloseStack();
 
-    private final ThreadPoolExecutor blocking = blockingThreads();
+    private final ThreadPoolExecutor blocking =
+            DaemonThreads.pool("cairn-machine-files", BLOCKING_THREADS, new ArrayBlockingQueue<>(BLOCKING_TASKS_MAX));
     private final ResultHashes results = new ResultHashes();
     private final CodeCache commandCode = new CodeCache(null);
     private final CodeCache queryCode = new CodeCache(commandCode);
@@ -131,21 +132,13 @@ public final class MachineHost implements AutoCloseable {
         adoption = new Adoption(replicated, failStop, options.restartsItself(), Clock.SYSTEM);
         submissions = services.push(new Submissions(activation::obstacle, options.messageBytesMax(), Clock.SYSTEM));
         queries = services.push(new Queries(
-                new QueryCode(), store, options.messageBytesMax(), Clock.SYSTEM, SharedScheduler.newScheduler()));
-        scheduler = services.push(SharedScheduler.newScheduler());
+                new QueryCode(),
+                store,
+                options.messageBytesMax(),
+                Clock.SYSTEM,
+                new PooledScheduler("query-timeouts")));
+        scheduler = services.push(replicated.consensus().backgroundScheduler("machine-host"));
         scheduler.every(POLL_INTERVAL, this::poll);
-    }
-
-    private static ThreadPoolExecutor blockingThreads() {
-        var threads = new ThreadPoolExecutor(
-                BLOCKING_THREADS,
-                BLOCKING_THREADS,
-                START_TIMEOUT.toNanos(),
-                TimeUnit.NANOSECONDS,
-                new ArrayBlockingQueue<>(BLOCKING_TASKS_MAX),
-                DaemonThreads.named("cairn-machine-files"));
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
     }
 
     private void poll() {

@@ -2,11 +2,11 @@ package io.cairn.server.overview;
 
 import io.cairn.api.admin.PeerProbe;
 import io.cairn.api.admin.ProbePeersResponse;
-import io.cairn.common.concurrent.SharedScheduler;
+import io.cairn.common.concurrent.PooledScheduler;
+import io.cairn.common.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,16 +27,16 @@ public final class ConnectivityWarnings implements AutoCloseable {
     private final String name;
     private final Reachability reachability;
     private final BooleanSupplier hasLeader;
-    private final Future<?> schedule;
+    private final Scheduler scheduler = new PooledScheduler("connectivity");
 
-    /** Confined to the scheduler's thread. */
+    /** Confined to the scheduler. */
     private long failedChecks;
 
     public ConnectivityWarnings(String name, Reachability reachability, BooleanSupplier hasLeader) {
         this.name = name;
         this.reachability = reachability;
         this.hasLeader = hasLeader;
-        this.schedule = SharedScheduler.every(CHECK_INTERVAL, this::check);
+        scheduler.every(CHECK_INTERVAL, this::check);
     }
 
     private void check() {
@@ -76,6 +76,6 @@ public final class ConnectivityWarnings implements AutoCloseable {
 
     @Override
     public void close() {
-        schedule.cancel(false);
+        scheduler.close();
     }
 }

@@ -1,7 +1,7 @@
 package io.cairn.server.port;
 
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.SharedScheduler;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.Requester;
 import io.cairn.server.etcd.auth.Tokens;
@@ -33,7 +33,7 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
 
     private final Reads reads;
     private final Tokens tokens;
-    private final Scheduler deadlines = SharedScheduler.newScheduler();
+    private final Scheduler deadlines = new PooledScheduler("login-deadlines");
 
     Authorization(Reads reads, Tokens tokens) {
         this.reads = reads;

@@ -1,9 +1,10 @@
 package io.cairn.server.port;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +17,16 @@ final class FieldCount {
     /** Deeper than any request may be nested; the parser rejects the rest. */
     private static final int DEPTH_MAX = 512;
 
-    private final InputStream in;
-    private long position;
+    /** Holds many small fields, while most of a large field is skipped without being copied. */
+    private static final int BUFFER_BYTES_MAX = 2 << 10;
+
+    private final CodedInputStream in;
+    private final int length;
     private int fields;
 
-    private FieldCount(InputStream in) {
-        this.in = in;
+    private FieldCount(InputStream message, int length) {
+        this.in = CodedInputStream.newInstance(message, Math.min(length, BUFFER_BYTES_MAX));
+        this.length = length;
     }
 
     /**
@@ -30,11 +35,11 @@ final class FieldCount {
      * @param message a stream that supports marks; its position is restored afterwards
      */
     static int of(InputStream message, int length, Descriptor type) throws IOException {
-        FieldCount count = new FieldCount(message);
+        FieldCount count = new FieldCount(message, length);
         message.mark(length);
         try {
             count.message(type, length, 0);
-        } catch (EOFException malformed) {
+        } catch (InvalidProtocolBufferException malformed) {
             return count.fields;
         } finally {
             message.reset();
@@ -43,15 +48,15 @@ final class FieldCount {
     }
 
     private void message(Descriptor type, long end, int depth) throws IOException {
-        while (position < end) {
-            int tag = (int) varint();
+        while (in.getTotalBytesRead() < end) {
+            int tag = in.readRawVarint32();
             fields++;
             switch (WireFormat.getTagWireType(tag)) {
-                case WireFormat.WIRETYPE_VARINT -> varint();
-                case WireFormat.WIRETYPE_FIXED64 -> skip(Long.BYTES);
-                case WireFormat.WIRETYPE_FIXED32 -> skip(Integer.BYTES);
+                case WireFormat.WIRETYPE_VARINT -> in.readRawVarint64();
+                case WireFormat.WIRETYPE_FIXED64 -> in.skipRawBytes(Long.BYTES);
+                case WireFormat.WIRETYPE_FIXED32 -> in.skipRawBytes(Integer.BYTES);
                 case WireFormat.WIRETYPE_LENGTH_DELIMITED ->
-                    delimited(type.findFieldByNumber(WireFormat.getTagFieldNumber(tag)), (int) varint(), depth);
+                    delimited(type.findFieldByNumber(WireFormat.getTagFieldNumber(tag)), in.readRawVarint32(), depth);
                 default -> {
                     // The start and end tags of a group have no payload.
                 }
@@ -59,36 +64,13 @@ final class FieldCount {
         }
     }
 
-    private void delimited(@Nullable FieldDescriptor field, int length, int depth) throws IOException {
+    private void delimited(@Nullable FieldDescriptor field, int bytes, int depth) throws IOException {
+        long position = in.getTotalBytesRead();
         if (field != null && field.getType() == FieldDescriptor.Type.MESSAGE && depth < DEPTH_MAX) {
-            message(field.getMessageType(), position + length, depth + 1);
+            message(field.getMessageType(), position + bytes, depth + 1);
         } else {
-            fields += field != null && field.isPackable() ? Math.max(0, Math.min(length, in.available())) : 0;
-            skip(length);
+            fields += field != null && field.isPackable() ? (int) Math.max(0, Math.min(bytes, length - position)) : 0;
+            in.skipRawBytes(bytes);
         }
-    }
-
-    private void skip(int bytes) throws IOException {
-        if (bytes < 0) {
-            throw new EOFException();
-        }
-        in.skipNBytes(bytes);
-        position += bytes;
-    }
-
-    private long varint() throws IOException {
-        long value = 0;
-        for (int shift = 0; shift < Long.SIZE; shift += 7) {
-            int next = in.read();
-            position++;
-            if (next < 0) {
-                break;
-            }
-            value |= (next & 0x7FL) << shift;
-            if (next < 0x80) {
-                return value;
-            }
-        }
-        throw new EOFException();
     }
 }

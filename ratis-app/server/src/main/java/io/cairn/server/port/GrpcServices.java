@@ -1,7 +1,8 @@
 package io.cairn.server.port;
 
 import com.codahale.metrics.MetricRegistry;
-import io.cairn.common.concurrent.SharedScheduler;
+import io.cairn.common.concurrent.PooledScheduler;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.etcd.auth.Tokens;
 import io.cairn.server.etcd.kv.DeepTxns;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +57,7 @@ public final class GrpcServices implements AutoCloseable {
     private final WriteStreamHandlers writeStreams;
     private final CallCounts counts;
     private final Server inProcess;
-    private final Future<?> leaderChecks;
+    private final Scheduler leaderChecks = new PooledScheduler("leader-check");
 
     /**
      * @param electionTimeout this peer's election timeout; streams that require a leader end after several timeouts
@@ -97,7 +97,7 @@ public final class GrpcServices implements AutoCloseable {
         inProcess = build(InProcessServerBuilder.forName(InProcessServerBuilder.generateName()))
                 .start();
         // This comes last, so that a failure above leaves nothing scheduled.
-        leaderChecks = SharedScheduler.every(electionTimeout, leaderLoss::check);
+        leaderChecks.every(electionTimeout, leaderLoss::check);
     }
 
     private CallCounts counts() {
@@ -142,7 +142,7 @@ public final class GrpcServices implements AutoCloseable {
     void stop(List<Server> listeners, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         listeners.forEach(Server::shutdown);
-        leaderChecks.cancel(false);
+        leaderChecks.close();
         authorization.close();
         services.stream()
                 .filter(Streaming.class::isInstance)

@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -74,8 +73,7 @@ public final class Workers implements AutoCloseable {
     private final Map<Lane, FairPool> lanes = new EnumMap<>(Lane.class);
 
     /** The reply queue is scheduled on this executor at most once at a time. */
-    private final ExecutorService replier = new ThreadPoolExecutor(
-            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(2), DaemonThreads.named("cairn-reply"));
+    private final ExecutorService replier = DaemonThreads.pool("cairn-reply", 1, new ArrayBlockingQueue<>(2));
 
     private final ReplyQueue replies = new ReplyQueue(replier);
 

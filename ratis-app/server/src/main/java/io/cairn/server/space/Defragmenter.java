@@ -43,8 +43,7 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
         this.store = store;
         this.proposals = proposals;
         this.failStop = failStop;
-        this.thread = new ThreadPoolExecutor(
-                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX), DaemonThreads.named("defragmenter"));
+        this.thread = DaemonThreads.pool("defragmenter", 1, new ArrayBlockingQueue<>(WAITING_MAX));
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.cairn.server.space;
 
-import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Deletes the rows that compactions made unreachable, in small batches on a dedicated thread, and counts new keys. */
+/** Deletes the rows that compactions made unreachable, in small batches, and counts new keys. */
 final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
     /** As in etcd: delete this many rows, then pause to let other disk I/O through. */
     private static final int BATCH_ROWS = 1000;
@@ -21,26 +21,30 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
     private static final Duration BATCH_PAUSE = Duration.ofMillis(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+    /** Far longer than one batch takes. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
     private final Store store;
     private final LongSupplier delivered;
     private final FailStop failStop;
     private final Queue<Waiter> waiting = new ConcurrentLinkedQueue<>();
-    private final Thread thread;
+    private final Scheduler scheduler;
     private volatile boolean closed;
 
     /**
      * @param delivered the last revision delivered to synced watches. Undelivered revisions are kept, or a compaction right
      *     after a write would make those watches miss the write
+     * @param scheduler runs the collections, which block; closed with this collector
      */
-    GarbageCollector(Store store, LongSupplier delivered, FailStop failStop) {
+    GarbageCollector(Store store, LongSupplier delivered, FailStop failStop, Scheduler scheduler) {
         this.store = store;
         this.delivered = delivered;
         this.failStop = failStop;
-        this.thread = DaemonThreads.of("garbage-collector", this::run);
+        this.scheduler = scheduler;
     }
 
     void start() {
-        thread.start();
+        scheduler.every(POLL_INTERVAL, this::collect);
     }
 
     @Override
@@ -54,28 +58,34 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
         return done;
     }
 
-    private void run() {
+    private void collect() {
         try {
-            while (!closed) {
-                dropAbandoned();
-                boolean counting = countAhead();
-                int waiters = waiting.size();
-                boolean clean = store.tables().collectGarbage(BATCH_ROWS, delivered) == 0;
-                for (int i = 0; clean && i < waiters; i++) {
-                    Waiter waiter = waiting.poll();
-                    if (waiter != null) {
-                        waiter.done().complete(null);
-                    }
-                }
-                TimeUnit.NANOSECONDS.sleep((clean && !counting ? POLL_INTERVAL : BATCH_PAUSE).toNanos());
+            while (collectBatch()) {
+                TimeUnit.NANOSECONDS.sleep(BATCH_PAUSE.toNanos());
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException unexpected) {
             if (!closed) {
+                scheduler.close();
                 failStop.stop("deletion of compacted rows", unexpected);
             }
         }
+    }
+
+    /** Returns whether there may be more to do. */
+    private boolean collectBatch() {
+        dropAbandoned();
+        boolean counting = countAhead();
+        int waiters = waiting.size();
+        boolean clean = store.tables().collectGarbage(BATCH_ROWS, delivered) == 0;
+        for (int i = 0; clean && i < waiters; i++) {
+            Waiter waiter = waiting.poll();
+            if (waiter != null) {
+                waiter.done().complete(null);
+            }
+        }
+        return counting || !clean;
     }
 
     private boolean countAhead() {
@@ -96,12 +106,7 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        thread.interrupt();
-        try {
-            thread.join(Duration.ofSeconds(5).toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        scheduler.closeAndAwait(CLOSE_TIMEOUT);
         waiting.forEach(Waiter::fail);
     }
 

@@ -2,7 +2,7 @@ package io.cairn.server.space;
 
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
-import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Replica;
@@ -44,7 +44,8 @@ public final class Housekeeping implements AutoCloseable {
         Store store = replicated.store();
         Replica replica = replicated.consensus().replica();
         size = new LiveSize(store);
-        garbage = new GarbageCollector(store, watched, failStop);
+        garbage = new GarbageCollector(
+                store, watched, failStop, replicated.consensus().backgroundScheduler("garbage-collector"));
         defragmenter = new Defragmenter(store, proposals, failStop);
         reclaimer = new Reclaimer(replicated, defragmenter);
         Quota.Inputs inputs = new Quota.Inputs(
@@ -56,13 +57,20 @@ public final class Housekeeping implements AutoCloseable {
                 () -> replica.raft().configuration().hasVoter(replica.memberId()),
                 () -> store.versions().hasV11(),
                 this::reclaim);
-        quota = new Quota(replica.memberId(), quotaBytes, inputs, proposals, Clock.SYSTEM, failStop);
+        quota = new Quota(
+                replica.memberId(),
+                quotaBytes,
+                inputs,
+                proposals,
+                Clock.SYSTEM,
+                failStop,
+                replicated.consensus().backgroundScheduler("quota"));
         autoCompactor = compaction.mode() == AutoCompaction.Mode.OFF
                 ? null
                 : new AutoCompactor(
                         compaction,
                         Clock.SYSTEM,
-                        new ThreadScheduler("auto-compactor"),
+                        new PooledScheduler("auto-compactor"),
                         () -> read(View::revision),
                         replica.raft()::leadsReady,
                         proposals);

@@ -1,8 +1,7 @@
 package io.cairn.server.space;
 
 import io.cairn.common.concurrent.Clock;
-import io.cairn.common.concurrent.DaemonThreads;
-import io.cairn.common.concurrent.Wakeup;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.DiskHeadroom;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.Proposals;
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
@@ -55,8 +55,7 @@ final class Quota implements Proposals, AutoCloseable {
     private final Proposals proposals;
     private final Clock clock;
     private final FailStop failStop;
-    private final Wakeup wakeup = new Wakeup();
-    private final Thread thread;
+    private final Scheduler scheduler;
 
     /** Bytes admitted that the last measurement of the store may lack. */
     private final AtomicLong admitted = new AtomicLong();
@@ -65,7 +64,9 @@ final class Quota implements Proposals, AutoCloseable {
     private final AtomicLong inFlight = new AtomicLong();
 
     private volatile long used;
-    private volatile boolean overflowed;
+    /** Whether a command has been rejected since the last poll. */
+    private final AtomicBoolean overflowed = new AtomicBoolean();
+
     private volatile boolean closed;
     private boolean logged;
     private long reclaimStart;
@@ -95,7 +96,15 @@ final class Quota implements Proposals, AutoCloseable {
             BooleanSupplier hasReserve,
             Defragmentation defragmentation) {}
 
-    Quota(long ownId, long quotaBytes, Inputs inputs, Proposals proposals, Clock clock, FailStop failStop) {
+    /** @param scheduler runs the polls, which block; closed with this quota */
+    Quota(
+            long ownId,
+            long quotaBytes,
+            Inputs inputs,
+            Proposals proposals,
+            Clock clock,
+            FailStop failStop,
+            Scheduler scheduler) {
         this.ownId = ownId;
         this.rule = new QuotaRule(quotaBytes);
         this.inputs = inputs;
@@ -104,11 +113,12 @@ final class Quota implements Proposals, AutoCloseable {
         this.reclaimStart = clock.nanoTime() - RECLAIM_INTERVAL.toNanos();
         this.reclaimEnd = CompletableFuture.completedFuture(reclaimStart);
         this.failStop = failStop;
-        this.thread = DaemonThreads.of("quota", this::run);
+        this.scheduler = scheduler;
     }
 
     void start() {
-        thread.start();
+        scheduler.execute(this::pollOrStop);
+        scheduler.every(POLL_INTERVAL, this::pollOrStop);
     }
 
     @Override
@@ -143,8 +153,9 @@ final class Quota implements Proposals, AutoCloseable {
             if (fits(growth)) {
                 return true;
             }
-            overflowed = true;
-            wakeup.wake();
+            if (!overflowed.getAndSet(true)) {
+                scheduler.execute(this::pollOrStop);
+            }
         } else if (rule.isClear(used)) {
             return false;
         }
@@ -167,30 +178,27 @@ final class Quota implements Proposals, AutoCloseable {
         used = inputs.size().bytes();
     }
 
-    private void run() {
+    private void pollOrStop() {
         try {
-            while (!closed) {
-                poll();
-                wakeup.sleep(POLL_INTERVAL.toNanos());
-            }
+            poll();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException unexpected) {
             if (!closed) {
+                scheduler.close();
                 failStop.stop("checking the quota", unexpected);
             }
         }
     }
 
-    /** Raises or clears alarms. Blocks; quota thread only. */
+    /** Raises or clears alarms. Blocks; call only on the scheduler. */
     void poll() throws InterruptedException {
         measure();
         Alarm own = inputs.alarms().get().stream()
                 .filter(a -> a.is(ownId, Alarm.Type.NOSPACE))
                 .findFirst()
                 .orElse(null);
-        boolean full = overflowed || rule.isFull(used, 0);
-        overflowed = false;
+        boolean full = overflowed.getAndSet(false) || rule.isFull(used, 0);
         if (!inputs.isVoter().getAsBoolean()) {
             // The voters do not need a learner, so its smaller quota or larger files must not stop their writes.
             if (own != null && own.automatic()) {
@@ -285,12 +293,7 @@ final class Quota implements Proposals, AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        thread.interrupt();
-        try {
-            thread.join(REQUEST_TIMEOUT.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        scheduler.closeAndAwait(REQUEST_TIMEOUT);
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.cairn.server.space;
 
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.consensus.DiskHeadroom;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.SnapshotControl;
@@ -28,12 +27,13 @@ final class Reclaimer implements AutoCloseable {
     private final ReplicatedStore replicated;
     private final Defragmenter defragmenter;
     private final ReclaimRule rule = new ReclaimRule();
-    private final Scheduler scheduler = new ThreadScheduler("reclaimer");
+    private final Scheduler scheduler;
     private long nextNanos = System.nanoTime();
 
     Reclaimer(ReplicatedStore replicated, Defragmenter defragmenter) {
         this.replicated = replicated;
         this.defragmenter = defragmenter;
+        this.scheduler = replicated.consensus().backgroundScheduler("reclaimer");
     }
 
     void start() {

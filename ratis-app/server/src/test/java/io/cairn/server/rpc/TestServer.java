@@ -123,7 +123,7 @@ public final class TestServer implements AutoCloseable {
             PortBudgets budgets,
             int streams) {
         pump = new WatchPump(peer::view, progressEvery, MemoryPlan.DEFAULT, (what, fault) -> stops.add(fault));
-        pump.start();
+
         Tokens tokens = new SimpleTokens(Duration.ofMinutes(5), Clock.SYSTEM);
         Replies replies = new Replies(
                 workers,

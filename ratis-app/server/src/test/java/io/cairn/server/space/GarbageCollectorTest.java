@@ -3,6 +3,7 @@ package io.cairn.server.space;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.Requester;
 import io.cairn.store.Store;
@@ -19,7 +20,8 @@ class GarbageCollectorTest {
     @Test
     void shouldNotKeepAWaiterThatCancelled(@TempDir Path directory) throws Exception {
         try (Store store = Store.open(directory, StoreOptions.DEFAULTS);
-                GarbageCollector collector = new GarbageCollector(store, () -> Long.MAX_VALUE, (what, cause) -> {})) {
+                GarbageCollector collector = new GarbageCollector(
+                        store, () -> Long.MAX_VALUE, (what, cause) -> {}, new PooledScheduler("collector"))) {
             CompletableFuture<Void> cancelled = collector.done(1, new Requester(ClientId.LOCAL, () -> true));
             CompletableFuture<Void> wanted = collector.done(1, Requester.LOCAL);
             collector.start();
@@ -31,7 +33,8 @@ class GarbageCollectorTest {
     @Test
     void shouldCountKeysAhead(@TempDir Path directory) throws Exception {
         try (Store store = Store.open(directory, StoreOptions.DEFAULTS);
-                GarbageCollector collector = new GarbageCollector(store, () -> Long.MAX_VALUE, (what, cause) -> {})) {
+                GarbageCollector collector = new GarbageCollector(
+                        store, () -> Long.MAX_VALUE, (what, cause) -> {}, new PooledScheduler("collector"))) {
             collector.start();
             collector.done(1, Requester.LOCAL).get(60, TimeUnit.SECONDS);
             try (View view = store.view()) {

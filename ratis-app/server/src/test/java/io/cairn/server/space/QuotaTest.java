@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.DiskHeadroom;
 import io.cairn.consensus.Requester;
@@ -22,7 +23,6 @@ import io.cairn.store.command.Outcome;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogSelector;
-import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +103,7 @@ class QuotaTest {
         }
     };
 
+    private final Scheduler scheduler = time.newScheduler();
     private final Quota quota = new Quota(
             ME,
             QUOTA,
@@ -117,7 +118,8 @@ class QuotaTest {
                     this::defragment),
             this::apply,
             time,
-            (what, cause) -> stops.add(what));
+            (what, cause) -> stops.add(what),
+            scheduler);
 
     @AfterEach
     void close() {
@@ -223,7 +225,8 @@ class QuotaTest {
                         this::defragment),
                 (command, requester) -> new CompletableFuture<>(),
                 time,
-                (what, cause) -> stops.add(what));
+                (what, cause) -> stops.add(what),
+                time.newScheduler());
         for (int i = 0; i < (QUOTA - 1) / PUT_BYTES; i++) {
             assertFalse(stalled.propose(PUT).isDone());
             stalled.poll();
@@ -233,12 +236,11 @@ class QuotaTest {
 
     @Test
     void shouldRaiseTheAlarmWhenAWriteExceedsTheQuota() throws Exception {
-        quota.start();
         Put large = Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[(int) QUOTA]));
         usedAfterDefragmentation = 9_500;
         used = 9_500;
         assertFalse(takes(large));
-        Await.until("the alarm is raised", () -> !alarms.isEmpty());
+        time.advance(Duration.ZERO);
         assertEquals(List.of(new Alarm(ME, Alarm.Type.NOSPACE, true)), alarms);
         assertFalse(takes(PUT));
     }
@@ -403,7 +405,8 @@ class QuotaTest {
                 (command, requester) -> CompletableFuture.failedFuture(
                         new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS)),
                 time,
-                (what, cause) -> stops.add(what));
+                (what, cause) -> stops.add(what),
+                time.newScheduler());
         Put tenth = Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[Math.toIntExact(QUOTA / 10)]));
         for (int i = 0; i < 20; i++) {
             Throwable rejection = assertThrows(CompletionException.class, flooded.propose(tenth)::join)

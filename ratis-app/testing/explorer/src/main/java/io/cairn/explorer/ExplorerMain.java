@@ -1,8 +1,8 @@
 package io.cairn.explorer;
 
 import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.ThreadScheduler;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ public final class ExplorerMain {
     /** A scenario takes a minute or so at most, and none of its waits lasts more than a minute. */
     private static final Duration SCENARIO_TIMEOUT = Duration.ofMinutes(4);
 
-    private final Scheduler watchdog = new ThreadScheduler("watchdog");
+    private final Scheduler watchdog = new PooledScheduler("watchdog");
     private final Path saved;
     private final ExplorerOptions options;
     private final Iterator<Scenario> scenarios;

@@ -1,6 +1,7 @@
 package io.cairn.explorer;
 
 import io.cairn.common.HostPort;
+import io.cairn.consensus.transport.Payload;
 import io.cairn.consensus.transport.PeerPort;
 import io.cairn.consensus.transport.PeerTransport;
 import io.cairn.consensus.transport.RpcMethod;
@@ -104,8 +105,8 @@ final class ProxyNetwork implements AutoCloseable {
         PeerTransport transport = transports.computeIfAbsent(from, name -> new PeerTransport("proxy-" + name, null));
         Function<Void, CompletableFuture<byte[]>> send = arrived -> narrowLinks
                 .carry(from, to, request.length, false, transport.thread())
-                .thenCompose(
-                        passed -> transport.send(ports.listening(to).hostPort(), method, request, FORWARD_TIMEOUT));
+                .thenCompose(passed ->
+                        transport.send(ports.listening(to).hostPort(), method, Payload.of(request), FORWARD_TIMEOUT));
         CompletableFuture<byte[]> response;
         if (method == RpcMethod.APPEND_ENTRIES || method == RpcMethod.HEARTBEAT) {
             // The id distinguishes a wiped peer from the earlier member with the same name.

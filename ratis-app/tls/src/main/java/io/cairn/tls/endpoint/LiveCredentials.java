@@ -1,7 +1,7 @@
 package io.cairn.tls.endpoint;
 
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.ThreadScheduler;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -39,7 +39,7 @@ public final class LiveCredentials implements AutoCloseable {
     private final String port;
     private final TlsFiles files;
     private final @Nullable PeerCertificateCheck peerCheck;
-    private final Scheduler polls = new ThreadScheduler("cairn-certificates");
+    private final Scheduler polls = new PooledScheduler("cairn-certificates");
     private TlsContents seen;
     private volatile Credentials current;
     private volatile String reloadError = "";

@@ -17,6 +17,9 @@ import java.util.function.LongSupplier;
 public final class ElectionTimer {
     private static final int POLLS_PER_TIMEOUT = 20;
 
+    /** Still often enough for {@link #poll} to tell a pause of this process, which is half a timeout without a poll. */
+    private static final int POLLS_PER_TIMEOUT_WITH_LEADER = 4;
+
     /** The longest election then lasts 16 election timeouts, in which a voter has to sync three times. */
     private static final int DOUBLINGS_MAX = 4;
 
@@ -28,6 +31,7 @@ public final class ElectionTimer {
 
     private long deadlineNanos;
     private long polledNanos;
+    private boolean leading;
 
     /** The last term in which this peer knew a leader, or the term in which it started. */
     private long leaderTerm = NO_TERM;
@@ -55,9 +59,14 @@ public final class ElectionTimer {
         return electionTimeout.multipliedBy(2 << DOUBLINGS_MAX);
     }
 
-    /** How often to call {@link #poll}. */
-    public Duration pollInterval() {
-        return Duration.ofNanos(timeoutNanos / POLLS_PER_TIMEOUT);
+    /**
+     * How long to wait until the next {@link #poll}. The wait is longer while this peer leads, or follows a leader and is far from a
+     * campaign. Poll at once after {@link #leaderDied}.
+     */
+    public synchronized Duration pollInterval() {
+        long relaxedNanos = timeoutNanos / POLLS_PER_TIMEOUT_WITH_LEADER;
+        boolean relaxed = (heard || leading) && deadlineNanos - clock.nanoTime() > relaxedNanos;
+        return Duration.ofNanos(relaxed ? relaxedNanos : timeoutNanos / POLLS_PER_TIMEOUT);
     }
 
     /**
@@ -147,7 +156,8 @@ public final class ElectionTimer {
         // After a pause of this process, requests of the leader may be waiting to be read.
         boolean paused = heard && now - polledNanos > timeoutNanos / 2;
         polledNanos = now;
-        if (role == Role.LEADER) {
+        leading = role == Role.LEADER;
+        if (leading) {
             // A leader that steps down has a reason to, so the other peers get the first chance to succeed it.
             leaderTerm = term.getAsLong();
             starting = false;

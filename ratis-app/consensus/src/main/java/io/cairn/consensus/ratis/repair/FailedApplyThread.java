@@ -1,7 +1,7 @@
 package io.cairn.consensus.ratis.repair;
 
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.ThreadScheduler;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -51,7 +51,7 @@ public final class FailedApplyThread {
     }
 
     static Scheduler watch(BooleanSupplier failed, Runnable stop) {
-        Scheduler timer = new ThreadScheduler("raft-close");
+        Scheduler timer = new PooledScheduler("raft-close");
         timer.every(POLL_INTERVAL, () -> {
             if (failed.getAsBoolean()) {
                 stop.run();

@@ -25,10 +25,8 @@ public final class PeerTraffic implements AutoCloseable {
         failures = registry.counter("sent_failures_total");
     }
 
-    /** Counts a message and returns it. */
-    byte[] sent(byte[] message) {
-        sent.inc(message.length);
-        return message;
+    void sent(int bytes) {
+        sent.inc(bytes);
     }
 
     /** Counts a message and returns it. */

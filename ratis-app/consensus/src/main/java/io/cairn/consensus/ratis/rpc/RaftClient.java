@@ -1,5 +1,6 @@
 package io.cairn.consensus.ratis.rpc;
 
+import io.cairn.consensus.transport.Payload;
 import io.cairn.consensus.transport.PeerTransport;
 import io.cairn.consensus.transport.RemoteFailureException;
 import io.cairn.consensus.transport.RpcMethod;
@@ -30,15 +31,13 @@ record RaftClient(PeerTransport transport, Map<RaftPeerId, String> addresses, Pe
         if (address == null) {
             return CompletableFuture.failedFuture(new IOException("no address for " + to));
         }
-        return transport
-                .send(address, method, traffic.sent(request.toByteArray()), timeout)
-                .thenApply(bytes -> {
-                    try {
-                        return reply.parseFrom(traffic.received(bytes));
-                    } catch (InvalidProtocolBufferException e) {
-                        throw new CompletionException(e);
-                    }
-                });
+        return transport.send(address, method, payload(request), timeout).thenApply(bytes -> {
+            try {
+                return reply.parseFrom(traffic.received(bytes));
+            } catch (InvalidProtocolBufferException e) {
+                throw new CompletionException(e);
+            }
+        });
     }
 
     /** Completes when the peer's port has responded. A failure counts as a response, because that is what version 1.0.0 sends. */
@@ -47,19 +46,21 @@ record RaftClient(PeerTransport transport, Map<RaftPeerId, String> addresses, Pe
         if (address == null) {
             return CompletableFuture.failedFuture(new IOException("no address for " + to));
         }
-        return transport.send(address, RpcMethod.PING, new byte[0], timeout).handle((response, failure) -> {
-            if (failure != null && !(failure instanceof RemoteFailureException)) {
-                throw new CompletionException(failure);
-            }
-            return null;
-        });
+        return transport
+                .send(address, RpcMethod.PING, Payload.of(new byte[0]), timeout)
+                .handle((response, failure) -> {
+                    if (failure != null && !(failure instanceof RemoteFailureException)) {
+                        throw new CompletionException(failure);
+                    }
+                    return null;
+                });
     }
 
     /** See {@link PeerTransport#sendOneWay}. */
     void sendOneWay(RaftPeerId to, RpcMethod method, MessageLite request) {
         String address = addresses.get(to);
         if (address != null) {
-            transport.sendOneWay(address, method, traffic.sent(request.toByteArray()));
+            transport.sendOneWay(address, method, payload(request));
         }
     }
 
@@ -67,5 +68,10 @@ record RaftClient(PeerTransport transport, Map<RaftPeerId, String> addresses, Pe
     <R> R call(RaftRpcRequestProto header, RpcMethod method, MessageLite request, Parser<R> reply) throws IOException {
         return IOUtils.getFromFuture(
                 send(RaftPeerId.valueOf(header.getReplyId()), method, request, reply, REPLY_TIMEOUT), method::name);
+    }
+
+    private Payload payload(MessageLite request) {
+        traffic.sent(request.getSerializedSize());
+        return new Payload(request.getSerializedSize(), request::writeTo);
     }
 }

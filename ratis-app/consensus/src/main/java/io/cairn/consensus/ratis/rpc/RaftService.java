@@ -33,7 +33,7 @@ public final class RaftService {
     /** Far more than healthy peers keep busy; reached only while the disk hangs. Further requests fail. */
     private static final int WORKERS_MAX = 256;
 
-    private static final long WORKER_IDLE_SECONDS = 60;
+    private static final long WORKER_IDLE_SECONDS = 5;
 
     /** The entries of such a request are not copied. Those of a small one would keep its header in the log's cache. */
     private static final int SHARED_REQUEST_BYTES_MIN = 16 << 10;
@@ -118,7 +118,10 @@ public final class RaftService {
     }
 
     private CompletableFuture<byte[]> encoded(CompletableFuture<? extends MessageLite> reply) {
-        return reply.thenApply(message -> traffic.sent(message.toByteArray()));
+        return reply.thenApply(message -> {
+            traffic.sent(message.getSerializedSize());
+            return message.toByteArray();
+        });
     }
 
     void close() {

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
@@ -123,17 +122,16 @@ public final class Replicator extends LogAppenderBase {
         return added && !getFollower().hasAttemptedToInstallSnapshot() || super.shouldInstallSnapshot(hasSnapshot);
     }
 
-    /** Ratis gives each appender a thread, and interrupts it to stop. */
+    /** Starts the heartbeats and the replication on the link's thread, instead of the thread that Ratis would create. */
     @Override
-    public void run() throws InterruptedException {
-        startSending();
-        new CountDownLatch(1).await();
-    }
-
-    /** Starts the heartbeats and the replication on the link's thread. */
-    public void startSending() {
+    public void start() {
         link.execute(this::tick);
         link.execute(this::resume);
+    }
+
+    @Override
+    public void run() {
+        throw new UnsupportedOperationException("a replicator runs on the thread of its link");
     }
 
     @Override
@@ -247,7 +245,7 @@ public final class Replicator extends LogAppenderBase {
         getLeaderState().checkHealth(getFollower());
         lag.sample(getRaftLog().getFlushIndex(), getFollower().getMatchIndex());
         timing.expedite(getRaftLog().getLastCommittedIndex());
-        if (reachable) {
+        if (reachable && !roundTrip.wasNearbyInThisPeriod()) {
             ping(PINGS_MAX);
         }
         sendHeartbeat();

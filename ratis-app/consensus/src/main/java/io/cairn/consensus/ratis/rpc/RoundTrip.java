@@ -1,5 +1,6 @@
 package io.cairn.consensus.ratis.rpc;
 
+import io.cairn.consensus.raft.Pipelining;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -25,6 +26,11 @@ final class RoundTrip {
         }
         shortestInPeriod = Math.min(shortestInPeriod, nowNanos - sentNanos);
         shortest = Math.min(shortest, shortestInPeriod);
+    }
+
+    /** Whether a measurement of the current period shows that the peer is nearby. Call on the thread that records. */
+    boolean wasNearbyInThisPeriod() {
+        return shortestInPeriod != NONE && Pipelining.depth(shortestInPeriod) == 1;
     }
 
     /** Empty until the peer has responded. */

@@ -1,8 +1,8 @@
 package io.cairn.server.etcd.lease;
 
 import io.cairn.common.concurrent.Clock;
-import io.cairn.common.concurrent.DaemonThreads;
-import io.cairn.common.concurrent.Wakeup;
+import io.cairn.common.concurrent.IdleBackoff;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -71,16 +72,18 @@ final class Lessor implements AutoCloseable {
     private final LeaseSchedule schedule;
     private final AtomicInteger expiring = new AtomicInteger();
     private final AtomicLong skippedMillis = new AtomicLong();
-    private final Wakeup wakeup = new Wakeup();
-    private final Thread thread;
+    private final Scheduler scheduler;
+    private volatile boolean started;
     private volatile boolean closed;
 
-    /** Lessor thread only. */
+    // Confined to the scheduler.
     private boolean handoverRequested;
+    private Future<?> nextExpiry = CompletableFuture.completedFuture(null);
 
     /**
      * @param views supplies views of the published state
      * @param extension extra time that leases get on a leader change: roughly the duration of the change
+     * @param scheduler runs the polls, which read the store; closed with this lessor
      */
     Lessor(
             Leadership leadership,
@@ -88,7 +91,8 @@ final class Lessor implements AutoCloseable {
             Proposals proposals,
             Duration extension,
             Clock clock,
-            FailStop failStop) {
+            FailStop failStop,
+            Scheduler scheduler) {
         this.leadership = leadership;
         this.raft = leadership.raft();
         this.views = views;
@@ -98,11 +102,13 @@ final class Lessor implements AutoCloseable {
         long origin = clock.nanoTime();
         this.schedule = new LeaseSchedule(
                 raft::term, () -> TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - origin) + skippedMillis.get());
-        this.thread = DaemonThreads.of("lessor", this::run);
+        this.scheduler = scheduler;
     }
 
     void start() {
-        thread.start();
+        started = true;
+        scheduler.every(LeaseLimits.POLL_INTERVAL, this::run);
+        wake();
     }
 
     /** Advances the lease clock. For tests; thread-safe. */
@@ -111,9 +117,11 @@ final class Lessor implements AutoCloseable {
         wake();
     }
 
-    /** Wakes the lessor thread, for example because leadership may have changed. Thread-safe. */
+    /** Polls without delay, for example because leadership may have changed. Thread-safe. */
     void wake() {
-        wakeup.wake();
+        if (started) {
+            scheduler.execute(this::run);
+        }
     }
 
     /** Call on the apply thread, once the entry is published. */
@@ -123,18 +131,21 @@ final class Lessor implements AutoCloseable {
 
     private void run() {
         try {
-            while (!closed) {
-                long pause = poll();
-                wakeup.sleep(TimeUnit.MILLISECONDS.toNanos(pause));
+            nextExpiry.cancel(false);
+            long pause = poll();
+            if (pause <= LeaseLimits.POLL_INTERVAL.toMillis() * IdleBackoff.FACTOR) {
+                // The next periodic poll may come too late.
+                nextExpiry = scheduler.schedule(Duration.ofMillis(pause), this::run);
             }
         } catch (RuntimeException | Error e) {
             if (!closed) {
+                scheduler.close();
                 failStop.stop("expiring leases", e);
             }
         }
     }
 
-    /** Runs one pass; returns the milliseconds until the next is due. Lessor thread only. */
+    /** Runs one pass, and returns the milliseconds until the next lease expires. Call only on the scheduler. */
     long poll() {
         long leading = leadingTerm();
         if (leading != schedule.term()) {
@@ -146,8 +157,7 @@ final class Lessor implements AutoCloseable {
         if (leading != 0 && !handoverRequested) {
             requestHandover(leading);
         }
-        long pause = leading == 0 ? Long.MAX_VALUE : expireDue(leading);
-        return Math.min(LeaseLimits.POLL_INTERVAL.toMillis(), pause);
+        return leading == 0 ? Long.MAX_VALUE : expireDue(leading);
     }
 
     /** The current term if this peer is leader and knows all committed entries, otherwise 0. */
@@ -273,6 +283,6 @@ final class Lessor implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        wake();
+        scheduler.close();
     }
 }

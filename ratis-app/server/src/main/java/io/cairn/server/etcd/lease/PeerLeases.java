@@ -2,7 +2,7 @@ package io.cairn.server.etcd.lease;
 
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
-import io.cairn.common.concurrent.ThreadScheduler;
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.consensus.Consensus;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.FailStop;
@@ -35,7 +35,13 @@ public final class PeerLeases implements Consensus.Listener, AutoCloseable {
                 replica::termBefore,
                 new FormerLeader(replica.memberId(), raft, calls));
         lessor = new Lessor(
-                leadership, replicated::local, replicated, options.electionTimeout(), Clock.SYSTEM, failStop);
+                leadership,
+                replicated::local,
+                replicated,
+                options.electionTimeout(),
+                Clock.SYSTEM,
+                failStop,
+                replicated.consensus().backgroundScheduler("lessor"));
         Duration minTtl = options.electionTimeout().multipliedBy(3).dividedBy(2);
         router = new LeaseRouter(
                 replica.network(),
@@ -44,7 +50,7 @@ public final class PeerLeases implements Consensus.Listener, AutoCloseable {
                 lessor,
                 minTtl,
                 Clock.SYSTEM,
-                new ThreadScheduler("lease-calls"));
+                new PooledScheduler("lease-calls"));
         quota = new LeaseQuota(options.memory().leases(), replicated::local, replicated);
         replica.network().service().serve(CallCase.LEASE, new LeaseCallService(lessor, raft));
     }

@@ -1,9 +1,9 @@
 package io.cairn.server.etcd.watch;
 
-import io.cairn.common.concurrent.SharedScheduler;
+import io.cairn.common.concurrent.PooledScheduler;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.Consensus;
 import java.time.Duration;
-import java.util.concurrent.Future;
 
 /**
  * Asks the leader for a read index at intervals while this peer has watches. The leader sends entries and commits
@@ -13,10 +13,10 @@ public final class WatchHeartbeat implements AutoCloseable {
     /** Less than half of the time for which the leader remembers a request. */
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private final Future<?> schedule;
+    private final Scheduler scheduler = new PooledScheduler("watch-heartbeat");
 
     public WatchHeartbeat(Consensus consensus, WatchPump watches) {
-        schedule = SharedScheduler.every(INTERVAL, () -> {
+        scheduler.every(INTERVAL, () -> {
             if (watches.watches() > 0 && consensus.replica().raft().leader() != 0) {
                 consensus.fresh(INTERVAL);
             }
@@ -25,6 +25,6 @@ public final class WatchHeartbeat implements AutoCloseable {
 
     @Override
     public void close() {
-        schedule.cancel(false);
+        scheduler.close();
     }
 }

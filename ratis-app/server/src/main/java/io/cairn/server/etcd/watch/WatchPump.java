@@ -37,7 +37,10 @@ public final class WatchPump implements PublishListener, AutoCloseable {
 
     private final AtomicLong streams = new AtomicLong();
     private final Wakeup wakeup = new Wakeup();
+
+    /** Started for the first stream, so that a peer without watches does not have it. */
     private final Thread thread;
+
     private volatile boolean closed;
 
     /**
@@ -50,10 +53,6 @@ public final class WatchPump implements PublishListener, AutoCloseable {
         this.thread = DaemonThreads.of("watch-pump", this::run);
     }
 
-    public void start() {
-        thread.start();
-    }
-
     /**
      * A new stream, without watches. Thread-safe.
      *
@@ -61,6 +60,9 @@ public final class WatchPump implements PublishListener, AutoCloseable {
      */
     public WatchStream open(WatchListener listener, @Nullable Principal user) {
         WatchStream stream = new WatchStream(this, streams.incrementAndGet(), user, listener);
+        if (stream.number() == 1) {
+            thread.start();
+        }
         submit(stream, opened -> opened.open(stream), () -> {});
         return stream;
     }

@@ -19,7 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,13 +36,8 @@ public final class Gateway implements HttpHandler, AutoCloseable {
 
     private final Routes routes = new Routes();
     private final OpenCalls calls = new OpenCalls();
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            0,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(TASKS_MAX),
-            DaemonThreads.named("cairn-gateway"));
+    private final ThreadPoolExecutor threads =
+            DaemonThreads.pool("cairn-gateway", THREADS, new ArrayBlockingQueue<>(TASKS_MAX));
     /**
      * Parses large requests one at a time, since the parser's objects can briefly take a hundred times the size of the
      * body.

@@ -2,6 +2,7 @@ package io.cairn.server.etcd.lease;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
@@ -73,7 +74,8 @@ final class LessorFixture implements AutoCloseable {
                 (command, requester) -> propose((LeaseExpire) command, requester),
                 Duration.ofSeconds(EXTENSION_SECONDS),
                 time,
-                (what, cause) -> stops.add(what));
+                (what, cause) -> stops.add(what),
+                new PooledScheduler("lessor"));
     }
 
     private View view() {

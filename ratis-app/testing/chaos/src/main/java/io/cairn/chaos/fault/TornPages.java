@@ -5,8 +5,8 @@ import io.cairn.chaos.cluster.DelayedCalls;
 import io.cairn.chaos.cluster.PeerUnderTest;
 import io.cairn.chaos.cluster.RaftLogDirectory;
 import io.cairn.chaos.fault.DiskFault.PowerLoss;
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -78,7 +78,7 @@ record TornPages(int pageBytes) implements Impairment {
     private static void killDuringSyncs(FaultContext context, List<PeerUnderTest> victims) {
         PeerUnderTest leader = context.cluster().awaitLeader();
         List<DelayedCalls> delays = new ArrayList<>();
-        try (Scheduler writer = new ThreadScheduler("large-writes")) {
+        try (Scheduler writer = new PooledScheduler("large-writes")) {
             victims.forEach(victim -> delays.add(DelayedCalls.slowSyncs(victim, SYNC_DELAY)));
             writer.every(WRITE_INTERVAL, () -> LogFiller.sendPages(leader));
             Await.pause(WRITING.plusMillis(context.random().nextLong(SYNC_DELAY.toMillis())));

@@ -14,8 +14,8 @@ import io.cairn.chaos.load.LogWorkload;
 import io.cairn.chaos.load.Recorder;
 import io.cairn.chaos.load.StoreReset;
 import io.cairn.chaos.load.Workload;
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.ThreadScheduler;
 import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,7 +127,7 @@ final class Run {
             logs.ifPresent(all -> all.awaitProgress(began));
             DataChecks checks = new DataChecks(cluster);
             boolean checked = checks.isSupported();
-            try (Scheduler checking = new ThreadScheduler("checks")) {
+            try (Scheduler checking = new PooledScheduler("checks")) {
                 if (checked) {
                     checks.repeatOn(checking);
                 }
