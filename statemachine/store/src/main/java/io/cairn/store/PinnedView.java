@@ -302,4 +302,8 @@ public final class PinnedView implements View {
             pin.release();
         }
     }
+
+    ReadSnapshot snapshot() {
+        return pin;
+    }
 }

@@ -78,6 +78,11 @@ public interface ReplicatedState extends AutoCloseable {
      */
     void writeCheckpoint(Path directory) throws IOException;
 
+    /** The CRC-32C of those files of the last checkpoint that were checksummed as they were written, and are synced, by name. Thread-safe. */
+    default Map<String, Integer> knownChecksums() {
+        return Map.of();
+    }
+
     /**
      * Switches to the files of a snapshot on the same file system, but only if they are ahead of this state, so that readers never
      * go back in time. The files stay in place, and the caller may delete them. Apply thread.

@@ -497,6 +497,13 @@ public final class Store implements ReplicatedState {
     }
 
     @Override
+    public Map<String, Integer> knownChecksums() {
+        try (PinnedView view = pinned()) {
+            return view.database().recordFiles().checksums();
+        }
+    }
+
+    @Override
     public boolean install(Path files) throws IOException {
         EntryId offered = Inspection.of(files).state().lastEntry();
         if (offered.index() <= metadata.lastEntry().index()) {

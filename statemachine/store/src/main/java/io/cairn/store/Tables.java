@@ -2,12 +2,18 @@ package io.cairn.store;
 
 import io.cairn.store.engine.Collector;
 import io.cairn.store.engine.Database;
+import io.cairn.store.engine.ReadSnapshot;
+import io.cairn.store.model.FaultException;
+import io.cairn.store.recordfile.RecordFileCollector;
+import io.cairn.store.recordfile.RecordFiles;
 import io.cairn.store.rocksdb.BlobFiles;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.TableScrub;
 import io.cairn.store.row.Family;
+import java.io.IOException;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -61,21 +67,55 @@ public final class Tables {
                 + store.usage().bytes();
     }
 
-    /** The size of all tables, blob files and memtables, including duplicate values and obsolete rows. */
+    /** The size of all tables, blob files, record files and memtables, including duplicate values and obsolete rows. */
     public long bytesOnDisk() {
-        return sum(TABLE_BYTES, ALL) + sum(MEMTABLE_BYTES, ALL) + blobFiles().bytes();
+        return sum(TABLE_BYTES, ALL) + sum(MEMTABLE_BYTES, ALL) + blobFiles().bytes() + recordFileBytes();
     }
 
     /** The part of {@link #bytesOnDisk} that holds the {@link Store#usage}, including what is trimmed or overwritten. */
     public long userDataBytesOnDisk() {
         return sum(TABLE_BYTES, USER_DATA)
                 + sum(MEMTABLE_BYTES, USER_DATA)
-                + blobFiles().bytes();
+                + blobFiles().bytes()
+                + recordFileBytes();
     }
 
     /** Whether the records are spread over so many small files that {@link #defragmentUserData} should merge them. */
     public boolean isFragmented() {
-        return blobFiles().isFragmented();
+        try (PinnedView view = store.pinned()) {
+            return view.database().blobFiles().isFragmented()
+                    || view.database().recordFiles().isFragmented();
+        }
+    }
+
+    /** The part of {@link #userDataBytesOnDisk} that is in record files. Only {@link #collectRecordFiles} frees it. */
+    public long recordFileBytes() {
+        try (PinnedView view = store.pinned()) {
+            return view.database().recordFiles().bytes();
+        }
+    }
+
+    /**
+     * Deletes the record files whose chunks have been trimmed. One caller at a time; may run concurrently with any other method.
+     *
+     * @param pause called repeatedly while a view of an older state is open, which may still read those chunks. It waits for a moment, or
+     *     returns false to proceed without the files that such a view can read
+     */
+    public RecordFileCollector.Result collectRecordFiles(RecordFileCollector.Scope scope, BooleanSupplier pause) {
+        try (PinnedView view = store.pinned()) {
+            RecordFiles files = view.database().recordFiles();
+            ReadSnapshot snapshot = view.snapshot();
+            boolean waits = !files.isUnused();
+            while (waits && snapshot.newestOlderSequence().isPresent()) {
+                waits = pause.getAsBoolean();
+            }
+            return new RecordFileCollector(files, snapshot.options(), snapshot.newestOlderSequence(), scope)
+                    .run(view.database()::flush);
+        } catch (RocksDBException e) {
+            throw RocksFailures.writing(e);
+        } catch (IOException e) {
+            throw new FaultException("cannot delete trimmed records from the store: " + e, e);
+        }
     }
 
     private BlobFiles blobFiles() {
@@ -131,6 +171,7 @@ public final class Tables {
         }
         try {
             TableScrub.run(verified.rocks(), verified.handle(Family.RECORDS), throttle);
+            verified.recordFiles().verify(throttle);
         } catch (RocksDBException e) {
             throw RocksFailures.reading(e);
         } finally {

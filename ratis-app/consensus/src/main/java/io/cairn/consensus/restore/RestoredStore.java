@@ -22,7 +22,9 @@ import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 
 /**
  * The data that a restore leaves in a data directory. It stays unchanged until the cluster is founded, so a founding that
@@ -70,16 +72,22 @@ final class RestoredStore {
         StoredState state = Seed.initialize(copy, newCluster(cluster));
         SnapshotInfo info =
                 new SnapshotInfo(state.lastEntry(), state.revision(), System.currentTimeMillis(), clusterId);
+        Map<String, Integer> checksums = checksums(Inspection.live(copy));
         return Objects.requireNonNull(
-                snapshots.create(info, files -> Seed.writeCheckpoint(copy, files), checksums(), () -> false));
+                snapshots.create(info, files -> Seed.writeCheckpoint(copy, files), () -> checksums, () -> false));
     }
 
-    /** Empty after a restore by version 1.0.0, or if the file is damaged. The snapshot then reads the files. */
-    private List<FileSum> checksums() throws IOException {
+    /**
+     * The checksums of the copied files that still have their size, by name. Empty after a restore by version 1.0.0, or if the list is damaged.
+     * The snapshot reads all other files.
+     */
+    private Map<String, Integer> checksums(Path files) throws IOException {
         try {
-            return Manifest.read(path.resolve(CHECKSUMS)).files();
+            return Manifest.read(path.resolve(CHECKSUMS)).files().stream()
+                    .filter(file -> files.resolve(file.name()).toFile().length() == file.size())
+                    .collect(Collectors.toMap(FileSum::name, FileSum::crc32c));
         } catch (CorruptSnapshotException e) {
-            return List.of();
+            return Map.of();
         }
     }
 

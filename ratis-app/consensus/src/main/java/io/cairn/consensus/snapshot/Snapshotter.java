@@ -192,7 +192,11 @@ final class Snapshotter implements SnapshotService.Listener {
                 clock.currentTimeMillis(),
                 state.clusterId().getAsLong());
         Snapshot snapshot = state.snapshots()
-                .create(info, files -> writeCheckpoint(files, lastIncluded), () -> abandoned.get() != abandonedBefore);
+                .create(
+                        info,
+                        files -> writeCheckpoint(files, lastIncluded),
+                        state.store()::knownChecksums,
+                        () -> abandoned.get() != abandonedBefore);
         if (snapshot == null) {
             LOG.info("snapshot {} abandoned for an install or a shutdown", lastIncluded);
         }

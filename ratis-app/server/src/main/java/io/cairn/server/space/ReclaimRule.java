@@ -12,8 +12,14 @@ final class ReclaimRule {
     /** On a disk that is low on space, the usual minimum gain is divided by this number. */
     private static final int LOW_DISK_PART = 8;
 
+    /** The size of a full record file. */
+    private static final long RECORD_FILE_GROWTH = 32L << 20;
+
     /** The peak number of live bytes since the last rewrite. */
     private long peak;
+
+    /** The least amount by which the record files have exceeded the live records since they were last looked at; may be negative. */
+    private long leastExcess;
 
     /**
      * @param liveBytes the uncompressed size of the live data
@@ -26,6 +32,22 @@ final class ReclaimRule {
         long kept = Math.min(liveBytes, (long) (tableBytes * ((double) liveBytes / Math.max(1, peak))));
         long gainMin = kept + DEAD_BYTES_MIN;
         return tableBytes - kept > (diskIsLow && liveBytes < peak ? gainMin / LOW_DISK_PART : gainMin);
+    }
+
+    /**
+     * Whether to look for record files that hold only trimmed records. That is due whenever the files have outgrown the live records by
+     * about another file.
+     *
+     * @param recordBytes the size of the live records, wherever they are stored
+     */
+    boolean areRecordFilesDue(long recordBytes, long fileBytes) {
+        leastExcess = Math.min(leastExcess, fileBytes - recordBytes);
+        return fileBytes > 0 && fileBytes - recordBytes - leastExcess > RECORD_FILE_GROWTH;
+    }
+
+    /** Call after looking for such files. */
+    void collectedRecordFiles(long recordBytes, long fileBytes) {
+        leastExcess = fileBytes - recordBytes;
     }
 
     /** Call when a rewrite begins. */

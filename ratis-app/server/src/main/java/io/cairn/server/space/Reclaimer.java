@@ -6,6 +6,7 @@ import io.cairn.consensus.Requester;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.SnapshotControl.SnapshotMetadata;
 import io.cairn.server.rpc.ReplicatedStore;
+import io.cairn.store.Store;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -41,6 +42,7 @@ final class Reclaimer implements AutoCloseable {
     }
 
     private void poll() {
+        deleteUnusedRecordFiles();
         long live = replicated.store().usage().bytes();
         long tables = replicated.store().tables().userDataBytesOnDisk();
         DiskHeadroom disk = replicated.consensus().replica().disk();
@@ -55,6 +57,27 @@ final class Reclaimer implements AutoCloseable {
             nextNanos = end
                     + ReclaimRule.pauseNanos(
                             end - start, tables, replicated.store().tables().userDataBytesOnDisk());
+        }
+    }
+
+    private void deleteUnusedRecordFiles() {
+        Store store = replicated.store();
+        long fileBytes = store.tables().recordFileBytes();
+        if (!rule.areRecordFilesDue(store.usage().recordBytes(), fileBytes)) {
+            return;
+        }
+        try {
+            if (await(defragmenter.deleteUnusedRecordFiles())) {
+                rule.collectedRecordFiles(
+                        store.usage().recordBytes(), store.tables().recordFileBytes());
+            }
+            if (store.tables().recordFileBytes() < fileBytes) {
+                replaceSnapshots(replicated.consensus().replica().disk());
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.info("the space of trimmed records may not be reclaimed: {}", e.toString());
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -82,9 +105,9 @@ final class Reclaimer implements AutoCloseable {
         }
     }
 
-    private static void await(CompletableFuture<?> step)
+    private static <T> T await(CompletableFuture<T> step)
             throws ExecutionException, TimeoutException, InterruptedException {
-        step.get(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return step.get(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -11,7 +11,7 @@ public final class ClusterVersion {
 
     /**
      * The version of Cairn 1.1. It adds spares, keeps failed timers, reports sequence numbers, identifies writes with an idempotency key by
-     * their SHA-256, remembers the time of removed records, lets a cursor be committed during a NOSPACE alarm, gives each user a share of the cursors, the leases, the sessions and the entry limit, and names backup schedules.
+     * their SHA-256, remembers the time of removed records, lets a cursor be committed during a NOSPACE alarm, gives each user a share of the cursors, the leases, the sessions and the entry limit, names backup schedules, and lets a peer write record files.
      */
     public static final int V1_1 = 7;
 

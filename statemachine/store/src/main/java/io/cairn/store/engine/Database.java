@@ -1,6 +1,9 @@
 package io.cairn.store.engine;
 
 import io.cairn.store.model.CrashPoint;
+import io.cairn.store.recordfile.MovedChunks;
+import io.cairn.store.recordfile.RecordCatalog;
+import io.cairn.store.recordfile.RecordFiles;
 import io.cairn.store.rocksdb.BlobFiles;
 import io.cairn.store.rocksdb.LiveFiles;
 import io.cairn.store.rocksdb.NativeLibrary;
@@ -22,7 +25,6 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
-import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Options;
@@ -47,6 +49,8 @@ public final class Database {
     private final List<ColumnFamilyHandle> handles;
     private final References references = new References();
     private final RangeCache ranges;
+    private final RecordFiles recordFiles;
+    private final OpenSnapshots snapshots = new OpenSnapshots();
     private final KeyCache keys = new KeyCache();
     private final PastCounts pastCounts = new PastCounts();
     private final AtomicReference<ScanHints> collected = new AtomicReference<>(ScanHints.UNKNOWN);
@@ -54,8 +58,9 @@ public final class Database {
     private volatile boolean closed;
     private volatile boolean flushOnClose = true;
 
-    private Database(RocksDB rocks, List<ColumnFamilyHandle> handles, RangeCache ranges) {
+    private Database(RocksDB rocks, List<ColumnFamilyHandle> handles, RangeCache ranges, RecordFiles recordFiles) {
         this.ranges = ranges;
+        this.recordFiles = recordFiles;
         this.rocks = rocks;
         this.handles = handles;
     }
@@ -74,15 +79,25 @@ public final class Database {
         }
     }
 
-    private static Database open(Path directory, Tuning tuning, RangeCache ranges) throws RocksDBException {
+    private static Database open(Path directory, Tuning tuning, RangeCache ranges)
+            throws IOException, RocksDBException {
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
         for (Family family : Family.values()) {
             families.add(new ColumnFamilyDescriptor(family.label(), tuning.of(family)));
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();
-        DBOptions database = tuning.database();
-        return new Database(
-                RocksDB.open(database, directory.toString(), families, handles), List.copyOf(handles), ranges);
+        RocksDB rocks = RocksDB.open(tuning.database(), directory.toString(), families, handles);
+        try {
+            RecordFiles recordFiles = RecordFiles.open(
+                    directory,
+                    new RecordCatalog(rocks, handles.get(Family.META.ordinal())),
+                    new MovedChunks(rocks, handles.get(Family.RECORDS.ordinal())));
+            return new Database(rocks, List.copyOf(handles), ranges, recordFiles);
+        } catch (IOException | RocksDBException | RuntimeException e) {
+            handles.forEach(ColumnFamilyHandle::close);
+            rocks.close();
+            throw e;
+        }
     }
 
     private static boolean requireKnownFamilies(Path directory) throws IOException {
@@ -108,8 +123,21 @@ public final class Database {
         return handles.get(family.ordinal());
     }
 
+    public RecordFiles recordFiles() {
+        return recordFiles;
+    }
+
+    /** Converts a value as RocksDB stores it to the row that was written. */
+    byte[] resolve(Family family, byte[] value) {
+        return family == Family.RECORDS ? recordFiles.resolve(value) : value;
+    }
+
     List<ColumnFamilyHandle> handles() {
         return handles;
+    }
+
+    OpenSnapshots snapshots() {
+        return snapshots;
     }
 
     PastCounts pastCounts() {
@@ -191,6 +219,16 @@ public final class Database {
 
     /** Links or copies the files into a new directory. Damage that would spoil every later checkpoint is a fault. */
     public void writeCheckpoint(Path directory) throws IOException, RocksDBException {
+        recordFiles.beginCheckpoint();
+        try {
+            writeTables(directory);
+            recordFiles.linkInto(directory);
+        } finally {
+            recordFiles.endCheckpoint();
+        }
+    }
+
+    private void writeTables(Path directory) throws IOException, RocksDBException {
         try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
             // The checkpoint's own flush waits until it would not stall writes, which may never happen under load.
             flush();

@@ -2,6 +2,7 @@ package io.cairn.store.engine;
 
 import io.cairn.common.Bytes;
 import io.cairn.store.row.Family;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
@@ -10,6 +11,7 @@ import org.rocksdb.Snapshot;
 public final class ReadSnapshot {
     private final Database database;
     private final Snapshot snapshot;
+    private final long sequence;
     private final ReadOptions options;
     private final ScanHintsCache hints;
     private final ScanHintsCache.Chain chain;
@@ -33,11 +35,13 @@ public final class ReadSnapshot {
         }
         this.database = database;
         this.snapshot = database.rocks().getSnapshot();
+        this.sequence = snapshot.getSequenceNumber();
         this.options = new ReadOptions().setSnapshot(snapshot);
         this.hints = hints;
         this.chain = chain == null ? new ScanHintsCache.Chain(hints) : chain;
         this.deletedRuns = deletedRuns;
         this.recent = recent;
+        database.snapshots().add(this);
     }
 
     /**
@@ -89,12 +93,27 @@ public final class ReadSnapshot {
         return new Rows(database, options, this, metadata.revision(), metadata.compactedRevision());
     }
 
+    /** The options for reading at this snapshot, which remain its own. */
+    public ReadOptions options() {
+        return options;
+    }
+
+    /** RocksDB's sequence number of the newest open snapshot that is older than this one. No such snapshot can be opened later. */
+    public OptionalLong newestOlderSequence() {
+        return database.snapshots().newestBefore(sequence);
+    }
+
+    long sequence() {
+        return sequence;
+    }
+
     public boolean retain() {
         return references.retain();
     }
 
     public void release() {
         if (references.release()) {
+            database.snapshots().remove(this);
             hints.close();
             options.close();
             database.rocks().releaseSnapshot(snapshot);

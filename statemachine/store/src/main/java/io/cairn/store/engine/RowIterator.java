@@ -15,6 +15,8 @@ final class RowIterator implements AutoCloseable {
     /** The value of {@code skipsMax} that sets no limit. */
     static final long UNLIMITED = 0;
 
+    private final Database database;
+    private final Family family;
     private final @Nullable Slice bound;
     private final ReadOptions options;
     private final RocksIterator iterator;
@@ -32,6 +34,8 @@ final class RowIterator implements AutoCloseable {
             byte @Nullable [] end,
             long skipsMax,
             boolean cached) {
+        this.database = database;
+        this.family = family;
         bound = end == null ? null : new Slice(end);
         options = new ReadOptions().setMaxSkippableInternalKeys(skipsMax);
         // A scan of the history needs few rows of a block, or reads the block only once, so the block cache is left to
@@ -88,7 +92,7 @@ final class RowIterator implements AutoCloseable {
     }
 
     byte[] value() {
-        return iterator.value();
+        return database.resolve(family, iterator.value());
     }
 
     @Override

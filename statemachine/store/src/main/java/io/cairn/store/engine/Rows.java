@@ -129,7 +129,8 @@ public final class Rows implements State {
 
     byte @Nullable [] read(Family family, byte[] row) {
         try {
-            return database.rocks().get(database.handle(family), options, row);
+            byte[] value = database.rocks().get(database.handle(family), options, row);
+            return value == null ? null : database.resolve(family, value);
         } catch (RocksDBException e) {
             throw RocksFailures.reading(e);
         }

@@ -40,7 +40,9 @@ public final class Writer implements AutoCloseable {
     public StoreMetadata write(Database database, @Nullable Overlay state, StoreMetadata before, StoreMetadata after) {
         try {
             batch.clear();
-            StoreMetadata written = state == null ? after : addRows(database, state, after);
+            StoreMetadata written = state == null
+                    ? after
+                    : addRows(database, state, appendBulkChunks(database, state, before, after), after);
             MetaRows.write(batch, database.handle(Family.META), before, written);
             database.rocks().write(options, batch);
             if (state != null) {
@@ -57,13 +59,26 @@ public final class Writer implements AutoCloseable {
         }
     }
 
-    private StoreMetadata addRows(Database database, Overlay state, StoreMetadata after) throws RocksDBException {
+    /**
+     * Returns the pointers to store instead of chunks. Cairn 1.0 cannot read record files, and a change outside an entry has no new index to name
+     * a file after.
+     */
+    private Map<Bytes, byte[]> appendBulkChunks(
+            Database database, Overlay state, StoreMetadata before, StoreMetadata after) throws RocksDBException {
+        long index = after.lastEntry().index();
+        return before.versions().hasV11() && index > before.lastEntry().index()
+                ? database.recordFiles().append(index, state.userData().changes(), batch)
+                : Map.of();
+    }
+
+    private StoreMetadata addRows(Database database, Overlay state, Map<Bytes, byte[]> pointers, StoreMetadata after)
+            throws RocksDBException {
         checksum.begin(after);
         addHistory(database, state);
         addIndex(database, state);
         addLatest(database, state);
-        add(database, key -> Family.META, state.meta());
-        add(database, UserDataRows::family, state.userData());
+        add(database, key -> Family.META, state.meta(), Map.of());
+        add(database, UserDataRows::family, state.userData(), pointers);
         add(database, state.leases());
         return after.withChecksum(checksum.value());
     }
@@ -94,13 +109,14 @@ public final class Writer implements AutoCloseable {
         }
     }
 
-    private void add(Database database, Function<Bytes, Family> families, TableOverlay rows) throws RocksDBException {
+    private void add(
+            Database database, Function<Bytes, Family> families, TableOverlay rows, Map<Bytes, byte[]> pointers)
+            throws RocksDBException {
         for (Map.Entry<Bytes, Optional<byte[]>> row : rows.changes().entrySet()) {
-            set(
-                    database,
-                    families.apply(row.getKey()),
-                    row.getKey().unsafeArray(),
-                    row.getValue().orElse(null));
+            Family family = families.apply(row.getKey());
+            byte[] value = row.getValue().orElse(null);
+            byte[] pointer = family == Family.RECORDS ? pointers.get(row.getKey()) : null;
+            set(database, family, row.getKey().unsafeArray(), value, pointer == null ? value : pointer);
         }
         for (KeyRange range : rows.discarded()) {
             Family family = families.apply(range.start());
@@ -123,13 +139,19 @@ public final class Writer implements AutoCloseable {
 
     /** @param value null deletes the row */
     private void set(Database database, Family family, byte[] key, byte @Nullable [] value) throws RocksDBException {
+        set(database, family, key, value, value);
+    }
+
+    /** @param stored what RocksDB stores for the value, which the checksum must not depend on */
+    private void set(Database database, Family family, byte[] key, byte @Nullable [] value, byte @Nullable [] stored)
+            throws RocksDBException {
         if (!LocalRows.includes(family, key)) {
             checksum.add(family, key, value);
         }
-        if (value == null) {
+        if (stored == null) {
             batch.delete(database.handle(family), key);
         } else {
-            batch.put(database.handle(family), key, value);
+            batch.put(database.handle(family), key, stored);
         }
     }
 

@@ -8,6 +8,8 @@ import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.Member;
 import io.cairn.store.model.StoredState;
+import io.cairn.store.recordfile.RecordCatalog;
+import io.cairn.store.recordfile.RecordFileFormat;
 import io.cairn.store.rocksdb.Generations;
 import io.cairn.store.rocksdb.NativeLibrary;
 import io.cairn.store.rocksdb.RocksFailures;
@@ -94,11 +96,18 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
      * @throws IOException if the files cannot be read
      */
     public static void verify(Path files) throws IOException {
-        scrub(files, (rocks, records) -> TableScrub.run(rocks, records, bytes -> {}));
+        scrub(files, (rocks, records, catalog) -> {
+            TableScrub.run(rocks, records, bytes -> {});
+            catalog.verifyChunks(files);
+        });
     }
 
     /** Like {@link #verify}, for one file of a database whose other files may be missing. Thread-safe. */
     public static void verifyFile(Path file) throws IOException {
+        if (RecordFileFormat.isRecordFile(file.toString())) {
+            RecordFileFormat.verify(file);
+            return;
+        }
         RocksVersion.loaded().requireReadableFile(file);
         try {
             TableScrub.verifyFile(file);
@@ -112,19 +121,28 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
 
     /** Does the rest of what {@link #verify} does once every file has passed {@link #verifyFile}, which reads only a few bytes of each. */
     public static void verifyStructure(Path files) throws IOException {
-        scrub(files, TableScrub::verifyStructure);
+        scrub(files, (rocks, records, catalog) -> {
+            TableScrub.verifyStructure(rocks, records);
+            catalog.verify(files);
+        });
     }
 
     private interface Scrub {
-        void run(RocksDB rocks, @Nullable ColumnFamilyHandle records) throws RocksDBException;
+        void run(RocksDB rocks, @Nullable ColumnFamilyHandle records, RecordCatalog catalog)
+                throws IOException, RocksDBException;
     }
 
     private static void scrub(Path files, Scrub scrub) throws IOException {
         RocksVersion.loaded().requireReadable(files);
         List<byte[]> all = labels(files);
-        int records = all.stream().map(Bytes::unsafeWrap).toList().indexOf(Bytes.unsafeWrap(Family.RECORDS.label()));
+        List<Bytes> names = all.stream().map(Bytes::unsafeWrap).toList();
+        int records = names.indexOf(Bytes.unsafeWrap(Family.RECORDS.label()));
+        int meta = names.indexOf(Bytes.unsafeWrap(Family.META.label()));
+        if (meta < 0) {
+            throw FaultException.damage("store in " + files + " is corrupt: it has no metadata", null);
+        }
         read(files, all, (rocks, families) -> {
-            scrub.run(rocks, records < 0 ? null : families.get(records));
+            scrub.run(rocks, records < 0 ? null : families.get(records), new RecordCatalog(rocks, families.get(meta)));
             return files;
         });
     }
@@ -154,7 +172,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
     }
 
     private interface Reader<T> {
-        T read(RocksDB rocks, List<ColumnFamilyHandle> families) throws RocksDBException;
+        T read(RocksDB rocks, List<ColumnFamilyHandle> families) throws IOException, RocksDBException;
     }
 
     /** @param labels the labels of the families to open, in the order in which the reader gets them */

@@ -41,7 +41,11 @@ public final class UserDataExport implements AutoCloseable {
     public UserDataExport(Rows rows, StoreMetadata metadata) {
         this.metadata = metadata;
         this.userData = rows.scan(Family.USER_DATA, null);
-        this.records = rows.scan(Family.RECORDS, null);
+        this.records = rows.scan(
+                Family.RECORDS,
+                Objects.requireNonNull(
+                                UserDataRows.LOG_CHUNK.range(KeyRange.all()).end())
+                        .unsafeArray());
     }
 
     /** Returns the next item, or null at the end, after which this method must not be called again. */

@@ -17,7 +17,7 @@ public record BlobFiles(long count, long bytes, long garbageBytes) {
     private static final long SMALL_FILES_MAX = 256;
 
     /** Half of the smallest memtable. Each merge leaves far larger files, so merges become rarer as the records grow. */
-    private static final long SMALL_FILE_BYTES = 2 << 20;
+    public static final long SMALL_FILE_BYTES = 2 << 20;
 
     /** A rewrite copies all records, which is not worth it for a smaller share of garbage. */
     private static final int GARBAGE_DIVISOR = 10;

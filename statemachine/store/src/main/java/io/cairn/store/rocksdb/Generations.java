@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Generations {
     private static final Logger LOG = LoggerFactory.getLogger(Generations.class);
+    /** Ends the names of the files that Cairn keeps in a database's directory, for the records of bulk appends. */
+    public static final String RECORD_FILE_SUFFIX = ".records";
+
     private static final String POINTER = "GENERATION";
     private static final String PREFIX = "live-";
 
@@ -130,7 +133,7 @@ public final class Generations {
     }
 
     /**
-     * Copies a database's files. Tables and blob files never change, so they are hard-linked; the few small files that RocksDB
+     * Copies a database's files. Tables, blob files and record files never change, so they are hard-linked; the few small files that RocksDB
      * rewrites are always copied.
      */
     public static void copyFiles(Path from, Path to) throws IOException {
@@ -146,9 +149,9 @@ public final class Generations {
         DurableFiles.sync(to);
     }
 
-    /** Whether RocksDB never changes a file with this name once it is complete. */
+    /** Whether a file with this name never changes once a checkpoint has it, or its database is closed. */
     public static boolean isImmutable(String name) {
-        return name.endsWith(".sst") || name.endsWith(".blob");
+        return name.endsWith(".sst") || name.endsWith(".blob") || name.endsWith(RECORD_FILE_SUFFIX);
     }
 
     static boolean isTable(Path file) {

@@ -55,7 +55,7 @@ public final class TableScrub {
                     Options buffered = new Options(tuning.database(), tuning.of(Family.LATEST))) {
                 verify(file, buffered);
             }
-        } else if (Generations.isImmutable(file.toString())) {
+        } else if (file.toString().endsWith(".blob")) {
             verifyRecords(file, bytes -> {});
         }
     }

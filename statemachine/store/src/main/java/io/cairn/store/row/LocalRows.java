@@ -5,7 +5,7 @@ import io.cairn.common.Bytes;
 /**
  * The rows that no comparison of peers covers, although entries write them. They hold the state machine's results and
  * messages, which may differ between peers that have the same data, for example in the order of a map. No command's
- * effect may depend on their contents.
+ * effect may depend on their contents. The rows that describe a peer's record files are local too.
  */
 public final class LocalRows {
     /** Begins the keys of such rows in the meta family. */
@@ -18,6 +18,9 @@ public final class LocalRows {
     public static boolean includes(Family family, byte[] row) {
         if (family == Family.META) {
             return Bytes.unsafeWrap(row).startsWith(META);
+        }
+        if (family == Family.RECORDS) {
+            return !UserDataRows.LOG_CHUNK.includes(Bytes.unsafeWrap(row));
         }
         return family == Family.USER_DATA && isLocalUserData(Bytes.unsafeWrap(row));
     }

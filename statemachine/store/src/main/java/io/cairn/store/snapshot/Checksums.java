@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
 /**
@@ -27,17 +28,18 @@ final class Checksums {
     /** Keyed by device and inode. Both links still exist, so the inode cannot have been reused. */
     private final Map<Object, FileSum> known = new HashMap<>();
 
-    /** The immutable files of the database that is being snapshotted, if their checksums are known, by name. */
-    private final Map<String, FileSum> copied = new HashMap<>();
+    private final Supplier<Map<String, Integer>> fromSource;
 
-    private Checksums() {}
+    private Checksums(Supplier<Map<String, Integer>> fromSource) {
+        this.fromSource = fromSource;
+    }
 
-    /** Collects the reusable checksums of earlier snapshots, and of the copy that the database began as. */
-    static Checksums of(List<Snapshot> earlier, List<FileSum> copied) throws IOException {
-        Checksums sums = new Checksums();
-        copied.stream()
-                .filter(file -> Generations.isImmutable(file.name()))
-                .forEach(file -> sums.copied.put(file.name(), file));
+    /** Collects the reusable checksums of earlier snapshots.
+     *
+     * @param fromSource supplies the checksums that the database being snapshotted knows, by name
+     */
+    static Checksums of(List<Snapshot> earlier, Supplier<Map<String, Integer>> fromSource) throws IOException {
+        Checksums sums = new Checksums(fromSource);
         for (Snapshot snapshot : earlier) {
             sums.learn(snapshot);
         }
@@ -67,18 +69,22 @@ final class Checksums {
     /** Returns the checksums of a directory's files, sorted by name. New files are fsynced first. */
     List<FileSum> syncAndChecksum(Path directory) throws IOException {
         List<FileSum> files = new ArrayList<>();
+        Map<String, Integer> given = fromSource.get();
         for (String name : DurableFiles.names(directory)) {
             Path path = directory.resolve(name);
             BasicFileAttributes attributes = DurableFiles.attributes(path);
             if (!attributes.isRegularFile()) {
                 throw new IOException(path + " is not a plain file");
             }
-            FileSum same = known.getOrDefault(attributes.fileKey(), copied.get(name));
-            if (same == null) {
+            FileSum same = known.get(attributes.fileKey());
+            Integer checksum = Generations.isImmutable(name) ? given.get(name) : null;
+            if (same != null) {
+                files.add(new FileSum(name, same.size(), same.crc32c()));
+            } else if (checksum != null) {
+                files.add(new FileSum(name, attributes.size(), checksum));
+            } else {
                 DurableFiles.sync(path);
                 files.add(new FileSum(name, attributes.size(), crc32c(path)));
-            } else {
-                files.add(new FileSum(name, same.size(), same.crc32c()));
             }
         }
         return files;

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,21 +89,22 @@ public final class SnapshotStore {
      */
     public @Nullable Snapshot create(SnapshotInfo info, SnapshotSource source, BooleanSupplier abort)
             throws IOException {
-        return create(info, source, List.of(), abort);
+        return create(info, source, Map::of, abort);
     }
 
     /**
-     * Like {@link #create(SnapshotInfo, SnapshotSource, BooleanSupplier)}, for a database that was copied and has since only been opened.
+     * Like {@link #create(SnapshotInfo, SnapshotSource, BooleanSupplier)}, for a source that knows the checksums of some of its files.
      *
-     * @param copied the checksums of that copy. Its tables and blob files cannot have changed, so they are not read
+     * @param known supplies the CRC-32C of files by name, after the source has written them. Those that are immutable are neither synced nor read
      */
     public @Nullable Snapshot create(
-            SnapshotInfo info, SnapshotSource source, List<FileSum> copied, BooleanSupplier abort) throws IOException {
+            SnapshotInfo info, SnapshotSource source, Supplier<Map<String, Integer>> known, BooleanSupplier abort)
+            throws IOException {
         Snapshot newest = notBelow(info.lastEntry());
         if (newest != null) {
             return newest;
         }
-        Snapshot made = directory.create(info, source, Checksums.of(list(), copied), abort);
+        Snapshot made = directory.create(info, source, Checksums.of(list(), known), abort);
         if (made != null) {
             snapshotIndex.add(made);
         }

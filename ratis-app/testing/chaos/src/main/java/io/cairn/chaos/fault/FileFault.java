@@ -29,7 +29,7 @@ sealed interface FileFault extends Fault {
                 String name = String.valueOf(file.getFileName());
                 return switch (this) {
                     case LOG -> name.matches("log_.*\\d");
-                    case TABLE -> file.toString().contains("store") && name.matches(".*\\.(sst|blob)");
+                    case TABLE -> file.toString().contains("store") && name.matches(".*\\.(sst|blob|records)");
                     case SNAPSHOT -> file.toString().contains("snapshots");
                     case ANY -> !name.matches("lock|LOCK|in_use.lock|LOG.*");
                 };

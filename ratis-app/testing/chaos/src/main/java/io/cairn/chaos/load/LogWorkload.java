@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The clients of three logs: one that is kept, one that is trimmed, and the journal of the state machine. The first and the last share a prefix, which two consumers copy through one cursor. */
+/** The clients of three logs: one that is kept, one that is trimmed, and the journal of the state machine. The first and the last share a prefix, which two consumers copy through one cursor. A fourth log gets bulk appends. */
 public final class LogWorkload {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
@@ -38,6 +38,7 @@ public final class LogWorkload {
     private final String kept;
     private final String trimmed;
     private final String journal;
+    private final String bulk;
     private final SequenceLedger ledger = new SequenceLedger();
     private final List<RecordedFollower> followers = new ArrayList<>();
 
@@ -53,6 +54,7 @@ public final class LogWorkload {
         this.copies = "copies-" + seed;
         this.kept = prefix + "kept";
         this.trimmed = "trimmed-" + seed;
+        this.bulk = "bulk-" + seed;
         this.journal = prefix + "journal";
     }
 
@@ -74,6 +76,7 @@ public final class LogWorkload {
         List<Actor> readers = new ArrayList<>(followers);
         readers.add(new PrefixConsumer(anywhere(), prefix, copies, ledger, numbers()));
         readers.add(new PrefixConsumer(anywhere(), prefix, copies, ledger, numbers()));
+        actors.add(new BulkAppender(anywhere(), bulk, numbers()));
         workload.add(actors, readers);
     }
 

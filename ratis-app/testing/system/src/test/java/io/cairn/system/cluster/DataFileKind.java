@@ -31,11 +31,11 @@ enum DataFileKind {
     CLOSED_LOG("raft/.*/log_\\d+-\\d+"),
     OPEN_LOG("raft/.*/log_inprogress_\\d+"),
     /** Linked into all snapshots that have it. */
-    TABLE("store/.*\\.(sst|blob)"),
+    TABLE("store/.*\\.(sst|blob|records)"),
     STORE_CURRENT("store/.*/CURRENT"),
     STORE_MANIFEST("store/.*/MANIFEST-\\d+"),
     GENERATION("store/GENERATION"),
-    SNAPSHOT_TABLE("snapshots/.*\\.(sst|blob)"),
+    SNAPSHOT_TABLE("snapshots/.*\\.(sst|blob|records)"),
     SNAPSHOT_MANIFEST("snapshots/.*/manifest");
 
     private final List<Pattern> patterns;

@@ -1,0 +1,115 @@
+package io.cairn.store.recordfile;
+
+import io.cairn.common.Bytes;
+import io.cairn.common.DurableFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends to the newest record file until it is full or another thread seals it. The apply thread never waits for that other thread,
+ * which in turn waits at most for one write to the page cache.
+ */
+final class RecordAppender {
+    /** A file is deleted as a whole, so its size is the granularity at which a log with a retention frees disk space. */
+    static final long FILE_BYTES = 32L << 20;
+
+    /** Large enough to amortize system calls, and small enough to stay in the CPU cache. */
+    private static final int BUFFER_BYTES = 256 << 10;
+
+    private sealed interface State {}
+
+    private record Open(RecordFileWriter file) implements State {}
+
+    /** Each instance is a state of its own, so that a thread that seals notices any append in between. */
+    private static final class Sealed implements State {}
+
+    private enum Other implements State {
+        APPENDING,
+        /** The newest file may end with a part of a frame, so it must never be linked. */
+        FAILED
+    }
+
+    private final Path directory;
+    private final Map<Long, Long> sizes;
+    private final Map<Long, Integer> checksums = new ConcurrentHashMap<>();
+    private final AtomicReference<State> state = new AtomicReference<>(new Sealed());
+
+    /** Allocated by the first append, which most stores never have. */
+    private @Nullable ByteBuffer buffer;
+
+    /** @param sizes the sizes of the files by number, which are all sealed; updated by each append */
+    RecordAppender(Path directory, Map<Long, Long> sizes) {
+        this.directory = directory;
+        this.sizes = sizes;
+    }
+
+    /**
+     * Appends the chunks to one file, and syncs it. Apply thread.
+     *
+     * @param index the index of the entry, which is higher than the number of any file
+     */
+    List<RecordPointer> append(long index, Map<Bytes, byte[]> chunks) throws IOException {
+        State before = state.getAndSet(Other.APPENDING);
+        State after = Other.FAILED;
+        RecordFileWriter file;
+        List<RecordPointer> pointers;
+        try {
+            file = fileToContinue(before, index);
+            buffer = buffer == null ? ByteBuffer.allocateDirect(BUFFER_BYTES) : buffer;
+            pointers = file.append(chunks, buffer);
+            sizes.put(file.number(), file.size());
+            checksums.put(file.number(), file.checksum());
+            after = new Open(file);
+        } finally {
+            state.set(after);
+        }
+        DurableFiles.sync(file.path());
+        return pointers;
+    }
+
+    private RecordFileWriter fileToContinue(State before, long index) throws IOException {
+        requireIntact(before);
+        return before instanceof Open open && open.file().size() < FILE_BYTES
+                ? open.file()
+                : new RecordFileWriter(directory, index);
+    }
+
+    /** Makes later appends begin a new file. Returns a number up to which no file will change any more. Thread-safe. */
+    long seal() throws IOException {
+        while (true) {
+            State current = state.get();
+            requireIntact(current);
+            if (current == Other.APPENDING) {
+                Thread.yield();
+                continue;
+            }
+            long newest =
+                    sizes.keySet().stream().mapToLong(Long::longValue).max().orElse(0);
+            if (state.compareAndSet(current, new Sealed())) {
+                return newest;
+            }
+        }
+    }
+
+    private static void requireIntact(State state) throws IOException {
+        if (state == Other.FAILED) {
+            throw new IOException("an earlier write to a record file has failed");
+        }
+    }
+
+    /** The CRC-32C of a sealed file, if this process has written it. */
+    @Nullable
+    Integer checksum(long number) {
+        return checksums.get(number);
+    }
+
+    void forget(long number) {
+        checksums.remove(number);
+    }
+}
