@@ -57,7 +57,7 @@ quiet_jvm_flags() {
   ((JAVA_MAJOR < 24)) || QUIET_FLAGS=(--sun-misc-unsafe-memory-access=allow)
 }
 
-# Sets PEER_FLAGS: the same, and permission for the native library of RocksDB and for two writes to final fields (docs/internals/ratis.md).
+# Sets PEER_FLAGS: the same, and permission for the native library of RocksDB and for one write to a final field (docs/internals/ratis.md).
 peer_jvm_flags() {
   quiet_jvm_flags
   PEER_FLAGS=("${QUIET_FLAGS[@]}")

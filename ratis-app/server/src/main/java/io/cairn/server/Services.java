@@ -149,7 +149,8 @@ final class Services {
                 tokens,
                 budgets,
                 new GrpcServices.Telemetry(host.metrics(), traffic, traces),
-                host.consensus().electionTimeout()));
+                host.consensus().electionTimeout(),
+                replicated.consensus().backgroundScheduler("leader-check")));
     }
 
     private List<BindableService> all(KvCounts counts, Passwords passwords, Tokens tokens, TrafficMonitor traffic) {

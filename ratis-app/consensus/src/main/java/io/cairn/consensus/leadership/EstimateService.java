@@ -68,6 +68,8 @@ final class EstimateService implements PeerService.Call {
     @Override
     public CompletableFuture<PeerResponse.Builder> handle(PeerRequest call) {
         EstimateRequest request = call.getEstimate();
+        // A follower whose disk hangs at its first entry after a pause still polls as rarely as an idle one.
+        poll();
         long missing = request.getLastIndex() - local.lastIndex();
         long entryBytes = missing > 0 ? request.getEntryBytes() : 0;
         long waitingBytes = waitingBytes(request);

@@ -156,14 +156,14 @@ public final class LeaderWatchdog implements AutoCloseable {
     }
 
     /**
-     * Grows by one interval with each poll, so that a pause of this process does not count as the voter's silence. Until a heartbeat is
-     * overdue, polls may be further apart, so that time counts in full.
+     * A long silence grows by only one interval with each poll, so that a pause of this process does not count as the voter's silence. A
+     * short one counts in full, because the polls of an idle leader are further apart.
      */
     private long silenceOf(long voter) {
-        long before = Math.max(
-                silentNanos.getOrDefault(voter, 0L), limits.heartbeatOverdue().toNanos());
-        long polled = before + limits.pollInterval().toNanos();
-        return voter == ownId ? 0 : Math.min(polled, TimeUnit.MILLISECONDS.toNanos(raft.silentMillis(voter)));
+        long silent = voter == ownId ? 0 : TimeUnit.MILLISECONDS.toNanos(raft.silentMillis(voter));
+        long polled =
+                silentNanos.getOrDefault(voter, 0L) + limits.pollInterval().toNanos();
+        return silent <= 2 * limits.heartbeatOverdue().toNanos() ? silent : Math.min(polled, silent);
     }
 
     private boolean hasLostQuorum(Configuration members) {

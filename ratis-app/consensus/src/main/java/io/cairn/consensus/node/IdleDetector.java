@@ -3,12 +3,14 @@ package io.cairn.consensus.node;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.IdleBackoff;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
  * Tells an {@link IdleBackoff} whether this peer is idle. A peer is idle when its Raft log has not changed for {@link #IDLE_AFTER}, and it has
- * been healthy all that time. A peer that has lost its leader or has entries to apply is never idle. Not thread-safe.
+ * been healthy all that time. A peer that has lost its leader or has entries to apply is never idle. A step of the wall clock,
+ * such as after the machine was suspended, also counts as activity. Never blocks; not thread-safe.
  */
 final class IdleDetector {
     /** Long enough for the background work that follows a write, such as a flush and the comparison of checksums. */
@@ -19,12 +21,18 @@ final class IdleDetector {
 
     private static final int POLLS_PER_ELECTION_TIMEOUT = 4;
 
+    /** Far more than a clock is slewed between two polls. */
+    private static final long CLOCK_STEP_MILLIS = 1000;
+
     private final LongSupplier lastIndex;
     private final BooleanSupplier healthy;
     private final IdleBackoff backoff;
     private final Clock clock;
     private long index;
     private long activeNanos;
+
+    /** The wall clock minus the monotonic clock, at the last poll. */
+    private long clockOffsetMillis;
 
     /** @param healthy whether this peer has applied all its entries, and is in contact with its leader or with all its followers */
     IdleDetector(LongSupplier lastIndex, BooleanSupplier healthy, IdleBackoff backoff, Clock clock) {
@@ -44,9 +52,16 @@ final class IdleDetector {
         long before = index;
         long now = clock.nanoTime();
         index = lastIndex.getAsLong();
-        if (index != before || !healthy.getAsBoolean()) {
+        boolean stepped = hasClockStepped(now);
+        if (index != before || stepped || !healthy.getAsBoolean()) {
             activeNanos = now;
         }
         backoff.setIdle(now - activeNanos >= IDLE_AFTER.toNanos());
+    }
+
+    private boolean hasClockStepped(long nowNanos) {
+        long before = clockOffsetMillis;
+        clockOffsetMillis = clock.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(nowNanos);
+        return Math.abs(clockOffsetMillis - before) > CLOCK_STEP_MILLIS;
     }
 }

@@ -104,7 +104,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
     private final Storage storage;
     private final MemberFeatures features;
     private final ClusterClock clock;
-    private final Scheduler idleCheck;
+    private final Scheduler timer;
+    private final GroupCommit groupCommit;
     private final LeaderWatchdog watchdog;
     private final Proposer proposer;
     private final VersionGate gate;
@@ -147,10 +148,10 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 core.raft()::configuration,
                 core.calls(),
                 core.clock(),
-                new PooledScheduler("cluster-clock")));
+                backgroundScheduler("cluster-clock")));
         core.serve(CallCase.CLOCK, clock);
-        Scheduler timer = resources.push(new TimerScheduler());
-        GroupCommit groupCommit = groupCommit(timer);
+        timer = resources.push(new TimerScheduler());
+        groupCommit = openGroupCommit();
         Forwarder forwarder = new Forwarder(core.id(), groupCommit, core.calls(), timer, core.proposerLoop()::wake);
         proposer = resources.push(proposer(forwarder, lag, slow));
         readIndex = new ReadIndex(core.id(), core.raft(), core.progress(), core.calls());
@@ -172,7 +173,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         startup = new StartupSequence(core, ratis, bootstrap, readIndex, proposer, features);
         memberWatch = resources.push(memberWatch());
         watchdog = resources.push(watchdog(new NodeProgress(core, storage, groupCommit, forwarder)));
-        idleCheck = resources.push(new PooledScheduler("idle-check"));
+
         replica = new LocalReplica(
                 core,
                 storage,
@@ -186,8 +187,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 core.directory().provenance());
     }
 
-    private GroupCommit groupCommit(Scheduler timer) {
-        GroupCommit groupCommit = new GroupCommit(
+    private GroupCommit openGroupCommit() {
+        GroupCommit created = new GroupCommit(
                 core.raft(),
                 clock::millis,
                 core.options().memory(),
@@ -195,8 +196,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 core.clock(),
                 timer,
                 core.proposerLoop()::wake);
-        core.serve(CallCase.PROPOSE, new ProposeService(groupCommit));
-        return groupCommit;
+        core.serve(CallCase.PROPOSE, new ProposeService(created));
+        return created;
     }
 
     private Proposer proposer(Forwarder forwarder, Lag lag, SlowRequests slow) {
@@ -368,14 +369,15 @@ public final class RaftNode implements Consensus, AutoCloseable {
         storage.start();
         clock.start();
         memberWatch.start(core.directory().identity(), storedIndex);
-        IdleDetector idle = new IdleDetector(core.raft()::lastIndex, this::isHealthy, core.backoff(), core.clock());
-        idleCheck.every(IdleDetector.pollInterval(core.options().electionTimeout()), idle::poll);
+        IdleDetector idle = new IdleDetector(core.raft()::flushIndex, this::isHealthy, core.backoff(), core.clock());
+        timer.every(IdleDetector.pollInterval(core.options().electionTimeout()), idle::poll);
     }
 
+    /** Runs on the timer thread, so it must not ask for the last index of the Raft log, whose lock can wait for the disk. */
     private boolean isHealthy() {
         RatisLog raft = core.raft();
-        return core.progress().delivered().index() >= raft.lastIndex()
-                && (raft.leads() ? watchdog.isHealthy() : raft.hearsLeader());
+        return core.progress().delivered().index() >= raft.flushIndex()
+                && (raft.leads() ? groupCommit.bytesInFlight() == 0 && watchdog.isHealthy() : raft.hearsLeader());
     }
 
     /**

@@ -24,9 +24,6 @@ final class RaftSettings {
     /** Purging deletes whole files, so small segments keep the Raft log close to the size that is needed. */
     static final long SEGMENT_BYTES = 8L << 20;
 
-    /** Half of the default election timeout. A shorter pause of the process has no consequences for the cluster. */
-    private static final int PAUSE_THRESHOLD_MILLIS = 500;
-
     private RaftSettings() {}
 
     static RaftProperties properties(RatisServer.Options options) {
@@ -51,8 +48,7 @@ final class RaftSettings {
         Rpc.setFirstElectionTimeoutMax(p, unused);
         // A leader steps down after a pause of its process that is longer than this.
         LeaderElection.setLeaderStepDownWaitTime(p, millis(timeout.toMillis()));
-        // Ratis' pause monitor wakes at this interval, and logs longer pauses.
-        RaftServerConfigKeys.setSleepDeviationThreshold(p, millis(PAUSE_THRESHOLD_MILLIS));
+
         // A long pause must not close the server; terms keep a resumed leader from doing harm.
         RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(1, TimeUnit.DAYS));
     }

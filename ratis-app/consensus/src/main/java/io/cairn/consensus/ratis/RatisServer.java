@@ -19,7 +19,6 @@ import io.cairn.consensus.ratis.repair.FailedApplyThread;
 import io.cairn.consensus.ratis.repair.InstallRequests;
 import io.cairn.consensus.ratis.repair.RaftCallGuard;
 import io.cairn.consensus.ratis.repair.RatisFollower;
-import io.cairn.consensus.ratis.repair.ReplyExecutor;
 import io.cairn.consensus.ratis.repair.VoteRequests;
 import io.cairn.consensus.ratis.repair.VoterRole;
 import io.cairn.consensus.ratis.rpc.PeerTraffic;
@@ -227,7 +226,7 @@ public final class RatisServer implements AutoCloseable {
         Division division = server().getDivision(group);
         CacheEviction.allowStored(division);
         applySignal.install(division);
-        ReplyExecutor.install(division);
+
         VoterRole.start(division);
         RatisLog.Running running = new RatisLog.Running(division, replicators, timer, new CompletableFuture<>());
         raft.open(running);

@@ -9,7 +9,6 @@ import io.cairn.consensus.ratis.convert.RaftGroups;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.repair.GrantedVotes;
 import io.cairn.consensus.ratis.repair.InstallRequests;
-import io.cairn.consensus.ratis.repair.ReplyExecutor;
 import io.cairn.consensus.ratis.storage.CommitIndexFile;
 import io.cairn.consensus.ratis.storage.Preallocation;
 import io.cairn.consensus.ratis.storage.RaftLogDurability;
@@ -169,7 +168,7 @@ final class RatisStateMachine extends BaseStateMachine {
     /** Called by the thread that writes the Raft log, before it fsyncs and acknowledges its writes. */
     @Override
     public CompletableFuture<Void> flush(long index) {
-        ReplyExecutor.replyOnLogThread();
+
         try {
             if (raftLogFiles().ensure()) {
                 Objects.requireNonNull(preallocation).extendOpenSegment();

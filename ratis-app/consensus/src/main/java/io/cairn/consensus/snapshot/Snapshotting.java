@@ -68,7 +68,7 @@ public final class Snapshotting implements AutoCloseable {
                         && FutureVoters.includes(peer, raft, state.store().cluster()),
                 clock);
         Peers peers = new Peers(network.ownId(), raft, proposals, options.electionTimeoutMax());
-        TurnService turns = new TurnService(network.ownId(), peers, network.calls(), clock);
+        Stagger turns = new Stagger(network.ownId(), raft::configuration, raft::leader, clock);
         ArchiveHolds holds = new ArchiveHolds(outgoing, clock);
         Snapshot newest = state.snapshots().newest();
         schedule = new SnapshotSchedule(
@@ -93,7 +93,7 @@ public final class Snapshotting implements AutoCloseable {
                 receiver, state, network.calls(), snapshotter, clock, new PooledScheduler("snapshot-fetcher"));
 
         sender.register(network.service());
-        turns.register(network.service());
+
         network.service()
                 .serve(CallCase.HOLD, new HoldService(raft, () -> raft.files().firstIndex(), outgoing));
         metrics.counter("cairn_transfer_fetched_bytes_total", fetcher::fetchedBytes);
@@ -154,7 +154,7 @@ public final class Snapshotting implements AutoCloseable {
 
     /** @param silenceMax how long a follower may be unresponsive before it is no longer waited for */
     private record Peers(long self, RatisLog raft, Proposals proposals, Duration silenceMax)
-            implements TurnService.Cluster, SnapshotAdmin.Cluster {
+            implements SnapshotAdmin.Cluster {
         @Override
         public CompletableFuture<?> tick() {
             return proposals.propose(new Command.Tick(), Requester.CLUSTER);
@@ -162,29 +162,13 @@ public final class Snapshotting implements AutoCloseable {
 
         @Override
         public boolean isReplicated(long index) {
-            return !leads()
-                    || participants().stream()
+            return !raft.leads()
+                    || raft.configuration().current().stream()
                             .map(Participant::id)
                             .noneMatch(peer -> peer != self && isResponsive(peer) && raft.commitOf(peer) < index);
         }
 
-        @Override
-        public boolean leads() {
-            return raft.leads();
-        }
-
-        @Override
-        public long leader() {
-            return raft.leader();
-        }
-
-        @Override
-        public List<Participant> participants() {
-            return raft.configuration().current();
-        }
-
-        @Override
-        public boolean isResponsive(long peer) {
+        private boolean isResponsive(long peer) {
             return raft.silentMillis(peer) <= silenceMax.toMillis();
         }
     }

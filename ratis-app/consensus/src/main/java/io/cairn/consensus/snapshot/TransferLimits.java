@@ -2,7 +2,7 @@ package io.cairn.consensus.snapshot;
 
 import java.time.Duration;
 
-/** Limits and timeouts for snapshot transfers and snapshot turns. */
+/** Limits and timeouts for snapshot transfers. */
 final class TransferLimits {
     /** The largest chunk: large enough to make the cost of a request negligible, small enough to stay in a CPU's cache. */
     static final int CHUNK_BYTES = 512 << 10;
@@ -72,26 +72,6 @@ final class TransferLimits {
 
     /** Bounds the delay between chunks; a lower rate limit uses smaller chunks. */
     static final long CHUNKS_PER_SECOND_MIN = 4;
-
-    /** Polling interval while waiting for a turn; about the length of a turn. */
-    static final Duration TURN_REQUEST_INTERVAL = Duration.ofMillis(200);
-
-    /** Timeout for a turn request; short, because the leader responds from memory. */
-    static final Duration TURN_REQUEST_TIMEOUT = Duration.ofSeconds(1);
-
-    /** After this long without a response, assume that there is no leader and snapshot without a turn. */
-    static final Duration TURN_SILENCE_MAX = Duration.ofSeconds(10);
-
-    /** A turn expires after this long: its holder is dead, or its disk is too slow to wait for. */
-    static final Duration TURN_MAX = Duration.ofSeconds(60);
-
-    /**
-     * How long the leader waits for followers that have had no turn since its own last turn; they may not need a turn.
-     */
-    static final Duration LEADER_WAIT_MAX = Duration.ofSeconds(10);
-
-    /** The maximum number of peers whose last turn is remembered; far more than the number of members in a cluster. */
-    static final int TURN_HISTORY_MAX = 100;
 
     private TransferLimits() {}
 }

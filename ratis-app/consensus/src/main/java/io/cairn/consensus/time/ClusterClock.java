@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterClock implements PeerService.Call, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
 
-    /** Bounds how long a corrected clock goes unnoticed. */
+    /** Bounds how long a corrected clock goes unnoticed. An idle peer may sample less often. */
     static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(2);
 
     /** The timeout of a clock request. A sample is behind by up to the time that its response took. */

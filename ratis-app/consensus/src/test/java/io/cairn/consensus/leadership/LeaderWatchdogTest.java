@@ -336,4 +336,15 @@ class LeaderWatchdogTest {
         cluster.peer(2).last -= missing;
         assertStaysFor(LONG);
     }
+
+    /** The polls of an idle leader are a second apart, so the first one that sees a silence sees it late. */
+    @Test
+    void shouldCountAShortSilenceInFull() {
+        cluster.leader.raft.silentMillis.putAll(Map.of(2L, 1100L, 3L, 1100L));
+        start();
+        assertStaysFor(Duration.ofMillis(100));
+        cluster.leader.raft.silentMillis.putAll(Map.of(2L, 3000L, 3L, 3000L));
+        assertStaysFor(Duration.ofMillis(800));
+        assertNull(awaitTransfer(Duration.ofMillis(300)));
+    }
 }

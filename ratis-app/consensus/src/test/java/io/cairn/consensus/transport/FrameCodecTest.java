@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -12,6 +13,7 @@ import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,5 +59,24 @@ class FrameCodecTest {
         sender.close();
         FrameWriter.send(sender, new Frame(2, 1, new byte[0]));
         assertDoesNotThrow(sender::checkException);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 0, 1, FrameWriter.SLICE_BYTES})
+    void shouldSendALargeFrameInSlices(int beyondOneSlice) {
+        byte[] body = new byte[FrameWriter.SLICE_BYTES - FrameCodec.HEADER_BYTES + beyondOneSlice];
+        new Random(0).nextBytes(body);
+        FrameWriter.send(sender, new Frame(2, 1, body));
+        for (ByteBuf sent = sender.readOutbound(); sent != null; sent = sender.readOutbound()) {
+            assertTrue(sent.readableBytes() <= FrameWriter.SLICE_BYTES);
+            receiver.writeInbound(sent);
+        }
+        assertArrayEquals(body, receiver.<Frame>readInbound().body());
+    }
+
+    @Test
+    void shouldReportAPayloadThatCannotBeWritten() {
+        FrameWriter.send(sender, 2, 1, new Payload(1, out -> out.write(new byte[2])));
+        assertThrows(IllegalStateException.class, sender::checkException);
     }
 }

@@ -14,6 +14,7 @@ import io.cairn.consensus.Proposals;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.peer.MemberFeatures;
+import io.cairn.consensus.propose.ProposalLimits;
 import io.cairn.server.integrity.ResultHashes;
 import io.cairn.server.machine.Activation.Obstacle;
 import io.cairn.server.rpc.MachineStateException;
@@ -280,7 +281,12 @@ public final class MachineHost implements AutoCloseable {
      *     {@link Proposals#propose}, or with a {@link MachineStateException}
      */
     public CompletableFuture<Outcome> submit(Bytes command, Proposals proposals) {
-        return submissions.submit(command, proposals);
+        CompletableFuture<Outcome> outcome = submissions.submit(command, proposals);
+        if (submissions.hasWaiting()) {
+            // The polls of an idle peer are too far apart to enforce the timeout.
+            scheduler.schedule(ProposalLimits.REQUEST_TIMEOUT, submissions::release);
+        }
+        return outcome;
     }
 
     /**

@@ -75,6 +75,10 @@ final class Submissions implements AutoCloseable {
                         .join();
     }
 
+    synchronized boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
     /** Proposes or fails the commands that need not wait any longer. */
     synchronized void release() {
         Obstacle now = obstacle.get();

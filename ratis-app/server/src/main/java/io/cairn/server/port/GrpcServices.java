@@ -1,7 +1,6 @@
 package io.cairn.server.port;
 
 import com.codahale.metrics.MetricRegistry;
-import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.etcd.auth.Tokens;
@@ -57,11 +56,12 @@ public final class GrpcServices implements AutoCloseable {
     private final WriteStreamHandlers writeStreams;
     private final CallCounts counts;
     private final Server inProcess;
-    private final Scheduler leaderChecks = new PooledScheduler("leader-check");
+    private final Scheduler leaderChecks;
 
     /**
      * @param electionTimeout this peer's election timeout; streams that require a leader end after several timeouts
      *     without a leader
+     * @param leaderChecks runs the checks for a leader; closed with these services
      */
     public GrpcServices(
             ServiceContext context,
@@ -69,8 +69,10 @@ public final class GrpcServices implements AutoCloseable {
             Tokens tokens,
             PortBudgets budgets,
             Telemetry telemetry,
-            Duration electionTimeout)
+            Duration electionTimeout,
+            Scheduler leaderChecks)
             throws IOException {
+        this.leaderChecks = leaderChecks;
         this.services = services;
         OpenStreams streams = new OpenStreams();
         LeaderLoss leaderLoss = new LeaderLoss(context.peer(), streams);

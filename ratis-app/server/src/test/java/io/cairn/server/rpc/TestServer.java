@@ -12,6 +12,7 @@ import io.cairn.api.etcd.LeaseGrpc;
 import io.cairn.api.etcd.MaintenanceGrpc;
 import io.cairn.api.log.LogGrpc;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.consensus.AppliedRaftLog;
 import io.cairn.consensus.MemoryPlan;
 import io.cairn.consensus.metrics.SlowRequests;
@@ -185,7 +186,8 @@ public final class TestServer implements AutoCloseable {
                     tokens,
                     budgets,
                     new GrpcServices.Telemetry(registry, new TrafficMonitor(Clock.SYSTEM), null),
-                    electionTimeout);
+                    electionTimeout,
+                    new PooledScheduler("leader-check"));
             gateway = new Gateway(grpc::channel, grpc::tenant);
             server = new ClientServer(
                     LOOPS,

@@ -1,5 +1,6 @@
 package io.cairn.consensus.ratis.repair;
 
+import io.cairn.common.concurrent.IdleBackoff;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer.Division;
@@ -14,7 +15,13 @@ import org.slf4j.LoggerFactory;
 public final class ApplySignal extends AwaitForSignal {
     private static final Logger LOG = LoggerFactory.getLogger(ApplySignal.class);
 
+    /** After this many waits in a row have timed out, which takes 10 s, the peer is idle and the waits become longer. */
+    private static final int IDLE_AFTER_TIMEOUTS = 100;
+
     private final Semaphore signals = new Semaphore(0);
+
+    /** Only the apply thread uses it. */
+    private int timeouts;
 
     public ApplySignal() {
         super("apply");
@@ -41,7 +48,8 @@ public final class ApplySignal extends AwaitForSignal {
 
     @Override
     public boolean await(long time, TimeUnit unit) throws InterruptedException {
-        boolean signalled = signals.tryAcquire(time, unit);
+        boolean signalled = signals.tryAcquire(timeouts < IDLE_AFTER_TIMEOUTS ? time : time * IdleBackoff.FACTOR, unit);
+        timeouts = signalled ? 0 : Math.min(timeouts + 1, IDLE_AFTER_TIMEOUTS);
         signals.drainPermits();
         return signalled;
     }

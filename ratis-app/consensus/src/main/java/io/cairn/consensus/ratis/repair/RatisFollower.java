@@ -78,7 +78,7 @@ public record RatisFollower(
             installs.entriesReceived(request.getLeaderTerm());
         }
         CompletableFuture<AppendEntriesReplyProto> reply = request.getEntriesCount() == 0
-                ? ReplyExecutor.replyAtOnce(() -> current.getRaftServer().appendEntriesAsync(request))
+                ? current.getRaftServer().appendEntriesAsync(request)
                 : VoterRole.append(current, request);
         return reply.thenApply(sent -> {
             // Ratis replies to the first request of a term with the term before it.

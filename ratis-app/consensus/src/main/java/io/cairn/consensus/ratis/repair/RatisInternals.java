@@ -11,9 +11,7 @@ import java.net.URLConnection;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
@@ -57,7 +55,7 @@ public final class RatisInternals {
     private final Field awaitForSignal;
     private final Field applyState;
     private final Method stopAndJoin;
-    private final Field serverExecutor;
+
     private final Field cacheEviction;
     private final Field segmentCache;
     private final Field logWorker;
@@ -98,7 +96,7 @@ public final class RatisInternals {
             awaitForSignal = field(loader, IMPL + "StateMachineUpdater", "awaitForSignal");
             applyState = field(loader, IMPL + "StateMachineUpdater", "state");
             stopAndJoin = method(loader, IMPL + "StateMachineUpdater", "stopAndJoin");
-            serverExecutor = field(loader, IMPL + "RaftServerImpl", "serverExecutor");
+
             cacheEviction = field(loader, SEGMENTED_LOG, "cacheEviction");
             segmentCache = field(loader, SEGMENTED_LOG, "cache");
             logWorker = field(loader, SEGMENTED_LOG, "fileLogWorker");
@@ -229,15 +227,6 @@ public final class RatisInternals {
 
     private Object updater(Division division) {
         return call(getStateMachineUpdater, call(getState, division));
-    }
-
-    /**
-     * Replaces the executor on which a follower builds its replies.
-     *
-     * @throws IllegalAccessException if the JVM denies writes to final fields
-     */
-    void wrapServerExecutor(Division division, UnaryOperator<ExecutorService> wrapper) throws IllegalAccessException {
-        serverExecutor.set(division, wrapper.apply((ExecutorService) serverExecutor.get(division)));
     }
 
     /** The thread that evicts segments from the log's cache. */

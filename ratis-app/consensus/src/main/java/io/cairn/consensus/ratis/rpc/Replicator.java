@@ -227,12 +227,6 @@ public final class Replicator extends LogAppenderBase {
         return sentCommit < timing.awaited() && sentCommit < progress.commit(next);
     }
 
-    /** Whether a client of the follower waits for an entry that the follower has acknowledged. */
-    private boolean awaitsWhatItHas() {
-        return sentCommit < timing.awaited()
-                && timing.awaited() <= getFollower().getMatchIndex();
-    }
-
     /** Whether a client of the follower waits for an entry that it could commit early. */
     private boolean isWaitingForFlush() {
         return isStreaming() && sentCommit < Math.min(timing.awaited(), nextToSend() - 1) && commitsEarly();
@@ -275,7 +269,7 @@ public final class Replicator extends LogAppenderBase {
             return;
         }
         try {
-            if (commitsEarly() || awaitsWhatItHas()) {
+            if (commitsEarly()) {
                 progress.offer(shared.earlyCommit());
             }
             replicate();

@@ -41,8 +41,10 @@ class ElectionTimerTest {
     }
 
     private void assertNoCampaignFor(Duration duration, Role role) {
-        for (long i = 0; i < duration.dividedBy(timer.pollInterval()); i++) {
-            time.advance(timer.pollInterval());
+        for (Duration left = duration; left.compareTo(timer.pollInterval()) >= 0; ) {
+            Duration interval = timer.pollInterval();
+            time.advance(interval);
+            left = left.minus(interval);
             assertFalse(timer.poll(role));
         }
     }

@@ -2,6 +2,7 @@ package io.cairn.server.etcd.watch;
 
 import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.TimerScheduler;
 import io.cairn.consensus.Consensus;
 import java.time.Duration;
 
@@ -13,18 +14,20 @@ public final class WatchHeartbeat implements AutoCloseable {
     /** Less than half of the time for which the leader remembers a request. */
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private final Scheduler scheduler = new PooledScheduler("watch-heartbeat");
+    private final Scheduler timer = new TimerScheduler();
+    private final Scheduler requests = new PooledScheduler("watch-heartbeat");
 
     public WatchHeartbeat(Consensus consensus, WatchPump watches) {
-        scheduler.every(INTERVAL, () -> {
+        timer.every(INTERVAL, () -> {
             if (watches.watches() > 0 && consensus.replica().raft().leader() != 0) {
-                consensus.fresh(INTERVAL);
+                requests.execute(() -> consensus.fresh(INTERVAL));
             }
         });
     }
 
     @Override
     public void close() {
-        scheduler.close();
+        timer.close();
+        requests.close();
     }
 }

@@ -60,11 +60,15 @@ public final class WatchPump implements PublishListener, AutoCloseable {
      */
     public WatchStream open(WatchListener listener, @Nullable Principal user) {
         WatchStream stream = new WatchStream(this, streams.incrementAndGet(), user, listener);
-        if (stream.number() == 1) {
-            thread.start();
-        }
+        startThread();
         submit(stream, opened -> opened.open(stream), () -> {});
         return stream;
+    }
+
+    private synchronized void startThread() {
+        if (thread.getState() == Thread.State.NEW) {
+            thread.start();
+        }
     }
 
     /**

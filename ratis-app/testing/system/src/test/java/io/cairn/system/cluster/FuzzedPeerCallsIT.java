@@ -26,7 +26,6 @@ import io.cairn.protocol.ProposeRequest;
 import io.cairn.protocol.Refusal;
 import io.cairn.protocol.SnapshotRequest;
 import io.cairn.protocol.TermRequest;
-import io.cairn.protocol.TurnRequest;
 import io.cairn.server.Peer;
 import io.cairn.server.config.PeerConfigReader;
 import io.cairn.store.command.Batch;
@@ -168,7 +167,6 @@ class FuzzedPeerCallsIT {
                         .setMemberChange(MemberChangeRequest.newBuilder().setRemove(OTHER)),
                 PeerRequest.newBuilder()
                         .setMemberChange(MemberChangeRequest.newBuilder().setPromote(OTHER)),
-                PeerRequest.newBuilder().setTurn(TurnRequest.newBuilder().setOver(true)),
                 PeerRequest.newBuilder()
                         .setLease(LeaseRequest.newBuilder().addRenew(1).addLeft(2)));
         return calls.stream()
