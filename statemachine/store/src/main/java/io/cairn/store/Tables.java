@@ -11,6 +11,7 @@ import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.TableScrub;
 import io.cairn.store.row.Family;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -113,6 +114,8 @@ public final class Tables {
                     .run(view.database()::flush);
         } catch (RocksDBException e) {
             throw RocksFailures.writing(e);
+        } catch (InterruptedIOException stopping) {
+            return new RecordFileCollector.Result(false, false);
         } catch (IOException e) {
             throw new FaultException("cannot delete trimmed records from the store: " + e, e);
         }

@@ -31,6 +31,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.util.AutoCloseableLock;
 import org.apache.ratis.util.CodeInjectionForTesting;
@@ -53,7 +54,6 @@ class TruncationRacesIT {
     private final AtomicLong callIds = new AtomicLong();
     private final Delivered delivered = new Delivered();
     private final CompletableFuture<Void> resume = new CompletableFuture<>();
-    private volatile CompletableFuture<?> disk = CompletableFuture.completedFuture(null);
     private volatile boolean othersVote;
     private List<Participant> voters = List.of();
     private RatisServer server;
@@ -91,7 +91,7 @@ class TruncationRacesIT {
                 delivered.connections(),
                 CLUSTER,
                 new Configuration(voters, List.of()),
-                new TermDurability(delivered::failed, any -> disk.join()));
+                new TermDurability(delivered::failed));
         server.start(CLUSTER);
         server.acceptRaftCalls();
         guard = server.guard();
@@ -148,16 +148,8 @@ class TruncationRacesIT {
     void shouldNotLeadWhileItReplacesEntries() throws Exception {
         start(3, Duration.ofMillis(300));
         ScriptedPeer.send(port, RpcMethod.HEARTBEAT, append(2, 1, null));
-        disk = new CompletableFuture<>();
-        // Replies run on the thread that writes the log, so this one holds that thread, as a slow truncation would.
-        CompletableFuture<?> written = guard.appendEntries(append(2, 1, null, 0, 1, 2, 3));
-        CompletableFuture<Void> held = new CompletableFuture<>();
-        written.thenRun(() -> {
-            held.complete(null);
-            resume.join();
-        });
-        disk.complete(null);
-        held.get(30, TimeUnit.SECONDS);
+        guard.appendEntries(append(2, 1, null, 0, 1, 2, 3)).join();
+        holdLogThread();
         guard.appendEntries(append(3, 2, TermIndex.valueOf(1, 0), 1));
         CompletableFuture<RequestVoteReplyProto> vote = guard.requestVote(RequestVoteRequestProto.newBuilder()
                 .setServerRequest(append(2, 3, null).getServerRequest())
@@ -186,6 +178,25 @@ class TruncationRacesIT {
         resume.complete(null);
         assertTrue(vote.join().getServerReply().getSuccess());
         Await.until("it leads once they are", server.raft()::leadsReady);
+    }
+
+    /** Blocks the thread that writes the log, as a slow truncation would, in a callback of one more entry of term 1. */
+    private void holdLogThread() throws Exception {
+        RaftLog log = server.raft().division().getRaftLog();
+        Thread test = Thread.currentThread();
+        boolean held = false;
+        while (!held) {
+            CompletableFuture<Boolean> onLogThread = new CompletableFuture<>();
+            log.appendEntry(append(2, 1, null, log.getNextIndex()).getEntries(0))
+                    .thenRun(() -> {
+                        // If the entry is synced before the callback is added, the test's own thread runs it.
+                        onLogThread.complete(!Thread.currentThread().equals(test));
+                        if (onLogThread.join()) {
+                            resume.join();
+                        }
+                    });
+            held = onLogThread.get(30, TimeUnit.SECONDS);
+        }
     }
 
     private AppendEntriesRequestProto append(long leader, long term, TermIndex previous, long... indices) {

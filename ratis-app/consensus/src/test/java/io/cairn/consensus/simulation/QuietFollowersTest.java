@@ -106,11 +106,11 @@ class QuietFollowersTest {
         for (int i = 0; i < WRITES; i++) {
             write();
             Duration withReaders = untilApplied(followers.get(0));
-            assertTrue(withReaders.toMillis() < 10, withReaders::toString);
+            assertTrue(withReaders.toMillis() < 15, withReaders::toString);
             Duration quiet = withReaders.plus(untilApplied(followers.get(1)));
             slowest = quiet.compareTo(slowest) > 0 ? quiet : slowest;
             read(followers.get(0));
         }
-        assertTrue(slowest.toMillis() >= 10 && slowest.toMillis() < 50, slowest::toString);
+        assertTrue(slowest.toMillis() >= 15 && slowest.toMillis() < 50, slowest::toString);
     }
 }

@@ -116,7 +116,14 @@ public final class Writer implements AutoCloseable {
             Family family = families.apply(row.getKey());
             byte[] value = row.getValue().orElse(null);
             byte[] pointer = family == Family.RECORDS ? pointers.get(row.getKey()) : null;
-            set(database, family, row.getKey().unsafeArray(), value, pointer == null ? value : pointer);
+            byte[] key = row.getKey().unsafeArray();
+            if (pointer == null) {
+                set(database, family, key, value);
+            } else {
+                // The checksum must not depend on where a chunk is stored.
+                addToChecksum(family, key, value);
+                batch.put(database.handle(family), key, pointer);
+            }
         }
         for (KeyRange range : rows.discarded()) {
             Family family = families.apply(range.start());
@@ -139,19 +146,17 @@ public final class Writer implements AutoCloseable {
 
     /** @param value null deletes the row */
     private void set(Database database, Family family, byte[] key, byte @Nullable [] value) throws RocksDBException {
-        set(database, family, key, value, value);
-    }
-
-    /** @param stored what RocksDB stores for the value, which the checksum must not depend on */
-    private void set(Database database, Family family, byte[] key, byte @Nullable [] value, byte @Nullable [] stored)
-            throws RocksDBException {
-        if (!LocalRows.includes(family, key)) {
-            checksum.add(family, key, value);
-        }
-        if (stored == null) {
+        addToChecksum(family, key, value);
+        if (value == null) {
             batch.delete(database.handle(family), key);
         } else {
-            batch.put(database.handle(family), key, stored);
+            batch.put(database.handle(family), key, value);
+        }
+    }
+
+    private void addToChecksum(Family family, byte[] key, byte @Nullable [] value) {
+        if (!LocalRows.includes(family, key)) {
+            checksum.add(family, key, value);
         }
     }
 

@@ -3,17 +3,22 @@ package io.cairn.store.recordfile;
 import io.cairn.common.Bytes;
 import io.cairn.common.DurableFiles;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Appends to the newest record file until it is full or another thread seals it. The apply thread never waits for that other thread,
- * which in turn waits at most for one write to the page cache.
+ * which in turn waits for the append in progress, but not for its fsync.
  */
 final class RecordAppender {
     /** A file is deleted as a whole, so its size is the granularity at which a log with a retention frees disk space. */
@@ -22,6 +27,9 @@ final class RecordAppender {
     /** Large enough to amortize system calls, and small enough to stay in the CPU cache. */
     private static final int BUFFER_BYTES = 256 << 10;
 
+    /** A write that takes this long is on a disk that hangs. */
+    private static final Duration APPEND_TIMEOUT = Duration.ofMinutes(10);
+
     private sealed interface State {}
 
     private record Open(RecordFileWriter file) implements State {}
@@ -29,11 +37,10 @@ final class RecordAppender {
     /** Each instance is a state of its own, so that a thread that seals notices any append in between. */
     private static final class Sealed implements State {}
 
-    private enum Other implements State {
-        APPENDING,
-        /** The newest file may end with a part of a frame, so it must never be linked. */
-        FAILED
-    }
+    private record Appending(CountDownLatch done) implements State {}
+
+    /** The newest file may end with a part of a frame, so it must never be linked. */
+    private record Failed() implements State {}
 
     private final Path directory;
     private final Map<Long, Long> sizes;
@@ -55,8 +62,9 @@ final class RecordAppender {
      * @param index the index of the entry, which is higher than the number of any file
      */
     List<RecordPointer> append(long index, Map<Bytes, byte[]> chunks) throws IOException {
-        State before = state.getAndSet(Other.APPENDING);
-        State after = Other.FAILED;
+        Appending appending = new Appending(new CountDownLatch(1));
+        State before = Objects.requireNonNull(state.getAndSet(appending));
+        State after = new Failed();
         RecordFileWriter file;
         List<RecordPointer> pointers;
         try {
@@ -68,6 +76,7 @@ final class RecordAppender {
             after = new Open(file);
         } finally {
             state.set(after);
+            appending.done().countDown();
         }
         DurableFiles.sync(file.path());
         return pointers;
@@ -83,10 +92,10 @@ final class RecordAppender {
     /** Makes later appends begin a new file. Returns a number up to which no file will change any more. Thread-safe. */
     long seal() throws IOException {
         while (true) {
-            State current = state.get();
+            State current = Objects.requireNonNull(state.get());
             requireIntact(current);
-            if (current == Other.APPENDING) {
-                Thread.yield();
+            if (current instanceof Appending appending) {
+                await(appending);
                 continue;
             }
             long newest =
@@ -97,8 +106,20 @@ final class RecordAppender {
         }
     }
 
+    private static void await(Appending appending) throws IOException {
+        try {
+            if (!appending.done().await(APPEND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new IOException(
+                        "a write to a record file has not ended within " + APPEND_TIMEOUT.toMinutes() + " minutes");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for a write to a record file");
+        }
+    }
+
     private static void requireIntact(State state) throws IOException {
-        if (state == Other.FAILED) {
+        if (state instanceof Failed) {
             throw new IOException("an earlier write to a record file has failed");
         }
     }
