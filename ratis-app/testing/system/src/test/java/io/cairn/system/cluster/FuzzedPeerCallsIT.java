@@ -198,6 +198,15 @@ class FuzzedPeerCallsIT {
         };
     }
 
+    /** A changed field number can turn any call into that one, which is then not malformed. */
+    private static boolean saysRemoved(byte[] call) {
+        try {
+            return PeerRequest.parseFrom(call).hasRemoved();
+        } catch (InvalidProtocolBufferException malformed) {
+            return false;
+        }
+    }
+
     private byte[] proposal(byte[] batch) {
         return to(PeerRequest.newBuilder())
                 .setSender(OTHER)
@@ -224,7 +233,8 @@ class FuzzedPeerCallsIT {
             List<CompletableFuture<byte[]>> responses = new ArrayList<>();
             for (int i = 0; i < AT_ONCE; i++) {
                 byte[] one = good.get(random.nextInt(good.size()));
-                responses.add(send(damaged(one, random, mutations), random.nextBoolean()));
+                byte[] call = damaged(one, random, mutations);
+                responses.add(send(saysRemoved(call) ? one : call, random.nextBoolean()));
             }
             responses.forEach(response -> ends.merge(end(response(response)), 1, Integer::sum));
         }
