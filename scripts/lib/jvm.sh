@@ -25,12 +25,13 @@ readonly LATE_OPTIMIZER=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocati
 # of 380 MB/s, and SHA-256 at a quarter of its speed.
 readonly EARLY_CRYPTOGRAPHY=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{com.sun.crypto,sun.security}'.provider.*::*,0.01')
 # With an archive of Java 25, the quick compiler (C1) omits the slow profiling code for each method that the archive lists. It compiles
-# such a method after 512 calls instead of 128, which halves its work during a start. It begins to profile it after 32,768 calls, so the
-# optimizing compiler need not be delayed as much, except for the loops of a start.
+# such a method after 512 calls instead of 128, which halves its work during a start. It begins to profile it after 2,048 calls, so the
+# optimizing compiler need not be delayed, except for the loops of a start. Profiling later makes a start faster, but leaves the code
+# that runs once for each entry slow for minutes.
 # The archive is mapped at its own address, so that its pages stay clean. Two flags are diagnostic, and other versions may not have them.
 # Do not add a CompileCommand: the JVM matches its patterns against every queued method before each compilation, which doubled C1's work.
-readonly TRAINED=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2ProfileDelayFactor=100
-  -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=400000 -XX:Tier4BackEdgeThreshold=2000000
+readonly TRAINED=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier2InvokeNotifyFreqLog=11 -XX:Tier2ProfileDelayFactor=10
+  -XX:Tier4InvocationThreshold=5000 -XX:Tier4MinInvocationThreshold=600 -XX:Tier4CompileThreshold=400000 -XX:Tier4BackEdgeThreshold=2000000
   -XX:ArchiveRelocationMode=0)
 
 # For the run that records the archive, from Java 25 on. A method that was compiled in that run is compiled early in later ones, and
