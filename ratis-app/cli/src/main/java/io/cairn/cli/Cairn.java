@@ -8,7 +8,7 @@ import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.common.GoDuration;
 import io.cairn.common.Version;
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.PrintWriter;
@@ -87,7 +87,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
         ErrorHandler errors = new ErrorHandler(console);
         CommandLine command = commandLine(console, Subcommands.neededFor(args))
                 .registerConverter(Duration.class, Cairn::duration)
-                .registerConverter(Moment.class, Cairn::moment)
+                .registerConverter(PointInTime.class, Cairn::moment)
                 .setOut(new PrintWriter(console.out(), false, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(console.err(), false, StandardCharsets.UTF_8))
                 .setAbbreviatedOptionsAllowed(false)
@@ -154,9 +154,9 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
         }
     }
 
-    private static Moment moment(String text) {
+    private static PointInTime moment(String text) {
         try {
-            return Moment.parse(text, Clock.system(ZoneId.systemDefault()));
+            return PointInTime.parse(text, Clock.system(ZoneId.systemDefault()));
         } catch (IllegalArgumentException e) {
             throw new TypeConversionException(e.getMessage());
         }

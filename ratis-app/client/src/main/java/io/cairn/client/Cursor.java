@@ -34,7 +34,7 @@ public final class Cursor implements Follower {
     private final LogCalls calls;
     private final CursorName name;
     private final CursorResponse acquired;
-    private final LogFollower records;
+    private final LogSubscriber records;
 
     /** The sequence numbers of the commits that were begun and have not succeeded. Guarded by this. */
     private final NavigableSet<Long> unconfirmed = new TreeSet<>();
@@ -45,7 +45,7 @@ public final class Cursor implements Follower {
     /** The sequence number of the last record that was returned. */
     private volatile long delivered;
 
-    Cursor(LogCalls calls, CursorName name, CursorResponse acquired, LogFollower records) {
+    Cursor(LogCalls calls, CursorName name, CursorResponse acquired, LogSubscriber records) {
         this.calls = calls;
         this.name = name;
         this.acquired = acquired;

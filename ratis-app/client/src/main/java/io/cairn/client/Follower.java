@@ -18,7 +18,7 @@ import java.util.Optional;
  *   <li>PERMISSION_DENIED, OVERLOADED if its peer has too many followers, or CANCELLED once it or its client is closed.
  * </ul>
  */
-public sealed interface Follower extends AutoCloseable permits LogFollower, Cursor {
+public sealed interface Follower extends AutoCloseable permits LogSubscriber, Cursor {
     /** Waits for the next record. No record is lost if the thread is interrupted. */
     LogRecord next() throws InterruptedException;
 

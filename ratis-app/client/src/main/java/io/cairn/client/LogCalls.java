@@ -74,13 +74,13 @@ final class LogCalls implements AutoCloseable {
     }
 
     Follower follow(LogSource source, Start start) {
-        return new LogFollower(followers.subscribe(source.request(start).build()), source.text());
+        return new LogSubscriber(followers.subscribe(source.request(start).build()), source.text());
     }
 
-    LogFollower follow(LogSource source, String cursor, CursorResponse acquired) {
+    LogSubscriber follow(LogSource source, String cursor, CursorResponse acquired) {
         ReadRequest request = source.request(Start.resume(acquired.getAfter(), acquired.getEpoch()))
                 .build();
-        return new LogFollower(followers.subscribe(request, cursor, acquired.getEpoch()), source.text());
+        return new LogSubscriber(followers.subscribe(request, cursor, acquired.getEpoch()), source.text());
     }
 
     /** Starts a consumer, which is closed with the client at the latest. */

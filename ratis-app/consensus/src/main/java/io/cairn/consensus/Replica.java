@@ -1,6 +1,6 @@
 package io.cairn.consensus;
 
-import io.cairn.consensus.directory.Provenance;
+import io.cairn.consensus.directory.CopySources;
 import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.consensus.raft.AppliedIndex;
 import io.cairn.consensus.raft.RaftState;
@@ -45,7 +45,7 @@ public interface Replica {
     PeerNetwork network();
 
     /** The members that this peer has copied its state from. */
-    Provenance provenance();
+    CopySources copySources();
 
     DiskHeadroom disk();
 

@@ -54,13 +54,13 @@ public final class CairnPeer implements AutoCloseable {
     private final PeerConfig config;
     private final Peer peer;
     private final MirroredRegistry metrics;
-    private final Lifetime lifetime;
+    private final PeerLifecycle lifetime;
     private final AsyncCalls calls;
     private final MachineCalls submits;
     private final MachineCalls queries;
     private volatile boolean closed;
 
-    private CairnPeer(PeerConfig config, Peer peer, MirroredRegistry metrics, Lifetime lifetime) {
+    private CairnPeer(PeerConfig config, Peer peer, MirroredRegistry metrics, PeerLifecycle lifetime) {
         this.config = config;
         this.peer = peer;
         this.metrics = metrics;
@@ -339,7 +339,7 @@ public final class CairnPeer implements AutoCloseable {
             var metrics = new MirroredRegistry(
                     Objects.requireNonNullElseGet(registry, MetricRegistry::new),
                     config.consensus().name());
-            var lifetime = new Lifetime(config.consensus().name(), onLeadership, onStop);
+            var lifetime = new PeerLifecycle(config.consensus().name(), onLeadership, onStop);
             try {
                 Peer peer = Peer.start(config, stateMachine, metrics, lifetime);
                 CairnPeer started = new CairnPeer(config, peer, metrics, lifetime);

@@ -10,7 +10,7 @@ import io.cairn.consensus.transport.EventLoops;
 import io.cairn.server.admin.ReplicaInfo;
 import io.cairn.server.config.ApiOptions;
 import io.cairn.server.etcd.lease.PeerLeases;
-import io.cairn.server.integrity.Witnesses;
+import io.cairn.server.integrity.IndependentMajority;
 import io.cairn.server.machine.MachineHost;
 import io.cairn.server.port.ClientConnections;
 import io.cairn.server.rpc.PeerInfo;
@@ -34,7 +34,7 @@ public final class ApiServer implements AutoCloseable {
     public record Host(
             ConsensusOptions consensus,
             MachineHost machineHost,
-            Witnesses witnesses,
+            IndependentMajority independentMajority,
             EventLoops loops,
             @Nullable LiveCredentials tls,
             TlsProtocols tlsProtocols,

@@ -8,14 +8,14 @@ import io.cairn.server.etcd.watch.WatchHeartbeat;
 import io.cairn.server.etcd.watch.WatchPump;
 import io.cairn.server.integrity.FullChecks;
 import io.cairn.server.rpc.ReplicatedStore;
-import io.cairn.server.space.Housekeeping;
+import io.cairn.server.space.SpaceMaintenance;
 
 /** The parts of etcd's API that run on a peer whether or not clients are connected. */
 record Backend(
         ReplicatedStore replicated,
         PeerLeases leases,
         WatchPump watches,
-        Housekeeping housekeeping,
+        SpaceMaintenance housekeeping,
         FullChecks checks) {
     /** @param resources the stack that receives everything that has to be closed */
     static Backend open(ReplicatedStore replicated, ApiOptions options, ApiServer.Host host, CloseStack resources) {
@@ -30,15 +30,15 @@ record Backend(
         replicated.store().listen(watches);
 
         resources.push(new WatchHeartbeat(replicated.consensus(), watches));
-        Housekeeping housekeeping = resources.push(new Housekeeping(
+        SpaceMaintenance housekeeping = resources.push(new SpaceMaintenance(
                 replicated,
                 leases.proposals(),
                 options.quotaBytes(),
                 options.autoCompaction(),
                 watches::deliveredRevision,
                 failStop));
-        FullChecks checks =
-                resources.push(new FullChecks(replicated, host.witnesses(), options.corruptionChecks(), failStop));
+        FullChecks checks = resources.push(
+                new FullChecks(replicated, host.independentMajority(), options.corruptionChecks(), failStop));
         return new Backend(replicated, leases, watches, housekeeping, checks);
     }
 

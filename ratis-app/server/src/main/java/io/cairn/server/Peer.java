@@ -18,13 +18,13 @@ import io.cairn.consensus.directory.StopReason;
 import io.cairn.consensus.node.Application;
 import io.cairn.consensus.node.RaftNode;
 import io.cairn.consensus.raft.RaftState;
-import io.cairn.consensus.ratis.repair.RatisInternals;
+import io.cairn.consensus.ratis.workaround.RatisInternals;
 import io.cairn.consensus.transport.EventLoops;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.integrity.DivergenceCheck;
-import io.cairn.server.integrity.Witnesses;
+import io.cairn.server.integrity.IndependentMajority;
+import io.cairn.server.machine.ConfiguredMachine;
 import io.cairn.server.machine.MachineHost;
-import io.cairn.server.machine.OwnMachine;
 import io.cairn.server.port.ClientConnections;
 import io.cairn.server.rpc.ClientAddresses;
 import io.cairn.server.rpc.PeerInfo;
@@ -72,7 +72,13 @@ public final class Peer implements AutoCloseable {
 
     /** @param timer the timer of this start, which may include the start of the JVM */
     static Peer start(PeerConfig config, StartupTimer timer, FailStop failStop) throws StartRefusedException {
-        return start(config, new OwnMachine(null, config.stateMachine()), true, timer, new MetricRegistry(), failStop);
+        return start(
+                config,
+                new ConfiguredMachine(null, config.stateMachine()),
+                true,
+                timer,
+                new MetricRegistry(),
+                failStop);
     }
 
     /**
@@ -88,7 +94,7 @@ public final class Peer implements AutoCloseable {
             throws StartRefusedException {
         return start(
                 config,
-                new OwnMachine(machine, config.stateMachine()),
+                new ConfiguredMachine(machine, config.stateMachine()),
                 false,
                 new StartupTimer(null, Clock.SYSTEM),
                 metrics,
@@ -97,7 +103,7 @@ public final class Peer implements AutoCloseable {
 
     private static Peer start(
             PeerConfig config,
-            OwnMachine machine,
+            ConfiguredMachine machine,
             boolean restartsItself,
             StartupTimer timer,
             MetricRegistry metrics,
@@ -125,7 +131,7 @@ public final class Peer implements AutoCloseable {
 
     private Peer(
             PeerConfig config,
-            OwnMachine machine,
+            ConfiguredMachine machine,
             boolean restartsItself,
             StartupTimer timer,
             MetricRegistry metrics,
@@ -160,13 +166,13 @@ public final class Peer implements AutoCloseable {
                 options.name(), options.dataDir(), config.api().limits().bytes(), restartsItself);
         machineHost = afterNode.push(new MachineHost(machineOptions, machine, replicated, node.features(), failStop));
         resources.push(machineHost::stop);
-        Witnesses witnesses =
-                new Witnesses(node.replica().provenance(), node.replica().network());
+        IndependentMajority independentMajority = new IndependentMajority(
+                node.replica().copySources(), node.replica().network());
         resources
                 .push(new DivergenceCheck(
                         replicated.store(),
                         node.replica().network(),
-                        witnesses,
+                        independentMajority,
                         node,
                         machineHost.results(),
                         () -> restartsItself && evidence.recentTime().isEmpty(),
@@ -174,7 +180,14 @@ public final class Peer implements AutoCloseable {
                         node.backgroundScheduler("divergence-check")))
                 .start();
         var etcdHost = new ApiServer.Host(
-                options, machineHost, witnesses, loops, tls.client(), config.tlsProtocols(), metrics, failStop);
+                options,
+                machineHost,
+                independentMajority,
+                loops,
+                tls.client(),
+                config.tlsProtocols(),
+                metrics,
+                failStop);
         api = resources.push(ApiServer.open(replicated, config.api(), etcdHost));
     }
 

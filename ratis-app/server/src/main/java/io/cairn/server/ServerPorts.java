@@ -7,8 +7,8 @@ import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.budget.SpoolDisk;
 import io.cairn.server.config.ApiOptions;
 import io.cairn.server.metrics.BudgetGauges;
+import io.cairn.server.overview.LocalOverview;
 import io.cairn.server.overview.OverviewCollector;
-import io.cairn.server.overview.OwnOverview;
 import io.cairn.server.port.ClientServer;
 import io.cairn.server.port.gateway.CommonNameFilter;
 import io.cairn.server.port.gateway.Gateway;
@@ -48,7 +48,7 @@ final class ServerPorts {
         PortBudgets metricsBudgets = PortBudgets.ofMetricsPort(SpoolDisk.of(host.consensus()));
         BudgetGauges.register(host.metrics(), metricsBudgets);
         OverviewCollector overview = resources.push(new OverviewCollector(
-                network, new OwnOverview(services.admin()::status, host.metrics()), context.reads()));
+                network, new LocalOverview(services.admin()::status, host.metrics()), context.reads()));
         HttpEndpoints http = new HttpEndpoints(
                 metricsBudgets,
                 context.peer(),

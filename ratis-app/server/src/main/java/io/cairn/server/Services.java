@@ -55,15 +55,15 @@ import io.cairn.server.overview.Reachability;
 import io.cairn.server.overview.SharedProbe;
 import io.cairn.server.port.GrpcServices;
 import io.cairn.server.rpc.AuthenticatedWrites;
+import io.cairn.server.rpc.DuplicateWrites;
 import io.cairn.server.rpc.EtcdVersion;
 import io.cairn.server.rpc.Failures;
 import io.cairn.server.rpc.PeerInfo;
-import io.cairn.server.rpc.RepeatedWrites;
 import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.rpc.Workers;
-import io.cairn.server.space.Housekeeping;
+import io.cairn.server.space.SpaceMaintenance;
 import io.cairn.server.trace.Traces;
 import io.cairn.server.traffic.TrafficMonitor;
 import io.cairn.store.command.BatchResult;
@@ -106,7 +106,7 @@ final class Services {
                 failures,
                 new SlowRequests(host.consensus().slowRequest(), Clock.SYSTEM),
                 budgets.spools());
-        Proposals proposals = machineHost.explaining(new RepeatedWrites(
+        Proposals proposals = machineHost.explaining(new DuplicateWrites(
                 new MeteredProposals(backend.housekeeping().proposals(), host.metrics()),
                 replicated,
                 client -> replies.lane(Workers.Lane.SMALL, client)));
@@ -155,7 +155,7 @@ final class Services {
 
     private List<BindableService> all(KvCounts counts, Passwords passwords, Tokens tokens, TrafficMonitor traffic) {
         ReplicatedStore replicated = backend.replicated();
-        Housekeeping space = backend.housekeeping();
+        SpaceMaintenance space = backend.housekeeping();
         LeaseTimes leases = backend.leases().times();
         SessionService session = new SessionService(context, space.compaction(), counts);
         return List.of(

@@ -16,9 +16,9 @@ import io.cairn.consensus.node.RaftNode;
 import io.cairn.consensus.transport.EventLoops;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
-import io.cairn.server.integrity.Witnesses;
+import io.cairn.server.integrity.IndependentMajority;
+import io.cairn.server.machine.ConfiguredMachine;
 import io.cairn.server.machine.MachineHost;
-import io.cairn.server.machine.OwnMachine;
 import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Ports;
@@ -90,12 +90,12 @@ class ApiServerCloseIT {
                         config.consensus(),
                         resources.push(new MachineHost(
                                 new MachineHost.Options("n1", directory, 1, false),
-                                new OwnMachine(null, null),
+                                new ConfiguredMachine(null, null),
                                 replicated,
                                 node.features(),
                                 failStop)),
-                        new Witnesses(
-                                node.replica().provenance(), node.replica().network()),
+                        new IndependentMajority(
+                                node.replica().copySources(), node.replica().network()),
                         loops,
                         null,
                         config.tlsProtocols(),

@@ -23,8 +23,7 @@ import io.cairn.store.command.Command.PublishEntryLimit;
 import io.cairn.store.command.Command.PublishMember;
 import io.cairn.store.command.Command.SessionWrite;
 import io.cairn.store.command.Command.UserCommand;
-import io.cairn.store.command.Footprint;
-import io.cairn.store.command.Growth;
+import io.cairn.store.command.GrowthEstimate;
 import io.cairn.store.command.MachineControl;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Operation.DeleteRange;
@@ -34,6 +33,7 @@ import io.cairn.store.command.Operation.Txn;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Outcome.Reason;
 import io.cairn.store.command.Versions;
+import io.cairn.store.command.WriteSet;
 import io.cairn.store.engine.Overlay;
 import io.cairn.store.engine.State;
 import io.cairn.store.engine.StoreMetadata;
@@ -60,8 +60,8 @@ import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.session.IdempotencyKeys;
 import io.cairn.store.session.Sessions;
-import io.cairn.store.timer.Hold;
 import io.cairn.store.timer.MachineTimers;
+import io.cairn.store.timer.RestorePause;
 import io.cairn.store.timer.Timers;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -109,7 +109,7 @@ public final class Execution {
     /** Whose shares the current command counts against. No shares apply before cluster version 7. */
     private Tenant tenant = Tenant.ADMIN;
 
-    /** Whether the current command may add data during a NOSPACE alarm; see {@link Growth#isCursorCommit}. */
+    /** Whether the current command may add data during a NOSPACE alarm; see {@link GrowthEstimate#isCursorCommit}. */
     private boolean usesReserve;
 
     /**
@@ -215,7 +215,7 @@ public final class Execution {
         if (!AlarmRules.allowsTimers(clusterMetadata)) {
             return;
         }
-        Hold hold = Hold.of(state.userData());
+        RestorePause hold = RestorePause.of(state.userData());
         if (!hold.expiry()) {
             expire(logs.expiries(), nowMillis, logs::expire);
         }
@@ -304,7 +304,8 @@ public final class Execution {
         tenant = command instanceof UserCommand userCommand && versions().hasV11()
                 ? access.tenant(state, userCommand.by())
                 : Tenant.ADMIN;
-        usesReserve = !clusterMetadata.alarms().isEmpty() && versions().hasV11() && Growth.isCursorCommit(command);
+        usesReserve =
+                !clusterMetadata.alarms().isEmpty() && versions().hasV11() && GrowthEstimate.isCursorCommit(command);
         return atomically(command, () -> runOnce(authorize(command)));
     }
 
@@ -402,7 +403,7 @@ public final class Execution {
             return new Outcome.Published(state.revision());
         }
         if (command instanceof Command.ReleaseHold) {
-            Hold.NONE.save(state.userData());
+            RestorePause.NONE.save(state.userData());
             return new Outcome.Published(state.revision());
         }
         return command instanceof Command.Tick ? new Outcome.Published(state.revision()) : runLease(command);
@@ -483,7 +484,7 @@ public final class Execution {
         if (command instanceof MachineControl.Resume && machineRules.state().agreedIndex() == entryId.index()) {
             // A full check may have noticed the same difference, which no longer exists.
             change(new ClusterCommand.SetAlarm(CheckStatus.DISPUTE, false));
-            if (before != null && before.fence().equals(Footprint.ALL)) {
+            if (before != null && before.fence().equals(WriteSet.ALL)) {
                 // The copies that were discarded may have given out sequence numbers that this one has not.
                 Sequences.restore(state.userData(), nowMillis);
             }

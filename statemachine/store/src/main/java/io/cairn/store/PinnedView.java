@@ -11,9 +11,9 @@ import io.cairn.store.command.Operation.Txn;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.command.Versions;
-import io.cairn.store.engine.CountAhead;
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.EventScan;
+import io.cairn.store.engine.KeyPrecounter;
 import io.cairn.store.engine.LineageRow;
 import io.cairn.store.engine.ReadSnapshot;
 import io.cairn.store.engine.Rows;
@@ -62,7 +62,7 @@ public final class PinnedView implements View {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Takes ownership of one reference to the RocksDB snapshot, which the caller has already retained. */
-    PinnedView(Published published) {
+    PinnedView(PublishedState published) {
         this.pin = published.pin();
         this.metadata = published.metadata();
         this.access = published.access();
@@ -112,7 +112,7 @@ public final class PinnedView implements View {
 
     @Override
     public boolean countAhead() {
-        return CountAhead.step(pin);
+        return KeyPrecounter.step(pin);
     }
 
     @Override

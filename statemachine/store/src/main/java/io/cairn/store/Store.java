@@ -10,6 +10,7 @@ import io.cairn.store.cluster.DedupTable;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Versions;
+import io.cairn.store.engine.BatchWriter;
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.MetaRows;
 import io.cairn.store.engine.Overlay;
@@ -18,10 +19,9 @@ import io.cairn.store.engine.RecentChecksums;
 import io.cairn.store.engine.Rows;
 import io.cairn.store.engine.State;
 import io.cairn.store.engine.StoreMetadata;
-import io.cairn.store.engine.Writer;
 import io.cairn.store.entry.EntryLimit;
+import io.cairn.store.kv.ClockStalls;
 import io.cairn.store.kv.RevisionTimes;
-import io.cairn.store.kv.Standstills;
 import io.cairn.store.logs.LogListener;
 import io.cairn.store.logs.Sequences;
 import io.cairn.store.machine.EntryAttempt;
@@ -42,8 +42,8 @@ import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.session.IdempotencyKeys;
-import io.cairn.store.timer.Hold;
 import io.cairn.store.timer.MachineTimers;
+import io.cairn.store.timer.RestorePause;
 import io.cairn.store.timer.Timers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +76,7 @@ public final class Store implements ReplicatedState {
     /** The number of databases that a snapshot install has replaced and that are not deleted yet. */
     private final AtomicInteger retiring = new AtomicInteger();
 
-    private final Writer writer = new Writer();
+    private final BatchWriter writer = new BatchWriter();
     private final RecentChecksums checksums = new RecentChecksums();
     private final RecentChecksums machineChecksums = new RecentChecksums();
     private final ReadOptions lookups = new ReadOptions();
@@ -93,7 +93,7 @@ public final class Store implements ReplicatedState {
     private boolean standsStill;
 
     private volatile MachineDriver driver = MachineDriver.of(null);
-    private volatile @Nullable Published published;
+    private volatile @Nullable PublishedState published;
     private volatile @Nullable PublishListener listener;
     private volatile LogListener logListener = LogListener.NONE;
 
@@ -109,8 +109,8 @@ public final class Store implements ReplicatedState {
         this.machine = storedMachine().state();
         this.machineChecksum = storedMachine().checksum();
         this.nextDueMillis = readNextDue();
-        this.standsStill = Standstills.isOngoing(stored().meta());
-        publish(new Published(new ReadSnapshot(database), metadata, access, machine));
+        this.standsStill = ClockStalls.isOngoing(stored().meta());
+        publish(new PublishedState(new ReadSnapshot(database), metadata, access, machine));
     }
 
     /**
@@ -165,7 +165,7 @@ public final class Store implements ReplicatedState {
         if (MachineTimers.isResolving(table)) {
             return 0;
         }
-        Hold hold = Hold.of(table);
+        RestorePause hold = RestorePause.of(table);
         long expiry = Math.min(
                 hold.expiry() ? Timers.NEVER : Timers.nextDue(table, UserDataRows.LOG_EXPIRY),
                 Math.min(Timers.nextDue(table, UserDataRows.LOG_SWEEP), IdempotencyKeys.nextExpiry(table)));
@@ -216,12 +216,12 @@ public final class Store implements ReplicatedState {
      * Applies an entry only until a timer or command has reached the milestone. The rest of the entry is lost, so the store
      * can then seed a new cluster, but cannot apply further entries of this Raft log. Apply thread.
      */
-    public void applyUpTo(Milestone last, EntryId entryId, long timeMillis, List<Batch> batches) {
+    public void applyUpTo(ReplayTarget last, EntryId entryId, long timeMillis, List<Batch> batches) {
         apply(entryId, timeMillis, batches, last::isReachedBy);
     }
 
     /** Whether the applied entries have reached the milestone. Apply thread. */
-    public boolean hasReached(Milestone milestone) {
+    public boolean hasReached(ReplayTarget milestone) {
         return milestone.isReachedBy(stored());
     }
 
@@ -240,8 +240,8 @@ public final class Store implements ReplicatedState {
                 .with(execution.clusterMetadata(), execution.origins())
                 .with(execution.versions());
         RevisionTimes.record(overlay.meta(), metadata, after);
-        if (standsStill || Standstills.isBehind(timeMillis, metadata)) {
-            standsStill = Standstills.record(overlay.meta(), timeMillis, metadata, after);
+        if (standsStill || ClockStalls.isBehind(timeMillis, metadata)) {
+            standsStill = ClockStalls.record(overlay.meta(), timeMillis, metadata, after);
         }
         // The overlay reads from a state that the write releases.
         long lastSequence = execution.changedLogs().isEmpty() ? 0 : Sequences.last(overlay.userData());
@@ -319,7 +319,7 @@ public final class Store implements ReplicatedState {
         if (membershipChanged || machineChanged || (state != null && Timers.isNextDueChangedBy(state.userData()))) {
             nextDueMillis = readNextDue();
         }
-        publish(new Published(current().pin().next(state), metadata, access, machine));
+        publish(new PublishedState(current().pin().next(state), metadata, access, machine));
     }
 
     private void flush() {
@@ -332,16 +332,16 @@ public final class Store implements ReplicatedState {
 
     @Override
     public void advance(EntryId entryId) {
-        Published now = published;
+        PublishedState now = published;
         if (now != null && entryId.index() > now.metadata().lastEntry().index()) {
-            published = new Published(now.pin(), now.metadata().at(entryId), now.access(), now.machine());
+            published = new PublishedState(now.pin(), now.metadata().at(entryId), now.access(), now.machine());
         }
     }
 
-    private void publish(Published next) {
+    private void publish(PublishedState next) {
         machineChecksums.add(metadata.lastEntry().index(), machineChecksum);
         checksums.add(metadata.lastEntry().index(), metadata.checksum());
-        Published last = published;
+        PublishedState last = published;
         published = next;
         if (last != null) {
             last.pin().release();
@@ -349,7 +349,7 @@ public final class Store implements ReplicatedState {
         }
     }
 
-    private void notifyListener(Published last, Published next) {
+    private void notifyListener(PublishedState last, PublishedState next) {
         StoreMetadata before = last.metadata();
         StoreMetadata after = next.metadata();
         PublishListener current = listener;
@@ -378,7 +378,7 @@ public final class Store implements ReplicatedState {
 
     PinnedView pinned() {
         while (true) {
-            Published now = current();
+            PublishedState now = current();
             if (now.pin().retain()) {
                 return new PinnedView(now);
             }
@@ -470,8 +470,8 @@ public final class Store implements ReplicatedState {
         return current().metadata().origins().row(id);
     }
 
-    private Published current() {
-        Published now = published;
+    private PublishedState current() {
+        PublishedState now = published;
         if (now == null) {
             throw new IllegalStateException("the store is closed");
         }
@@ -535,7 +535,7 @@ public final class Store implements ReplicatedState {
         Database old = database;
         database = replacement;
         metadata = read;
-        Published last = current();
+        PublishedState last = current();
         EntryId entryId = last.metadata().lastEntry().compareTo(read.lastEntry()) > 0
                 ? last.metadata().lastEntry()
                 : read.lastEntry();
@@ -543,9 +543,9 @@ public final class Store implements ReplicatedState {
         entryLimit = readEntryLimit();
         machine = storedMachine().state();
         machineChecksum = storedMachine().checksum();
-        standsStill = Standstills.isOngoing(stored().meta());
+        standsStill = ClockStalls.isOngoing(stored().meta());
         nextDueMillis = readNextDue();
-        publish(new Published(new ReadSnapshot(replacement), read.at(entryId), access, machine));
+        publish(new PublishedState(new ReadSnapshot(replacement), read.at(entryId), access, machine));
         logListener.changedAll();
         try {
             retiring.incrementAndGet();
@@ -595,7 +595,7 @@ public final class Store implements ReplicatedState {
     /** Flushes and closes the store; open views keep the database open. Apply thread. */
     @Override
     public void close() {
-        Published last = published;
+        PublishedState last = published;
         if (last == null) {
             return;
         }

@@ -1,7 +1,7 @@
 package io.cairn.store;
 
-import io.cairn.store.engine.Collector;
 import io.cairn.store.engine.Database;
+import io.cairn.store.engine.HistoryCollector;
 import io.cairn.store.engine.ReadSnapshot;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.recordfile.RecordFileCollector;
@@ -154,7 +154,8 @@ public final class Tables {
      */
     public int collectGarbage(int maxRows, LongSupplier delivered) {
         try (PinnedView view = store.pinned();
-                Collector collector = new Collector(view.database(), view.revision(), view.compactedRevision())) {
+                HistoryCollector collector =
+                        new HistoryCollector(view.database(), view.revision(), view.compactedRevision())) {
             return delivered.getAsLong() < view.compactedRevision() ? -1 : collector.collect(maxRows);
         }
     }

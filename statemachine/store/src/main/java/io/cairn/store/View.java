@@ -17,6 +17,7 @@ import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.CheckStatus;
+import io.cairn.store.model.ClockStall;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Event;
@@ -30,7 +31,6 @@ import io.cairn.store.model.PageRequest;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.SpareTable;
-import io.cairn.store.model.Standstill;
 import io.cairn.store.offline.UserDataExport;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,8 +149,8 @@ public interface View extends AutoCloseable {
     RevisionTimes times();
 
     /** The periods in which the cluster's time stood still. */
-    default List<Standstill> standstills() {
-        return times().standstills();
+    default List<ClockStall> clockStalls() {
+        return times().clockStalls();
     }
 
     /** The keys of the state machine, for a query. They must not be used once the view is closed. */

@@ -50,7 +50,7 @@ class PartialEntryTest {
                     fixture.batch(append("log", 0, "1"), put("a", ""), append("log", 0, "2")),
                     fixture.batch(put("b", ""), put("c", ""), append("log", 0, "3")));
 
-            fixture.store.applyUpTo(new Milestone.Revision(revision), fixture.next(), 5000, batches);
+            fixture.store.applyUpTo(new ReplayTarget.Revision(revision), fixture.next(), 5000, batches);
 
             assertEquals(revision, fixture.store.revision());
             assertEquals(revision - 1, fixture.all().size());

@@ -10,7 +10,7 @@ import io.cairn.store.command.Command;
 import io.cairn.store.kv.RevisionTimes.Lookup;
 import io.cairn.store.model.Member;
 import io.cairn.store.model.Restore;
-import io.cairn.store.offline.Seed;
+import io.cairn.store.offline.StoreSeeder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -162,8 +162,9 @@ class RevisionTimesTest {
         close();
         Restore restore = new Restore(5, saved, 3_000_000_000_000L, START.toEpochMilli() + 60_000);
         Member member = new Member(Fixture.ORIGIN, "n1", List.of(), List.of(), true);
-        Seed.initialize(
-                directory, new Seed.NewCluster(List.of(member), Fixture.configuration(member.id()), restore, compact));
+        StoreSeeder.initialize(
+                directory,
+                new StoreSeeder.NewCluster(List.of(member), Fixture.configuration(member.id()), restore, compact));
         open();
         long next = write(70_000);
 

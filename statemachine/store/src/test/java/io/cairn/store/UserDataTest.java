@@ -27,7 +27,7 @@ import io.cairn.store.logs.LogListener;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.Retention;
-import io.cairn.store.offline.Seed;
+import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.row.UserDataRows;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -221,12 +221,13 @@ class UserDataTest {
     @Test
     void shouldGoOnInANewCluster() throws IOException {
         Path restored = directory.resolve("restored");
-        Seed.copy(checkpoint(), restored);
-        Seed.initialize(
+        StoreSeeder.copy(checkpoint(), restored);
+        StoreSeeder.initialize(
                 restored,
-                new Seed.NewCluster(List.of(), Fixture.configuration(Fixture.ORIGIN), new Restore(1, 1, 99, 0), true));
-        try (Fixture founder = new Fixture(restored)) {
-            assertGoesOn(founder);
+                new StoreSeeder.NewCluster(
+                        List.of(), Fixture.configuration(Fixture.ORIGIN), new Restore(1, 1, 99, 0), true));
+        try (Fixture initialMember = new Fixture(restored)) {
+            assertGoesOn(initialMember);
         }
     }
 

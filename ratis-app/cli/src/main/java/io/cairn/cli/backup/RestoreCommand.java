@@ -5,7 +5,7 @@ import io.cairn.cli.command.ReplayOptions;
 import io.cairn.cli.text.ConsoleListener;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import io.cairn.tools.restore.NewCluster;
 import io.cairn.tools.restore.RestoreOptions;
 import io.cairn.tools.restore.Restorer;
@@ -32,8 +32,8 @@ final class RestoreCommand extends CliCommand {
     @Option(
             names = "--at",
             paramLabel = "MOMENT",
-            description = "a moment in one of the ranges that backup list prints: " + Moment.FORMS_OF_BACKUPS)
-    private @Nullable Moment at;
+            description = "a moment in one of the ranges that backup list prints: " + PointInTime.FORMS_OF_BACKUPS)
+    private @Nullable PointInTime at;
 
     @Mixin
     private final StagingOption staging = new StagingOption();
@@ -53,7 +53,7 @@ final class RestoreCommand extends CliCommand {
     @Override
     protected int run() throws IOException {
         NewCluster newCluster = cluster.value();
-        if (at instanceof Moment.Time time && time.assumedZone().isPresent()) {
+        if (at instanceof PointInTime.Time time && time.assumedZone().isPresent()) {
             console().error("--at is " + time.describe());
         }
         RestoreOptions options = new RestoreOptions(Optional.ofNullable(at), replay.value(), !skipHashCheck);

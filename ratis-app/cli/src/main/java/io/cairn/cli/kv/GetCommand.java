@@ -14,7 +14,7 @@ import io.cairn.client.GetOptions.SortBy;
 import io.cairn.client.KeyRange;
 import io.cairn.client.Kv.GetResult;
 import io.cairn.client.Op;
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -44,8 +44,8 @@ public final class GetCommand extends KeyRangeCommand implements TxnCommand.Oper
     @Option(names = "--rev", paramLabel = "REVISION", description = "read at this revision; 0 for the current one")
     private long revision;
 
-    @Option(names = "--at", paramLabel = "MOMENT", description = "read the state at " + Moment.FORMS)
-    private @Nullable Moment at;
+    @Option(names = "--at", paramLabel = "MOMENT", description = "read the state at " + PointInTime.FORMS)
+    private @Nullable PointInTime at;
 
     @Option(names = "--keys-only", description = "get only the keys")
     private boolean keysOnly;

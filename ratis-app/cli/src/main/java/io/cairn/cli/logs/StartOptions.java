@@ -2,7 +2,7 @@ package io.cairn.cli.logs;
 
 import io.cairn.cli.text.CliException;
 import io.cairn.client.Start;
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ final class StartOptions {
             paramLabel = "TIME",
             description =
                     "begin at this time, such as 14:05, 2026-12-24T14:05Z or -10m; fails if later records were removed")
-    private @Nullable Moment since;
+    private @Nullable PointInTime since;
 
     @Option(names = "--last", paramLabel = "COUNT", description = "begin this many records before the end")
     private @Nullable Long last;
@@ -52,7 +52,7 @@ final class StartOptions {
             throw CliException.badArguments("--from, --after and --last must not be negative");
         }
         if (since != null) {
-            if (since instanceof Moment.Time time) {
+            if (since instanceof PointInTime.Time time) {
                 return skipsRemoved ? Start.skippingRemovedSince(time.instant()) : Start.time(time.instant());
             }
             throw CliException.badArguments("--since needs a time");

@@ -10,9 +10,9 @@ import io.cairn.cli.text.ProgressLine;
 import io.cairn.client.CairnClient;
 import io.cairn.common.GoDuration;
 import io.cairn.tools.Retry;
-import io.cairn.tools.migrate.BothClusters;
 import io.cairn.tools.migrate.Migration;
 import io.cairn.tools.migrate.Migration.Outcome;
+import io.cairn.tools.migrate.MigrationEndpoints;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +80,7 @@ public final class MigrateCommand extends ClientCommand {
         ClusterAccess old = new ClusterAccess(from, user, null, authorities, certificate, key, false);
         Printer printer = new Printer();
         try (CairnClient source = globals().connect(old)) {
-            BothClusters clusters = new BothClusters(source, client, new Retry(printer::waiting));
+            MigrationEndpoints clusters = new MigrationEndpoints(source, client, new Retry(printer::waiting));
             new Migration(clusters, quiet, holdLeases, printer).run();
             return ExitCode.OK;
         } finally {

@@ -7,7 +7,7 @@ import io.cairn.cli.text.KvJson;
 import io.cairn.cli.text.Printable;
 import io.cairn.client.CairnClient;
 import io.cairn.client.KeyValue;
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import io.cairn.tools.undo.KeyDiff;
 import io.cairn.tools.undo.PrefixHistory;
 import java.io.IOException;
@@ -19,16 +19,16 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "diff",
-        description = {"Shows the keys that differ between two moments", "A MOMENT is " + Moment.FORMS + "."})
+        description = {"Shows the keys that differ between two moments", "A MOMENT is " + PointInTime.FORMS + "."})
 public final class DiffCommand extends ClientCommand {
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "compare only keys with this prefix")
     private String prefix = "";
 
     @Option(names = "--from", paramLabel = "MOMENT", required = true, description = "the state that is marked with -")
-    private @Nullable Moment from;
+    private @Nullable PointInTime from;
 
     @Option(names = "--to", paramLabel = "MOMENT", description = "the state that is marked with +; default: now")
-    private @Nullable Moment to;
+    private @Nullable PointInTime to;
 
     @Override
     protected void check() {

@@ -1,7 +1,7 @@
 package io.cairn.cli.undo;
 
 import io.cairn.cli.command.ReplayOptions;
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import io.cairn.tools.restore.ReplayMachine;
 import io.cairn.tools.undo.Changes;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
         description = {
             "Makes the keys under a prefix what they were at a moment",
             "Keeps and reports keys that have changed more than once since, or after --until, and keys with leases.",
-            "A MOMENT is " + Moment.FORMS + ". With --from, --to may also be LOG@POSITION."
+            "A MOMENT is " + PointInTime.FORMS + ". With --from, --to may also be LOG@POSITION."
         })
 public final class RevertCommand extends RevertingCommand {
     @Option(names = "--prefix", paramLabel = "PREFIX", required = true, description = "empty for all keys")
@@ -25,13 +25,13 @@ public final class RevertCommand extends RevertingCommand {
             names = "--to",
             paramLabel = "MOMENT",
             description = "the state to go back to; with --from, by default the backup's")
-    private @Nullable Moment to;
+    private @Nullable PointInTime to;
 
     @Option(
             names = "--until",
             paramLabel = "MOMENT",
             description = "take back only the changes up to here, such as the end of the mistake; default: now")
-    private @Nullable Moment until;
+    private @Nullable PointInTime until;
 
     @Option(
             names = "--from",

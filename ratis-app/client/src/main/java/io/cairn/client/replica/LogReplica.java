@@ -48,7 +48,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     private final String name;
     private final Log commands;
     private final SnapshotPair<S> snapshots;
-    private final HeapState<S> local;
+    private final ReplicaState<S> local;
     private final SnapshotWriter<S> writer;
     private final Thread follower;
     private volatile boolean closed;
@@ -57,7 +57,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
         this.name = name;
         this.commands = client.log(name);
         this.snapshots = new SnapshotPair<>(client, name, empty);
-        this.local = new HeapState<>(name, snapshots.restore());
+        this.local = new ReplicaState<>(name, snapshots.restore());
         this.writer = new SnapshotWriter<>(name, commands, local, snapshots, rule);
         this.follower = DaemonThreads.of("cairn-replica-" + name, this::run);
     }

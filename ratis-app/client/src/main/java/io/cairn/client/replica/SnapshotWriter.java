@@ -28,7 +28,7 @@ final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
 
     private final String name;
     private final Log commands;
-    private final HeapState<S> local;
+    private final ReplicaState<S> local;
     private final SnapshotPair<S> snapshots;
     private final SnapshotRule rule;
     private final ScheduledExecutorService thread;
@@ -38,7 +38,7 @@ final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
      */
     private final AtomicLong unchecked = new AtomicLong();
 
-    SnapshotWriter(String name, Log commands, HeapState<S> local, SnapshotPair<S> snapshots, SnapshotRule rule) {
+    SnapshotWriter(String name, Log commands, ReplicaState<S> local, SnapshotPair<S> snapshots, SnapshotRule rule) {
         this.name = name;
         this.commands = commands;
         this.local = local;

@@ -29,7 +29,7 @@ public final class Applier implements CommitListener {
     public record Listeners(OwnBatches own, Installs installs, Consensus.Listener entries, LongSupplier committed) {}
 
     private final ReplicatedState store;
-    private final OwnIdentity identity;
+    private final ProposerIdentity identity;
     private final FailStop failStop;
     private final ApplyProgress progress;
     private final ApplyMeter meter;
@@ -40,7 +40,7 @@ public final class Applier implements CommitListener {
     /** @param identity the identity by which this process recognizes its own batches */
     public Applier(
             ReplicatedState store,
-            OwnIdentity identity,
+            ProposerIdentity identity,
             ApplyProgress progress,
             Listeners listeners,
             FailStop failStop) {

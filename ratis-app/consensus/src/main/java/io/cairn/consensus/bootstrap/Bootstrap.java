@@ -40,7 +40,7 @@ public final class Bootstrap {
     private final Joiner joiner;
     private final BackupBootstrap restored;
     private final InitialMember self;
-    private final Callers callers;
+    private final ExistingClusterDetector existingCluster;
     private final Clock clock;
     private volatile List<InitialMember> adopted = List.of();
     private volatile String waitingFor = "";
@@ -65,11 +65,13 @@ public final class Bootstrap {
                 directory.identity().helloClient(calls, options.address().advertised());
         this.discovery = new MemberDiscovery(hello, clock);
         this.self = hello.self();
-        this.callers = new Callers(directory, options.address().advertised(), server.raft(), failStop);
+        this.existingCluster =
+                new ExistingClusterDetector(directory, options.address().advertised(), server.raft(), failStop);
     }
 
     public PeerService.Call hello() {
-        return new HelloService(directory, self, () -> adopted, restored, callers, server.raft(), joiner.store());
+        return new HelloService(
+                directory, self, () -> adopted, restored, existingCluster, server.raft(), joiner.store());
     }
 
     /** A human-readable description of what bootstrap is waiting for; empty once it is done. Thread-safe. */
@@ -112,7 +114,7 @@ public final class Bootstrap {
             clock.sleep(options.electionTimeout());
         }
         while (true) {
-            callers.addresses().forEach(members::putIfAbsent);
+            existingCluster.addresses().forEach(members::putIfAbsent);
             Round round = discovery.query(members);
             Optional<HelloResponse> cluster = round.responses().values().stream()
                     .filter(HelloResponse::getStarted)
@@ -121,9 +123,9 @@ public final class Bootstrap {
                 rejoin(cluster.get());
                 return;
             }
-            List<InitialMember> founders = options.cluster().joining() ? List.of() : founders(round);
-            if (!founders.isEmpty()) {
-                adopt(founders);
+            List<InitialMember> initialMembers = options.cluster().joining() ? List.of() : initialMembers(round);
+            if (!initialMembers.isEmpty()) {
+                adopt(initialMembers);
                 begin();
                 return;
             }
@@ -150,10 +152,10 @@ public final class Bootstrap {
     }
 
     /** The founder list; empty until it is finalized. */
-    private List<InitialMember> founders(Round round) {
+    private List<InitialMember> initialMembers(Round round) {
         Map<String, HelloResponse> responses = round.responses();
         for (HelloResponse response : responses.values()) {
-            if (Founding.includes(response.getFoundersList(), self)) {
+            if (InitialCluster.includes(response.getFoundersList(), self)) {
                 return response.getFoundersList();
             }
         }
@@ -170,15 +172,16 @@ public final class Bootstrap {
         return all;
     }
 
-    private void adopt(List<InitialMember> founders) throws IOException {
-        long clusterId = Founding.clusterId(founders, directory.identity().token());
-        directory.adopt(clusterId, Founding.participants(founders));
+    private void adopt(List<InitialMember> initialMembers) throws IOException {
+        long clusterId =
+                InitialCluster.clusterId(initialMembers, directory.identity().token());
+        directory.adopt(clusterId, InitialCluster.participants(initialMembers));
         CrashPoint.FOUNDERS_ADOPTED.reached();
-        adopted = List.copyOf(founders);
+        adopted = List.copyOf(initialMembers);
         LOG.info(
                 "founding cluster {} with {}",
                 Long.toHexString(clusterId),
-                founders.stream().map(InitialMember::getName).toList());
+                initialMembers.stream().map(InitialMember::getName).toList());
     }
 
     private void begin() throws IOException {
@@ -198,7 +201,7 @@ public final class Bootstrap {
     }
 
     private void rejoin(HelloResponse cluster) throws IOException, StartRefusedException, InterruptedException {
-        if (Founding.includes(cluster.getFoundersList(), self)) {
+        if (InitialCluster.includes(cluster.getFoundersList(), self)) {
             adopt(cluster.getFoundersList());
             begin();
             return;

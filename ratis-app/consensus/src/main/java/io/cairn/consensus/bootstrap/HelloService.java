@@ -26,14 +26,14 @@ import java.util.stream.Stream;
 /**
  * Reports this peer's identity and whether it has a cluster. Reports only durable state.
  *
- * @param founders the founder list that this peer has adopted; empty until then
+ * @param initialMembers the founder list that this peer has adopted; empty until then
  */
 record HelloService(
         DataDirectory directory,
         InitialMember self,
-        Supplier<List<InitialMember>> founders,
+        Supplier<List<InitialMember>> initialMembers,
         BackupBootstrap restored,
-        Callers callers,
+        ExistingClusterDetector existingCluster,
         RaftState raft,
         ReplicatedState store)
         implements PeerService.Call {
@@ -47,14 +47,14 @@ record HelloService(
                     self.getName() + " has the cluster token '" + identity.token()
                             + "', the caller another one; correct --initial-cluster-token or --initial-cluster");
         }
-        callers.calledBy(request.getHello());
+        existingCluster.calledBy(request.getHello());
         // The member list is empty while the Raft log is opening; callers must not mistake that for the real list.
         boolean started = identity.phase() == Identity.Phase.STARTED
                 && !raft.configuration().current().isEmpty();
         HelloResponse.Builder hello = HelloResponse.newBuilder()
                 .setMe(self)
                 .setClusterId(identity.clusterId())
-                .addAllFounders(founders.get())
+                .addAllFounders(initialMembers.get())
                 .setStarted(started);
         restored.describe(hello);
         if (started) {

@@ -163,7 +163,9 @@ record Joiner(
      */
     private List<Participant> candidates(InitialMember self) {
         long leader = server.raft().leader();
-        return Stream.concat(server.raft().configuration().current().stream(), directory.identity().founders().stream())
+        return Stream.concat(
+                        server.raft().configuration().current().stream(),
+                        directory.identity().initialMembers().stream())
                 .filter(p -> p.id() != self.getId())
                 .distinct()
                 .sorted(Comparator.comparing(p -> p.id() != leader))

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Calls the addresses of the members that this peer should hear from but does not. Their responses tell a peer that it
  * was removed while it was away. The calls tell a member that has lost its disk where its cluster is; see
- * {@link Callers}. The state of this class is confined to the scheduler.
+ * {@link ExistingClusterDetector}. The state of this class is confined to the scheduler.
  */
 public final class MemberWatch implements AutoCloseable {
     /** A member that has lost its disk waits one election timeout for a call. */

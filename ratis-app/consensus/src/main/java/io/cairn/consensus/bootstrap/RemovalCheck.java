@@ -21,8 +21,9 @@ record RemovalCheck(long clusterId, long id, long joinedBy) {
      * @param storedIndex the last index of the Raft log before this peer accepted any Raft call
      */
     static RemovalCheck of(Identity identity, long storedIndex, long appliedIndex) {
-        boolean founder = identity.founders().stream().anyMatch(p -> p.id() == identity.id() && p.voter());
-        return new RemovalCheck(identity.clusterId(), identity.id(), founder ? 0 : Math.max(storedIndex, appliedIndex));
+        boolean initialMember = identity.initialMembers().stream().anyMatch(p -> p.id() == identity.id() && p.voter());
+        return new RemovalCheck(
+                identity.clusterId(), identity.id(), initialMember ? 0 : Math.max(storedIndex, appliedIndex));
     }
 
     /**

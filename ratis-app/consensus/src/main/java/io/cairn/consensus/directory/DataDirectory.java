@@ -33,13 +33,13 @@ public final class DataDirectory implements AutoCloseable {
     /** Marker file: the store may be corrupt. */
     private static final String SUSPECT = "store-suspect";
 
-    /** See {@link Outvote}. */
+    /** See {@link DivergenceMarker}. */
     private static final String OUTVOTED = "outvoted";
 
     /** Marker file: this peer's history has diverged from its cluster's. The file says why, and what to do. */
     private static final String DIVERGED = "diverged";
 
-    /** See {@link Provenance}. */
+    /** See {@link CopySources}. */
     private static final String PROVENANCE = "provenance";
 
     static final String RAFT = "raft";
@@ -75,7 +75,7 @@ public final class DataDirectory implements AutoCloseable {
     private final FileChannel lockFile;
     private final IdentityFile identityFile;
     private volatile Identity identity;
-    private @Nullable Provenance provenance;
+    private @Nullable CopySources copySources;
 
     private DataDirectory(Path path, FileChannel lockFile, IdentityFile identityFile, Identity identity) {
         this.path = path;
@@ -115,7 +115,7 @@ public final class DataDirectory implements AutoCloseable {
     public static Optional<PersistedSettings> persistedSettings(Path path) {
         try {
             Identity identity = new IdentityFile(path).read();
-            String address = identity.founders().stream()
+            String address = identity.initialMembers().stream()
                     .filter(member -> member.id() == identity.id())
                     .map(Participant::address)
                     .findFirst()
@@ -222,8 +222,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Irrevocably commits to founding a cluster with these peers. */
-    public void adopt(long clusterId, List<Participant> founders) throws IOException {
-        save(identity.adopted(clusterId, founders));
+    public void adopt(long clusterId, List<Participant> initialMembers) throws IOException {
+        save(identity.adopted(clusterId, initialMembers));
     }
 
     /** Joins a cluster to replace this peer's lost identity. */
@@ -293,21 +293,21 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Makes the next start replace the store and the snapshots with the majority's data. */
-    public void markOutvoted(Outvote outvote) throws IOException {
-        outvote.write(path.resolve(OUTVOTED));
+    public void markDiverged(DivergenceMarker divergenceMarker) throws IOException {
+        divergenceMarker.write(path.resolve(OUTVOTED));
     }
 
     @Nullable
-    public Outvote outvote() throws IOException {
-        return Outvote.read(path.resolve(OUTVOTED));
+    public DivergenceMarker divergenceMarker() throws IOException {
+        return DivergenceMarker.read(path.resolve(OUTVOTED));
     }
 
     /** Call only once this peer's id is final, that is, after an invitation has been looked up. */
-    public Provenance provenance() throws IOException {
-        if (provenance == null) {
-            provenance = new Provenance(path.resolve(PROVENANCE), identity.id());
+    public CopySources copySources() throws IOException {
+        if (copySources == null) {
+            copySources = new CopySources(path.resolve(PROVENANCE), identity.id());
         }
-        return provenance;
+        return copySources;
     }
 
     public RepairEvidence evidence() {
@@ -331,7 +331,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** The file that records what the founders of a restored cluster agreed on. */
-    public Path founding() {
+    public Path initialCluster() {
         return path.resolve(FOUNDING);
     }
 
@@ -339,10 +339,10 @@ public final class DataDirectory implements AutoCloseable {
      * Cleans up after a crash while founding a restored cluster. Deletes the partial results if the founding had not
      * taken effect, and the restored data if it had.
      */
-    public void discardInterruptedFounding() throws IOException {
+    public void discardInterruptedBootstrap() throws IOException {
         if (identity.phase() == Phase.SEEDED) {
             DurableFiles.delete(snapshots());
-            Files.deleteIfExists(founding());
+            Files.deleteIfExists(initialCluster());
         } else if (identity.phase() == Phase.RESTORED) {
             DurableFiles.delete(path.resolve(RESTORED));
         }

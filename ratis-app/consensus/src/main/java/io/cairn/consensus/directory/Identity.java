@@ -17,7 +17,7 @@ import java.util.List;
  * @param name the peer name that the directory was created for
  * @param token the cluster token that the directory was created for
  * @param clusterId the cluster id; 0 until the directory has a cluster
- * @param founders the Raft log's initial configuration, used until the store has a configuration
+ * @param initialMembers the Raft log's initial configuration, used until the store has a configuration
  * @param incarnation the number of starts
  * @param claim random number with which this directory claims its invitation; 0 if not invited
  */
@@ -27,7 +27,7 @@ public record Identity(
         String token,
         Phase phase,
         long clusterId,
-        List<Participant> founders,
+        List<Participant> initialMembers,
         long incarnation,
         long claim) {
     /** Lifecycle phase of a data directory. */
@@ -54,7 +54,7 @@ public record Identity(
     }
 
     public Identity {
-        founders = List.copyOf(founders);
+        initialMembers = List.copyOf(initialMembers);
     }
 
     /** Returns a random member id; never 0. */
@@ -64,7 +64,7 @@ public record Identity(
 
     /** The configuration that the Raft log starts with while the store has none. It never comes from flags. */
     public Configuration initialConfiguration() {
-        return new Configuration(founders, List.of());
+        return new Configuration(initialMembers, List.of());
     }
 
     /** Returns a client that introduces this directory to other peers as the peer at the advertised address. */
@@ -104,10 +104,10 @@ public record Identity(
     }
 
     Identity in(Phase next) {
-        return new Identity(id, name, token, next, clusterId, founders, incarnation, claim);
+        return new Identity(id, name, token, next, clusterId, initialMembers, incarnation, claim);
     }
 
     Identity nextIncarnation() {
-        return new Identity(id, name, token, phase, clusterId, founders, incarnation + 1, claim);
+        return new Identity(id, name, token, phase, clusterId, initialMembers, incarnation + 1, claim);
     }
 }

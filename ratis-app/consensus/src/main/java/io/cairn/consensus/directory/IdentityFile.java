@@ -80,11 +80,12 @@ public final class IdentityFile {
     }
 
     private static Identity decode(Properties p) {
-        List<Participant> founders = new ArrayList<>();
+        List<Participant> initialMembers = new ArrayList<>();
         int count = Integer.parseInt(p.getProperty("founders"));
         for (int i = 0; i < count; i++) {
             String[] parts = p.getProperty("founder." + i).split(" ", 3);
-            founders.add(new Participant(HexFormat.fromHexDigitsToLong(parts[0]), parts[1], parts[2].equals("voter")));
+            initialMembers.add(
+                    new Participant(HexFormat.fromHexDigitsToLong(parts[0]), parts[1], parts[2].equals("voter")));
         }
         return new Identity(
                 HexFormat.fromHexDigitsToLong(p.getProperty("id")),
@@ -92,7 +93,7 @@ public final class IdentityFile {
                 p.getProperty("token"),
                 Phase.valueOf(p.getProperty("phase")),
                 HexFormat.fromHexDigitsToLong(p.getProperty("cluster")),
-                founders,
+                initialMembers,
                 Long.parseLong(p.getProperty("incarnation")),
                 HexFormat.fromHexDigitsToLong(p.getProperty("claim", "0")));
     }
@@ -109,9 +110,9 @@ public final class IdentityFile {
         if (identity.claim() != 0) {
             p.setProperty("claim", HexFormat.of().toHexDigits(identity.claim()));
         }
-        p.setProperty("founders", Integer.toString(identity.founders().size()));
-        for (int i = 0; i < identity.founders().size(); i++) {
-            Participant f = identity.founders().get(i);
+        p.setProperty("founders", Integer.toString(identity.initialMembers().size()));
+        for (int i = 0; i < identity.initialMembers().size(); i++) {
+            Participant f = identity.initialMembers().get(i);
             p.setProperty(
                     "founder." + i,
                     HexFormat.of().toHexDigits(f.id()) + " " + f.address() + " " + (f.voter() ? "voter" : "listener"));
@@ -131,7 +132,8 @@ public final class IdentityFile {
      */
     private static String text(Identity i) {
         String text = "Identity[id=" + i.id() + ", name=" + i.name() + ", token=" + i.token() + ", phase=" + i.phase()
-                + ", clusterId=" + i.clusterId() + ", founders=" + i.founders() + ", incarnation=" + i.incarnation();
+                + ", clusterId=" + i.clusterId() + ", founders=" + i.initialMembers() + ", incarnation="
+                + i.incarnation();
         return i.claim() == 0 ? text + "]" : text + ", claim=" + i.claim() + "]";
     }
 

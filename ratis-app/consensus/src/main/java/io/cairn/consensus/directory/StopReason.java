@@ -43,7 +43,8 @@ public record StopReason(DataDirectory directory, FailStop failStop) implements 
         } else if (cause instanceof DivergedException) {
             directory.diverged(what);
         } else if (cause instanceof OutvotedException outvoted) {
-            directory.markOutvoted(new Outvote(outvoted.index(), outvoted.majority(), outvoted.isSuperseded()));
+            directory.markDiverged(
+                    new DivergenceMarker(outvoted.index(), outvoted.majority(), outvoted.isSuperseded()));
         } else if (isDamage(cause)) {
             directory.markSuspect(what);
         }

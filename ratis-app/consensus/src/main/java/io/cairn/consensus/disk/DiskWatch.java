@@ -47,9 +47,9 @@ public final class DiskWatch implements AutoCloseable {
 
     private static final int MIB_SHIFT = 20;
 
-    private final LevelRule rule;
+    private final DiskLevelPolicy rule;
     private final FreeSpace disk;
-    private final Reserve reserve;
+    private final BallastFile reserve;
     private final EarlyPurge purge;
     private final Consumer<DiskSpace> listener;
     private final FailStop failStop;
@@ -84,9 +84,9 @@ public final class DiskWatch implements AutoCloseable {
             Clock clock,
             Scheduler scheduler)
             throws IOException {
-        this.rule = new LevelRule(marks);
+        this.rule = new DiskLevelPolicy(marks);
         this.disk = disk;
-        this.reserve = new Reserve(dataDir, marks.reserveBytes());
+        this.reserve = new BallastFile(dataDir, marks.reserveBytes());
         this.purge = purge;
         this.listener = listener;
         this.failStop = failStop;
@@ -204,7 +204,7 @@ public final class DiskWatch implements AutoCloseable {
                                 + " other can, and the cluster rejects writes unless a majority has space",
                         free,
                         total,
-                        mib(LevelRule.clearBytes(marks.refuseBytes())));
+                        mib(DiskLevelPolicy.clearBytes(marks.refuseBytes())));
             case FULL ->
                 LOG.error(
                         "the disk is full: {} of {} MiB are free; this peer rejects entries while the others have a"
@@ -223,7 +223,7 @@ public final class DiskWatch implements AutoCloseable {
         long left = space.freeBytes() - reserve.missing();
         if (reserve.missing() == 0
                 || space.isNearlyFull()
-                || left < LevelRule.clearBytes(reserve.bytes())
+                || left < DiskLevelPolicy.clearBytes(reserve.bytes())
                 || clock.nanoTime() - nextBuild < 0) {
             return;
         }

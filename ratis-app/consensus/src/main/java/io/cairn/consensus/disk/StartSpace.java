@@ -33,7 +33,7 @@ public final class StartSpace {
 
     private static boolean released(Path dataDir) {
         try {
-            return Files.deleteIfExists(dataDir.resolve(Reserve.NAME));
+            return Files.deleteIfExists(dataDir.resolve(BallastFile.NAME));
         } catch (IOException e) {
             // Treat a reserve that cannot be deleted as absent.
             return false;

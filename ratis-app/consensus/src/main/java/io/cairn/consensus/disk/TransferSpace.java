@@ -22,14 +22,14 @@ public record TransferSpace(FreeSpace disk, DiskWatermarks marks, Path dataDir) 
         if (usable == FreeSpace.UNKNOWN) {
             return Long.MAX_VALUE;
         }
-        long kept = Math.max(LevelRule.clearBytes(marks.refuseBytes()), StartSpace.NEEDED_BYTES);
+        long kept = Math.max(DiskLevelPolicy.clearBytes(marks.refuseBytes()), StartSpace.NEEDED_BYTES);
         return Math.max(0, usable - kept - reserveMissing());
     }
 
     /** The bytes missing from the reserve, which may have been released or not built yet. */
     private long reserveMissing() {
         try {
-            return Math.max(0, marks.reserveBytes() - Files.size(dataDir.resolve(Reserve.NAME)));
+            return Math.max(0, marks.reserveBytes() - Files.size(dataDir.resolve(BallastFile.NAME)));
         } catch (IOException none) {
             return marks.reserveBytes();
         }

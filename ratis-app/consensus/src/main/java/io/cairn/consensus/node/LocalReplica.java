@@ -10,7 +10,7 @@ import io.cairn.consensus.Role;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.Stalls;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.consensus.directory.Provenance;
+import io.cairn.consensus.directory.CopySources;
 import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.consensus.propose.ProposalLimits;
 import io.cairn.consensus.raft.AppliedIndex;
@@ -38,16 +38,16 @@ import java.util.function.Supplier;
  * @param waitingFor what bootstrap waits for; empty once it is done
  */
 record LocalReplica(
-        Core core,
-        Storage storage,
+        NodeContext core,
+        StorageComponents storage,
         ReadIndex readIndex,
-        Lag lag,
+        ReplicaLag lag,
         StallWatch stallWatch,
         ClusterClock clock,
         Versions supported,
         Supplier<String> waitingFor,
         AppliedRaftLog committed,
-        Provenance provenance)
+        CopySources copySources)
         implements Replica {
     /** Maximum number of committed but unapplied entries for a peer to count as ready. */
     private static final long READY_LAG_MAX = 1000;
@@ -210,12 +210,12 @@ record LocalReplica(
 
     /** Whether this peer rejects entries, so that its state no longer advances. */
     private boolean hasNoSpace() {
-        return storage.disk().space().level() == Level.FULL && lag.entries() == Lag.UNKNOWN;
+        return storage.disk().space().level() == Level.FULL && lag.entries() == ReplicaLag.UNKNOWN;
     }
 
     /** Describes the lag as a reason for not being ready; empty if the lag is too small for clients to notice. */
     static String lagReason(long lag) {
-        if (lag == Lag.UNKNOWN) {
+        if (lag == ReplicaLag.UNKNOWN) {
             return "fetches a snapshot";
         }
         return lag > READY_LAG_MAX ? "has " + lag + " entries to apply" : "";

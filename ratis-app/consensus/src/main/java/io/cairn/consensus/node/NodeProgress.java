@@ -5,7 +5,8 @@ import io.cairn.consensus.propose.Forwarder;
 import io.cairn.consensus.propose.GroupCommit;
 
 /** Collects a peer's {@link LocalProgress} from the components that know it. */
-record NodeProgress(Core core, Storage storage, GroupCommit groupCommit, Forwarder forwarder) implements LocalProgress {
+record NodeProgress(NodeContext core, StorageComponents storage, GroupCommit groupCommit, Forwarder forwarder)
+        implements LocalProgress {
     @Override
     public long lastIndex() {
         return core.raft().lastIndex();

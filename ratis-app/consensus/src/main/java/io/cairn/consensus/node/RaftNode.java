@@ -34,10 +34,10 @@ import io.cairn.consensus.disk.DiskWatch;
 import io.cairn.consensus.leadership.LeaderWatchdog;
 import io.cairn.consensus.membership.JoinService;
 import io.cairn.consensus.membership.LeaderHandover;
-import io.cairn.consensus.membership.LeaderMoves;
+import io.cairn.consensus.membership.LeaderTransfers;
 import io.cairn.consensus.membership.MemberCalls;
 import io.cairn.consensus.membership.MemberService;
-import io.cairn.consensus.membership.Removal;
+import io.cairn.consensus.membership.RemovalListener;
 import io.cairn.consensus.metrics.SlowRequests;
 import io.cairn.consensus.peer.HelloClient;
 import io.cairn.consensus.peer.MemberFeatures;
@@ -48,12 +48,12 @@ import io.cairn.consensus.propose.Proposer;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.consensus.ratis.RatisServer;
 import io.cairn.consensus.ratis.metrics.RatisRegistries;
-import io.cairn.consensus.ratis.repair.RatisInternals;
 import io.cairn.consensus.ratis.storage.SegmentReader;
+import io.cairn.consensus.ratis.workaround.RatisInternals;
 import io.cairn.consensus.read.LinearizableReads;
 import io.cairn.consensus.read.ReadIndex;
 import io.cairn.consensus.read.ReadIndexService;
-import io.cairn.consensus.restore.RestoredFounding;
+import io.cairn.consensus.restore.RestoredBootstrap;
 import io.cairn.consensus.snapshot.SnapshotFetcher;
 import io.cairn.consensus.time.ClusterClock;
 import io.cairn.consensus.time.Ticker;
@@ -100,8 +100,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
             FailStop failStop) {}
 
     private final CloseStack resources;
-    private final Core core;
-    private final Storage storage;
+    private final NodeContext core;
+    private final StorageComponents storage;
     private final MemberFeatures features;
     private final ClusterClock clock;
     private final Scheduler timer;
@@ -125,22 +125,22 @@ public final class RaftNode implements Consensus, AutoCloseable {
         RatisInternals.resolve();
         CloseStack resources = new CloseStack();
         try {
-            return new RaftNode(Core.open(options, host, resources), host, resources);
+            return new RaftNode(NodeContext.open(options, host, resources), host, resources);
         } catch (IOException | StartRefusedException | RuntimeException | Error e) {
             resources.close();
             throw e;
         }
     }
 
-    private RaftNode(Core core, Host host, CloseStack resources) throws IOException {
+    private RaftNode(NodeContext core, Host host, CloseStack resources) throws IOException {
         this.core = core;
         this.resources = resources;
-        storage = Storage.open(core, this, resources);
+        storage = StorageComponents.open(core, this, resources);
         features = new MemberFeatures(core.id(), core.raft()::configuration, core.calls(), host.machine());
         core.serve(CallCase.FEATURES, features);
 
         SlowRequests slow = new SlowRequests(core.options().slowRequest(), core.clock());
-        Lag lag = new Lag(
+        ReplicaLag lag = new ReplicaLag(
                 core.raft()::clusterCommit, () -> core.progress().delivered().index(), storage::isCutOff, core.clock());
         listeners = new ConsensusListeners(core.raft(), core.metrics(), core.proposerLoop());
         clock = resources.push(new ClusterClock(
@@ -184,7 +184,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 features.supported(),
                 bootstrap::waitingFor,
                 committedRaftLog(core),
-                core.directory().provenance());
+                core.directory().copySources());
     }
 
     private GroupCommit openGroupCommit() {
@@ -200,7 +200,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         return created;
     }
 
-    private Proposer proposer(Forwarder forwarder, Lag lag, SlowRequests slow) {
+    private Proposer proposer(Forwarder forwarder, ReplicaLag lag, SlowRequests slow) {
         return new Proposer(
                 core.identity(),
                 forwarder,
@@ -295,7 +295,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         service.watchVoters(resources.push(backgroundScheduler("spare-takeover")));
         core.serve(CallCase.MEMBER_CHANGE, service);
         core.serve(CallCase.JOIN, new JoinService(core.raft(), core.store(), proposer, silenceMax));
-        core.serve(CallCase.REMOVED, new Removal(this::removed, new PooledScheduler("removal")));
+        core.serve(CallCase.REMOVED, new RemovalListener(this::removed, new PooledScheduler("removal")));
         return new MemberCalls(
                 core.id(),
                 core.raft(),
@@ -333,7 +333,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 fetcher::fetchedBytes,
                 () -> !fetcher.noSpace().isEmpty(),
                 core.clock());
-        RestoredFounding restored = resources.push(new RestoredFounding(
+        RestoredBootstrap restored = resources.push(new RestoredBootstrap(
                 directory,
                 core.state().snapshots(),
                 snapshot -> core.progress().startFrom(core.install().of(snapshot)),
@@ -414,7 +414,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
 
     @Override
     public LeaderTransfer leadership() {
-        return new LeaderMoves(
+        return new LeaderTransfers(
                 core.id(),
                 core.raft(),
                 core.calls(),
@@ -430,7 +430,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 () -> reads.linearizable().thenApply(index -> core.store().cluster()), features::query, proposer);
     }
 
-    private static AppliedRaftLog committedRaftLog(Core core) {
+    private static AppliedRaftLog committedRaftLog(NodeContext core) {
         ApplyProgress progress = core.progress();
         return new SegmentReader(core.raft()::files, () -> progress.delivered().index());
     }

@@ -18,7 +18,7 @@ final class StallWatch implements AutoCloseable {
     private final StallTimer apply;
     private final Scheduler polls;
 
-    StallWatch(Core core) {
+    StallWatch(NodeContext core) {
         Clock clock = core.clock();
         RatisLog raft = core.raft();
         polls = core.backgroundScheduler("stall-watch");

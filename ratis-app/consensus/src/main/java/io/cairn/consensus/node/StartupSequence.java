@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class StartupSequence implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StartupSequence.class);
 
-    private final Core core;
+    private final NodeContext core;
     private final RatisServer ratis;
     private final Bootstrap bootstrap;
     private final ReadIndex readIndex;
@@ -44,7 +44,7 @@ final class StartupSequence implements AutoCloseable {
     private volatile long storedCommit;
 
     StartupSequence(
-            Core core,
+            NodeContext core,
             RatisServer ratis,
             Bootstrap bootstrap,
             ReadIndex readIndex,

@@ -32,7 +32,7 @@ final class StateLoader {
             SnapshotDownload others = new SnapshotDownload(
                     identity.helloClient(own, options.address().advertised()),
                     others(options, directory),
-                    directory.provenance(),
+                    directory.copySources(),
                     TransferSpace.of(options.disk(), options.dataDir())::bytes,
                     Clock.SYSTEM);
             return OpenedState.open(
@@ -47,7 +47,7 @@ final class StateLoader {
         return Stream.of(
                         RatisLog.files(directory.raft(), identity.clusterId()).addresses().stream(),
                         options.cluster().members().values().stream().map(e -> e.hostPort()),
-                        identity.founders().stream().map(Participant::address))
+                        identity.initialMembers().stream().map(Participant::address))
                 .flatMap(addresses -> addresses)
                 .filter(address -> !address.equals(me))
                 .distinct()

@@ -30,7 +30,7 @@ final class WriteAdmission implements Admission {
     /**
      * @param hasJoined whether the peer is in a cluster, and has caught up if it had to
      * @param raftLogFull whether the Raft log could outgrow its bound
-     * @param lag the number of entries that this peer has yet to apply, see {@link Lag}
+     * @param lag the number of entries that this peer has yet to apply, see {@link ReplicaLag}
      */
     WriteAdmission(BooleanSupplier hasJoined, BooleanSupplier raftLogFull, LongSupplier lag, Clock clock) {
         this.hasJoined = hasJoined;
@@ -47,7 +47,7 @@ final class WriteAdmission implements Admission {
         // The response comes from the local apply, which is too late on a lagging peer. Alarms are exempt: they need no
         // response, and a lagging peer must be able to stop the others.
         long behind = command instanceof SetAlarm ? 0 : lag.getAsLong();
-        if (behind == Lag.UNKNOWN) {
+        if (behind == ReplicaLag.UNKNOWN) {
             return Reason.NOT_READY;
         }
         return behind > ProposalLimits.LAG_MAX ? Reason.TOO_MANY_REQUESTS : null;

@@ -9,7 +9,7 @@ import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.UnavailableException.Reason;
 import io.cairn.consensus.WriteTrace;
 import io.cairn.consensus.apply.Applier.OwnBatches;
-import io.cairn.consensus.apply.OwnIdentity;
+import io.cairn.consensus.apply.ProposerIdentity;
 import io.cairn.consensus.metrics.SlowRequests;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchCodec;
@@ -32,7 +32,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     private static final long TIMEOUT_NANOS = ProposalLimits.REQUEST_TIMEOUT.toNanos();
     private static final String NO_LEADER = "there was no leader";
 
-    private final OwnIdentity identity;
+    private final ProposerIdentity identity;
     private final Forwarder forwarder;
     private final Admission admission;
     private final SlowRequests slow;
@@ -52,7 +52,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
 
     /** @param loop the proposer thread; wake it when the leader changes or a hold ends */
     public Proposer(
-            OwnIdentity identity,
+            ProposerIdentity identity,
             Forwarder forwarder,
             Admission admission,
             SlowRequests slow,

@@ -2,7 +2,7 @@ package io.cairn.consensus.ratis;
 
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.TimerScheduler;
-import io.cairn.consensus.ratis.repair.ElectionTimer;
+import io.cairn.consensus.ratis.workaround.ElectionTimer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 

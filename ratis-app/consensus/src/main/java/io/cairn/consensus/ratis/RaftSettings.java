@@ -1,10 +1,10 @@
 package io.cairn.consensus.ratis;
 
-import io.cairn.consensus.ratis.repair.ElectionTimer;
 import io.cairn.consensus.ratis.rpc.RaftRpcType;
 import io.cairn.consensus.ratis.storage.OneDirectoryProperties;
 import io.cairn.consensus.ratis.storage.Preallocation;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
+import io.cairn.consensus.ratis.workaround.ElectionTimer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

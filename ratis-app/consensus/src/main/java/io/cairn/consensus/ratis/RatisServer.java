@@ -8,25 +8,25 @@ import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.raft.CommitListener;
 import io.cairn.consensus.ratis.convert.RaftGroups;
 import io.cairn.consensus.ratis.convert.RaftIds;
-import io.cairn.consensus.ratis.repair.ApplySignal;
-import io.cairn.consensus.ratis.repair.CacheEviction;
-import io.cairn.consensus.ratis.repair.DeadLeader;
-import io.cairn.consensus.ratis.repair.DivisionThreads;
-import io.cairn.consensus.ratis.repair.ElectionState;
-import io.cairn.consensus.ratis.repair.ElectionTimer;
-import io.cairn.consensus.ratis.repair.EntryPause;
-import io.cairn.consensus.ratis.repair.FailedApplyThread;
-import io.cairn.consensus.ratis.repair.InstallRequests;
-import io.cairn.consensus.ratis.repair.RaftCallGuard;
-import io.cairn.consensus.ratis.repair.RatisFollower;
-import io.cairn.consensus.ratis.repair.VoteRequests;
-import io.cairn.consensus.ratis.repair.VoterRole;
 import io.cairn.consensus.ratis.rpc.PeerTraffic;
 import io.cairn.consensus.ratis.rpc.RaftRpc;
 import io.cairn.consensus.ratis.rpc.RaftRpcType;
 import io.cairn.consensus.ratis.rpc.RaftService;
 import io.cairn.consensus.ratis.rpc.Replicators;
 import io.cairn.consensus.ratis.storage.TermDurability;
+import io.cairn.consensus.ratis.workaround.AppendSuspension;
+import io.cairn.consensus.ratis.workaround.ApplySignal;
+import io.cairn.consensus.ratis.workaround.CacheEviction;
+import io.cairn.consensus.ratis.workaround.DivisionThreads;
+import io.cairn.consensus.ratis.workaround.ElectionState;
+import io.cairn.consensus.ratis.workaround.ElectionTimer;
+import io.cairn.consensus.ratis.workaround.FailedApplyThread;
+import io.cairn.consensus.ratis.workaround.InstallRequests;
+import io.cairn.consensus.ratis.workaround.LeaderExitDetector;
+import io.cairn.consensus.ratis.workaround.RaftCallGuard;
+import io.cairn.consensus.ratis.workaround.RatisFollower;
+import io.cairn.consensus.ratis.workaround.VoteRequests;
+import io.cairn.consensus.ratis.workaround.VoterRole;
 import io.cairn.consensus.transport.PeerHandler;
 import io.cairn.store.model.Configuration;
 import io.cairn.tls.endpoint.TlsEndpoint;
@@ -89,7 +89,7 @@ public final class RatisServer implements AutoCloseable {
     private final RaftServer.Builder builder;
     private final TermDurability durability;
     private final CommitListener consumer;
-    private final EntryPause pause;
+    private final AppendSuspension pause;
     private final ElectionTimer timer;
     private final ApplySignal applySignal = new ApplySignal();
     private final Scheduler callScheduler = new PooledScheduler("raft-calls");
@@ -115,7 +115,7 @@ public final class RatisServer implements AutoCloseable {
         this.options = options;
         this.raft = connections.raft();
         this.durability = durability;
-        this.pause = new EntryPause(connections.paused());
+        this.pause = new AppendSuspension(connections.paused());
         this.consumer = connections.consumer();
         InstallRequests install = new InstallRequests(consumer, this::install);
         ElectionState elections = new ElectionState(options.electionTimeout(), raft::term, Clock.SYSTEM);
@@ -133,7 +133,7 @@ public final class RatisServer implements AutoCloseable {
                 new RaftService(
                         guard,
                         connections.handler(),
-                        new DeadLeader(new Followed(), options.electionTimeout()),
+                        new LeaderExitDetector(new Followed(), options.electionTimeout()),
                         raft::leaderAnnounced,
                         traffic),
                 new VoteRequests(raft::division, durability, elections),
@@ -295,7 +295,7 @@ public final class RatisServer implements AutoCloseable {
         }
     }
 
-    private final class Followed implements DeadLeader.Followed {
+    private final class Followed implements LeaderExitDetector.Followed {
         @Override
         public @Nullable String addressOf(RaftPeerId peer) {
             Division current = raft.division();

@@ -31,7 +31,7 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
     private final Clock clock;
     private final Scheduler timer;
     private final Freshness freshness;
-    private final Rounds<WaitingRead> rounds;
+    private final RoundBatcher<WaitingRead> rounds;
 
     /** Rounds whose reads are dequeued but not yet completed, oldest first. */
     private final Queue<ReadRound> inProgress = new ConcurrentLinkedQueue<>();
@@ -52,7 +52,7 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
             Clock clock,
             Scheduler timer,
             Executor starter) {
-        this.rounds = new Rounds<>(this::run, starter);
+        this.rounds = new RoundBatcher<>(this::run, starter);
         this.applied = applied;
         this.readIndex = readIndex;
         this.cutOff = cutOff;

@@ -23,7 +23,7 @@ public final class QuorumProbe {
      * Whether a majority responded, counting this peer if it votes. Completes within {@link ReadLimits#TERM_TIMEOUT}.
      */
     public CompletableFuture<Boolean> reachesMajority() {
-        TermTally tally = new TermTally(raft.configuration(), self);
+        TermQuorum tally = new TermQuorum(raft.configuration(), self);
         List<CompletableFuture<Void>> responses = tally.others(self).stream()
                 .map(peer -> responds(peer).thenAccept(responded -> {
                     synchronized (tally) {

@@ -27,7 +27,7 @@ public final class ReadIndex {
     private final RaftState raft;
     private final ApplyProgress progress;
     private final PeerCalls calls;
-    private final Rounds<CompletableFuture<Long>> rounds = new Rounds<>(this::run, Runnable::run);
+    private final RoundBatcher<CompletableFuture<Long>> rounds = new RoundBatcher<>(this::run, Runnable::run);
     private final AtomicLong roundIds = new AtomicLong();
 
     public ReadIndex(long self, RaftState raft, ApplyProgress progress, PeerCalls calls) {
@@ -76,7 +76,7 @@ public final class ReadIndex {
             return index();
         }
         Commit commit = commit();
-        TermTally tally = new TermTally(raft.configuration(), self);
+        TermQuorum tally = new TermQuorum(raft.configuration(), self);
         tally.record(sender, true);
         if (!tally.won() || raft.term() != term) {
             return index();
@@ -103,7 +103,7 @@ public final class ReadIndex {
             return;
         }
         Commit commit = commit();
-        TermTally tally = new TermTally(raft.configuration(), self);
+        TermQuorum tally = new TermQuorum(raft.configuration(), self);
         List<Long> others = tally.others(self);
         if (others.isEmpty()) {
             finish(joined, term, commit, tally.won() ? null : UnavailableException.Reason.NO_LEADER);
@@ -122,7 +122,7 @@ public final class ReadIndex {
     }
 
     /** Records a peer's response, and returns whether a majority confirmed the term; null while that is undecided. */
-    private @Nullable Boolean count(TermTally tally, long peer, boolean sameTerm) {
+    private @Nullable Boolean count(TermQuorum tally, long peer, boolean sameTerm) {
         synchronized (tally) {
             tally.record(peer, sameTerm);
             if (tally.won()) {

@@ -30,7 +30,7 @@ public record OpenedState(ReplicatedState store, SnapshotStore snapshots, EntryI
             DataDirectory directory, ReplicatedState.Factory states, int keepSnapshots, RemoteSnapshots others)
             throws StartRefusedException {
         try {
-            directory.discardInterruptedFounding();
+            directory.discardInterruptedBootstrap();
             SnapshotStore snapshots = SnapshotStore.open(directory.snapshots(), keepSnapshots);
             Snapshot received = snapshots.adoptIfFinished(directory.incoming());
             if (received != null) {

@@ -3,7 +3,7 @@ package io.cairn.consensus.recovery;
 import io.cairn.common.DurableFiles;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.DataDirectory;
-import io.cairn.consensus.directory.Outvote;
+import io.cairn.consensus.directory.DivergenceMarker;
 import io.cairn.consensus.directory.RepairEvidence;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import io.cairn.store.ReplicatedState;
@@ -60,10 +60,10 @@ public record StoreRepair(
     }
 
     private @Nullable String knownDamage() throws IOException {
-        Outvote outvote = directory.outvote();
-        if (outvote != null) {
-            return "after entry " + outvote.index()
-                    + (outvote.superseded()
+        DivergenceMarker divergenceMarker = directory.divergenceMarker();
+        if (divergenceMarker != null) {
+            return "after entry " + divergenceMarker.index()
+                    + (divergenceMarker.superseded()
                             ? ", the cluster continued from the data of other members"
                             : ", a majority had other data");
         }
@@ -91,8 +91,8 @@ public record StoreRepair(
             DurableFiles.delete(directory.store());
             return;
         }
-        Outvote outvote = directory.outvote();
-        if (outvote != null && outvote.superseded()) {
+        DivergenceMarker divergenceMarker = directory.divergenceMarker();
+        if (divergenceMarker != null && divergenceMarker.superseded()) {
             LOG.warn("setting the live store aside: {}", damage);
             directory.evidence().beginWithoutDamage(Files.createDirectories(directory.store()), damage);
         } else {
@@ -115,10 +115,13 @@ public record StoreRepair(
     @Nullable
     Snapshot source(ReplicatedState store, RaftLogFiles raftLog) throws IOException, StartRefusedException {
         long needed = needed(raftLog);
-        Outvote outvote = directory.outvote();
-        return outvote == null
+        DivergenceMarker divergenceMarker = directory.divergenceMarker();
+        return divergenceMarker == null
                 ? fromAnywhere(store, needed)
-                : fetch(Math.max(needed, outvote.index()), outvote.majority()::contains, snapshots.list());
+                : fetch(
+                        Math.max(needed, divergenceMarker.index()),
+                        divergenceMarker.majority()::contains,
+                        snapshots.list());
     }
 
     /** Call once the store has been rebuilt. */

@@ -1,7 +1,7 @@
 package io.cairn.consensus.restore;
 
 import io.cairn.common.DurableFiles;
-import io.cairn.consensus.bootstrap.Founding;
+import io.cairn.consensus.bootstrap.InitialCluster;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.protocol.InitialMember;
 import io.cairn.protocol.RestoredCluster;
@@ -11,7 +11,7 @@ import io.cairn.store.model.Member;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.StoredState;
 import io.cairn.store.offline.Inspection;
-import io.cairn.store.offline.Seed;
+import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.snapshot.CheckedText;
 import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.store.snapshot.Manifest;
@@ -68,13 +68,13 @@ final class RestoredStore {
     Snapshot snapshot(RestoredCluster cluster, long clusterId, SnapshotStore snapshots) throws IOException {
         Path copy = path.resolve("copy");
         DurableFiles.delete(copy);
-        Seed.link(Inspection.live(store()), copy);
-        StoredState state = Seed.initialize(copy, newCluster(cluster));
+        StoreSeeder.link(Inspection.live(store()), copy);
+        StoredState state = StoreSeeder.initialize(copy, newCluster(cluster));
         SnapshotInfo info =
                 new SnapshotInfo(state.lastEntry(), state.revision(), System.currentTimeMillis(), clusterId);
         Map<String, Integer> checksums = checksums(Inspection.live(copy));
-        return Objects.requireNonNull(
-                snapshots.create(info, files -> Seed.writeCheckpoint(copy, files), () -> checksums, () -> false));
+        return Objects.requireNonNull(snapshots.create(
+                info, files -> StoreSeeder.writeCheckpoint(copy, files), () -> checksums, () -> false));
     }
 
     /**
@@ -91,15 +91,15 @@ final class RestoredStore {
         }
     }
 
-    private Seed.NewCluster newCluster(RestoredCluster cluster) throws IOException {
+    private StoreSeeder.NewCluster newCluster(RestoredCluster cluster) throws IOException {
         RestoredData data = description();
-        List<InitialMember> founders = cluster.getFoundersList();
-        return new Seed.NewCluster(
-                founders.stream()
+        List<InitialMember> initialMembers = cluster.getFoundersList();
+        return new StoreSeeder.NewCluster(
+                initialMembers.stream()
                         .map(f -> new Member(
                                 f.getId(), f.getName(), List.of("http://" + f.getPeerUrl()), List.of(), true))
                         .toList(),
-                new Configuration(Founding.participants(founders), List.of()),
+                new Configuration(InitialCluster.participants(initialMembers), List.of()),
                 new Restore(
                         data.contents().cluster(),
                         data.contents().revision(),

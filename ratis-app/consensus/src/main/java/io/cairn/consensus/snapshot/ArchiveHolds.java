@@ -1,7 +1,6 @@
 package io.cairn.consensus.snapshot;
 
 import io.cairn.common.concurrent.Clock;
-import io.cairn.store.timer.Hold;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

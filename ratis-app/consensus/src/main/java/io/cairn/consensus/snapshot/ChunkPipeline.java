@@ -97,7 +97,7 @@ final class ChunkPipeline {
         int length = response.getData().size();
         if (length > 0 && length <= chunk.length()) {
             response.getData().copyTo(buffer.clear());
-            if (ChunkSum.of(buffer.flip()) == response.getCrc32C()) {
+            if (ChunkChecksum.of(buffer.flip()) == response.getCrc32C()) {
                 return buffer.rewind();
             }
         }

@@ -19,7 +19,7 @@ record IncomingTransfer(
         long total,
         long reused,
         LongSupplier received,
-        Progress progress) {
+        TransferRate progress) {
 
     /** Bytes still to be fetched. */
     long missing() {

@@ -1,7 +1,7 @@
 package io.cairn.consensus.snapshot;
 
 import io.cairn.consensus.apply.ApplyProgress;
-import io.cairn.consensus.directory.Provenance;
+import io.cairn.consensus.directory.CopySources;
 import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.model.EntryId;
@@ -17,7 +17,7 @@ public record LocalState(
         ApplyProgress progress,
         SnapshotStore snapshots,
         LongSupplier clusterId,
-        Provenance provenance,
+        CopySources copySources,
         Received received)
         implements CatchUpCosts {
     /** The part of an install that does not depend on its size: a new snapshot on the sender, and reopening the store and Ratis. */

@@ -13,7 +13,7 @@ final class OutgoingTransfer {
     private final String peerName;
     private final TransferredSnapshot transferred;
     private final boolean outrun;
-    private volatile Progress progress;
+    private volatile TransferRate progress;
     private volatile boolean started;
     private volatile long completeAt;
     private volatile long reused;
@@ -26,7 +26,7 @@ final class OutgoingTransfer {
         this.peerName = peerName;
         this.transferred = transferred;
         this.outrun = outrun;
-        this.progress = new Progress(nanos, 0);
+        this.progress = new TransferRate(nanos, 0);
         this.heardAt = nanos;
     }
 
@@ -47,7 +47,7 @@ final class OutgoingTransfer {
         if (!started) {
             // Bytes that the receiver had before its first request must not count toward the rate.
             started = true;
-            progress = new Progress(heardAt, hadBefore);
+            progress = new TransferRate(heardAt, hadBefore);
         }
         heardAt = nanos;
         progress.at(nanos, Math.min(transferred.bytes(), received));

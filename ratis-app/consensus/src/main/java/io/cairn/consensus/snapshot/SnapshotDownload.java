@@ -2,7 +2,7 @@ package io.cairn.consensus.snapshot;
 
 import io.cairn.common.concurrent.Backoff;
 import io.cairn.common.concurrent.Clock;
-import io.cairn.consensus.directory.Provenance;
+import io.cairn.consensus.directory.CopySources;
 import io.cairn.consensus.peer.HelloClient;
 import io.cairn.consensus.snapshot.SpaceCheck.NoSpaceException;
 import io.cairn.protocol.HelloResponse;
@@ -33,7 +33,7 @@ public final class SnapshotDownload {
 
     private final HelloClient hello;
     private final List<String> addresses;
-    private final Provenance provenance;
+    private final CopySources copySources;
     private final SpaceCheck space;
     private final BlockCheck blocks;
     private final Clock clock;
@@ -44,19 +44,19 @@ public final class SnapshotDownload {
      * @param freeBytes disk bytes currently available for a transfer
      */
     public SnapshotDownload(
-            HelloClient hello, List<String> addresses, Provenance provenance, LongSupplier freeBytes, Clock clock) {
-        this(hello, addresses, provenance, freeBytes, BlockCheck.STORE, clock);
+            HelloClient hello, List<String> addresses, CopySources copySources, LongSupplier freeBytes, Clock clock) {
+        this(hello, addresses, copySources, freeBytes, BlockCheck.STORE, clock);
     }
 
     SnapshotDownload(
             HelloClient hello,
             List<String> addresses,
-            Provenance provenance,
+            CopySources copySources,
             LongSupplier freeBytes,
             BlockCheck blocks,
             Clock clock) {
         this.blocks = blocks;
-        this.provenance = provenance;
+        this.copySources = copySources;
         this.space = new SpaceCheck(freeBytes, clock);
         this.clock = clock;
         this.hello = hello;
@@ -75,7 +75,7 @@ public final class SnapshotDownload {
             throw new IOException("this peer knows of no other");
         }
         SnapshotReceiver receiver =
-                new SnapshotReceiver(directory, hello.self().getName(), local, provenance, blocks, () -> 0, clock);
+                new SnapshotReceiver(directory, hello.self().getName(), local, copySources, blocks, () -> 0, clock);
         long start = clock.nanoTime();
         long nextLog = start;
         Backoff backoff = new Backoff(RETRY_DELAY_MAX);

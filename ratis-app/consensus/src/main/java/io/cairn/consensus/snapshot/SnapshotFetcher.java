@@ -84,7 +84,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
                 self.directory(),
                 self.name(),
                 state.snapshots(),
-                state.provenance(),
+                state.copySources(),
                 self.blocks(),
                 self.raft()::term,
                 clock);

@@ -5,7 +5,7 @@ import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.TaskGroup;
 import io.cairn.consensus.TransferStatus;
-import io.cairn.consensus.directory.Provenance;
+import io.cairn.consensus.directory.CopySources;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
@@ -46,7 +46,7 @@ final class SnapshotReceiver {
     private final Path directory;
     private final String name;
     private final SnapshotStore local;
-    private final Provenance provenance;
+    private final CopySources copySources;
     private final BlockCheck blocks;
     private final Clock clock;
     private final LongSupplier raftTerm;
@@ -97,7 +97,7 @@ final class SnapshotReceiver {
             Path directory,
             String name,
             SnapshotStore local,
-            Provenance provenance,
+            CopySources copySources,
             BlockCheck blocks,
             LongSupplier raftTerm,
             Clock clock) {
@@ -105,7 +105,7 @@ final class SnapshotReceiver {
         this.name = name;
         this.local = local;
         this.blocks = blocks;
-        this.provenance = provenance;
+        this.copySources = copySources;
         this.clock = clock;
         this.raftTerm = raftTerm;
     }
@@ -138,8 +138,14 @@ final class SnapshotReceiver {
             throw new BadBlockException(offer.getName(), "it offers the same snapshot again");
         }
         guard.offered(new IncomingTransfer(
-                peer, offer.getName(), lastIncluded, manifest.bytes(), 0, () -> 0, new Progress(clock.nanoTime(), 0)));
-        provenance.copying(lastIncluded.index(), offer.getSourcesList());
+                peer,
+                offer.getName(),
+                lastIncluded,
+                manifest.bytes(),
+                0,
+                () -> 0,
+                new TransferRate(clock.nanoTime(), 0)));
+        copySources.copying(lastIncluded.index(), offer.getSourcesList());
         ExecutorService verifiers =
                 Executors.newFixedThreadPool(TransferLimits.VERIFIER_THREADS, DaemonThreads.named("snapshot-verifier"));
         try (IncomingSnapshot incoming = IncomingSnapshot.begin(
@@ -216,7 +222,7 @@ final class SnapshotReceiver {
                 incoming.bytesTotal(),
                 reused,
                 incoming::bytesReceived,
-                new Progress(clock.nanoTime(), done(incoming)));
+                new TransferRate(clock.nanoTime(), done(incoming)));
     }
 
     /** Fetches corrupt files a second time from the same sender, which makes that sender check its own copies. */

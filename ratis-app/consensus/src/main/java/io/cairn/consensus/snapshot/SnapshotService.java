@@ -71,7 +71,7 @@ final class SnapshotService implements AutoCloseable {
      * @param term the peer's Raft term
      * @param bytesPerSecond rate limit across all receivers; 0 for unlimited
      * @param sources this peer and the members whose faults it may share; see
-     *     {@link io.cairn.consensus.directory.Provenance#sources}
+     *     {@link io.cairn.consensus.directory.CopySources#sources}
      * @param withheld whether the peer's data must not be copied at present
      */
     record Source(
@@ -212,7 +212,7 @@ final class SnapshotService implements AutoCloseable {
         outgoing.chunkSent(call.getSender(), use.pin.snapshot().bytes(), request, data.length);
         return ChunkResponse.newBuilder()
                 .setData(UnsafeByteOperations.unsafeWrap(data))
-                .setCrc32C(ChunkSum.of(ByteBuffer.wrap(data)))
+                .setCrc32C(ChunkChecksum.of(ByteBuffer.wrap(data)))
                 .build();
     }
 

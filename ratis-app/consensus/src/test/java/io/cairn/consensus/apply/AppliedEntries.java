@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A real applier over a real store, fed by a test instead of a log. All entries are in term 1. */
 public final class AppliedEntries implements OwnBatches, Installs, Consensus.Listener, AutoCloseable {
-    public static final OwnIdentity ME = new OwnIdentity(1, 7, 99);
+    public static final ProposerIdentity ME = new ProposerIdentity(1, 7, 99);
     private static final int BATCH_BYTES = 100;
 
     static final ApplyTimes UNTOLD = new ApplyTimes() {

@@ -73,8 +73,8 @@ class RemovalCheckTest {
     }
 
     private static Identity identity(boolean voter) {
-        List<Participant> founders = List.of(new Participant(SELF, "self:2380", voter), OTHER_VOTER);
-        return new Identity(SELF, "self", "token", Identity.Phase.STARTED, CLUSTER, founders, 1, 0);
+        List<Participant> initialMembers = List.of(new Participant(SELF, "self:2380", voter), OTHER_VOTER);
+        return new Identity(SELF, "self", "token", Identity.Phase.STARTED, CLUSTER, initialMembers, 1, 0);
     }
 
     private static HelloResponse response(long appliedIndex, Long... members) {

@@ -12,12 +12,12 @@ import java.util.Map;
 /** The identities of a cluster's members, for tests that write data directories themselves. */
 public final class SampleIdentities {
     private final String token;
-    private final Map<String, InitialMember> founders = new LinkedHashMap<>();
+    private final Map<String, InitialMember> initialMembers = new LinkedHashMap<>();
 
     /** @param members the host:port of each, by name */
     public SampleIdentities(Map<String, String> members, String token) {
         this.token = token;
-        members.forEach((name, address) -> founders.put(
+        members.forEach((name, address) -> initialMembers.put(
                 name,
                 InitialMember.newBuilder()
                         .setName(name)
@@ -27,11 +27,11 @@ public final class SampleIdentities {
     }
 
     public long clusterId() {
-        return Founding.clusterId(List.copyOf(founders.values()), token);
+        return InitialCluster.clusterId(List.copyOf(initialMembers.values()), token);
     }
 
     public long id(String name) {
-        return founders.get(name).getId();
+        return initialMembers.get(name).getId();
     }
 
     public void writeTo(Path directory, String name) throws IOException {
@@ -42,7 +42,7 @@ public final class SampleIdentities {
                         token,
                         Identity.Phase.RESTORED,
                         clusterId(),
-                        Founding.participants(List.copyOf(founders.values())),
+                        InitialCluster.participants(List.copyOf(initialMembers.values())),
                         0,
                         0));
     }

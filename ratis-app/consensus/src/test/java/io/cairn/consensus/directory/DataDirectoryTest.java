@@ -170,9 +170,9 @@ class DataDirectoryTest {
 
     @Test
     void shouldRememberHowFarItCame() throws Exception {
-        List<Participant> founders = List.of(new Participant(1, "a:1", true));
+        List<Participant> initialMembers = List.of(new Participant(1, "a:1", true));
         try (DataDirectory directory = open("n1", "t")) {
-            directory.adopt(9, founders);
+            directory.adopt(9, initialMembers);
         }
         try (DataDirectory directory = open("n1", "t")) {
             assertEquals(Phase.ADOPTED, directory.identity().phase());
@@ -181,7 +181,7 @@ class DataDirectoryTest {
         }
         try (DataDirectory directory = open("n1", "t")) {
             assertEquals(Phase.STARTED, directory.identity().phase());
-            assertEquals(founders, directory.identity().founders());
+            assertEquals(initialMembers, directory.identity().initialMembers());
         }
     }
 

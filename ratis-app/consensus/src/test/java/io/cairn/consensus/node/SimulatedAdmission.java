@@ -16,6 +16,6 @@ public final class SimulatedAdmission {
             BooleanSupplier installing,
             Clock clock) {
         return new WriteAdmission(
-                () -> true, raftLogFull, new Lag(clusterCommit, applied, installing, clock)::entries, clock);
+                () -> true, raftLogFull, new ReplicaLag(clusterCommit, applied, installing, clock)::entries, clock);
     }
 }

@@ -23,7 +23,7 @@ class WriteAdmissionTest {
     private long committed = 10;
     private long applied = 10;
     private final SimulatedTime time = new SimulatedTime();
-    private final Lag lag = new Lag(() -> committed, () -> applied, () -> installing, time);
+    private final ReplicaLag lag = new ReplicaLag(() -> committed, () -> applied, () -> installing, time);
     private final WriteAdmission gate = new WriteAdmission(() -> hasJoined, () -> raftLogFull, lag::entries, time);
 
     private void assertLag(long expected) {
@@ -84,7 +84,7 @@ class WriteAdmissionTest {
     @Test
     void shouldRejectWritesWhileASnapshotIsFetched() {
         installing = true;
-        assertEquals(Lag.UNKNOWN, lag.entries());
+        assertEquals(ReplicaLag.UNKNOWN, lag.entries());
         assertEquals(Reason.NOT_READY, gate.rejection(PUT));
         assertEquals("fetches a snapshot", LocalReplica.lagReason(lag.entries()));
         installing = false;

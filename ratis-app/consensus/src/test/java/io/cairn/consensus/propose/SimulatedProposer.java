@@ -4,7 +4,7 @@ import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.common.concurrent.StepLoop;
 import io.cairn.consensus.MemoryPlan;
-import io.cairn.consensus.apply.OwnIdentity;
+import io.cairn.consensus.apply.ProposerIdentity;
 import io.cairn.consensus.metrics.SlowRequests;
 import io.cairn.consensus.peer.ScriptedTransport;
 import io.cairn.consensus.raft.ScriptedRaft;
@@ -14,7 +14,7 @@ import java.util.List;
 
 /** Builds the proposer of peer 1 on simulated time, with a log and a transport that the test scripts. */
 final class SimulatedProposer {
-    static final OwnIdentity IDENTITY = new OwnIdentity(1, 7, 99);
+    static final ProposerIdentity IDENTITY = new ProposerIdentity(1, 7, 99);
 
     final SimulatedTime time = new SimulatedTime();
     final ScriptedRaft raft = new ScriptedRaft();

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.consensus.ratis.repair.RaftCallGuard;
 import io.cairn.consensus.ratis.storage.WrittenRaftLog;
+import io.cairn.consensus.ratis.workaround.RaftCallGuard;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.testkit.Await;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.consensus.raft.CommitListener;
-import io.cairn.consensus.ratis.repair.GrantedVotes;
-import io.cairn.consensus.ratis.repair.InstallRequests;
 import io.cairn.consensus.ratis.storage.TermDurability;
+import io.cairn.consensus.ratis.workaround.GrantedVotes;
+import io.cairn.consensus.ratis.workaround.InstallRequests;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;

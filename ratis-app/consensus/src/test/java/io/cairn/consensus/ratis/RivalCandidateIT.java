@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.consensus.ratis.repair.RaftCallGuard;
+import io.cairn.consensus.ratis.workaround.RaftCallGuard;
 import io.cairn.consensus.transport.RpcMethod;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;

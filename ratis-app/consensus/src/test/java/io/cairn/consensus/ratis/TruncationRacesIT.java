@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.consensus.ratis.convert.RaftIds;
-import io.cairn.consensus.ratis.repair.RaftCallGuard;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import io.cairn.consensus.ratis.storage.TermDurability;
+import io.cairn.consensus.ratis.workaround.RaftCallGuard;
 import io.cairn.consensus.transport.RpcMethod;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;

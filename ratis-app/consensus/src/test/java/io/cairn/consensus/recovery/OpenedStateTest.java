@@ -11,7 +11,7 @@ import io.cairn.common.DurableFiles;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.directory.DataDirectory;
-import io.cairn.consensus.directory.Outvote;
+import io.cairn.consensus.directory.DivergenceMarker;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import io.cairn.consensus.ratis.storage.WrittenRaftLog;
@@ -326,7 +326,7 @@ class OpenedStateTest {
     private void assertMended() throws IOException {
         assertTrue(Files.notExists(directory.damagedStore()), "the damaged store is gone");
         assertFalse(directory.isSuspect());
-        assertNull(directory.outvote());
+        assertNull(directory.divergenceMarker());
     }
 
     @Test
@@ -430,7 +430,7 @@ class OpenedStateTest {
     void shouldReplaceAnOutvotedStoreOnlyWithASnapshotOfTheMajority(@TempDir Path theirs) throws Exception {
         storeAt(12, 12);
         logFrom(1, 1);
-        directory.markOutvoted(new Outvote(10, Set.of(2L)));
+        directory.markDiverged(new DivergenceMarker(10, Set.of(2L)));
         refuses("nobody answers. Start any other peers");
         List<Long> wanted = othersHave(new EntryId(1, 11), theirs);
 
@@ -453,7 +453,7 @@ class OpenedStateTest {
             throws Exception {
         storeAt(9, 5);
         logFrom(1, 1);
-        directory.markOutvoted(new Outvote(9, Set.of(2L)));
+        directory.markDiverged(new DivergenceMarker(9, Set.of(2L)));
         othersHave(new EntryId(2, 15), theirs);
 
         opensAt(15, 15);

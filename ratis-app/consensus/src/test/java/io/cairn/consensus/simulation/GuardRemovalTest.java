@@ -77,7 +77,10 @@ class GuardRemovalTest {
                 "Math.min(commit, Math.max(accepted, raftLog.getLastCommittedIndex()))",
                 "commit"),
         MATCH_WAITS_FOR_EARLIER_SYNC(
-                Invariant.MATCH_INDEX_IS_DURABLE, "consensus.ratis.repair.RaftCallQueue", "if (busy)", "if (false)"),
+                Invariant.MATCH_INDEX_IS_DURABLE,
+                "consensus.ratis.workaround.RaftCallQueue",
+                "if (busy)",
+                "if (false)"),
         MATCH_WAITS_FOR_INSTALL(
                 Invariant.MATCH_INDEX_IS_DURABLE,
                 "consensus.ratis.rpc.FollowerProgress",

@@ -1,9 +1,9 @@
 package io.cairn.consensus.simulation;
 
 import io.cairn.consensus.ratis.convert.RaftIds;
-import io.cairn.consensus.ratis.repair.InstallRequests;
-import io.cairn.consensus.ratis.repair.LeaderRequests;
-import io.cairn.consensus.ratis.repair.RaftCallQueue;
+import io.cairn.consensus.ratis.workaround.InstallRequests;
+import io.cairn.consensus.ratis.workaround.LeaderRequests;
+import io.cairn.consensus.ratis.workaround.RaftCallQueue;
 import io.cairn.store.model.EntryId;
 import java.io.IOException;
 import java.util.List;

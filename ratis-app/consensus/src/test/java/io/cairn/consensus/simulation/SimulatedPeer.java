@@ -9,7 +9,7 @@ import io.cairn.consensus.apply.Applier;
 import io.cairn.consensus.apply.ApplyMeter;
 import io.cairn.consensus.apply.ApplyProgress;
 import io.cairn.consensus.apply.ApplyTimes;
-import io.cairn.consensus.apply.OwnIdentity;
+import io.cairn.consensus.apply.ProposerIdentity;
 import io.cairn.consensus.metrics.SlowRequests;
 import io.cairn.consensus.node.SimulatedAdmission;
 import io.cairn.consensus.peer.PeerCalls;
@@ -19,8 +19,8 @@ import io.cairn.consensus.propose.GroupCommit;
 import io.cairn.consensus.propose.ProposeService;
 import io.cairn.consensus.propose.Proposer;
 import io.cairn.consensus.raft.CatchUpCosts;
-import io.cairn.consensus.ratis.repair.EntryPause;
 import io.cairn.consensus.ratis.rpc.Replicators;
+import io.cairn.consensus.ratis.workaround.AppendSuspension;
 import io.cairn.consensus.read.LinearizableReads;
 import io.cairn.consensus.read.ReadIndex;
 import io.cairn.consensus.read.ReadIndexService;
@@ -81,14 +81,14 @@ final class SimulatedPeer {
         service = new PeerService(id, () -> 0);
         calls = new PeerCalls(this::send, id, () -> 0, Long::toString);
         replicators = new Replicators(
-                new EntryPause(any -> false),
+                new AppendSuspension(any -> false),
                 CatchUpCosts.PREFER_LOG,
                 Duration.ofNanos(1000L * Scenario.ELECTION_TIMEOUT_MICROS),
                 world.time);
         raft = new ModelRaft(this, from, elected);
         snapshots = new ModelSnapshots(this, from);
 
-        OwnIdentity identity = new OwnIdentity(id, ++disk.incarnation, world.random.nextLong());
+        ProposerIdentity identity = new ProposerIdentity(id, ++disk.incarnation, world.random.nextLong());
         SlowRequests slow = new SlowRequests(Duration.ofDays(1), world.time);
         StepLoop loop = SimulatedTime.loopOn(thread);
         proposer = proposer(identity, slow, loop);
@@ -105,7 +105,7 @@ final class SimulatedPeer {
         follower = new ModelFollower(this);
     }
 
-    private Proposer proposer(OwnIdentity identity, SlowRequests slow, StepLoop loop) {
+    private Proposer proposer(ProposerIdentity identity, SlowRequests slow, StepLoop loop) {
         SnapshotSchedule schedule = snapshots.schedule;
         GroupCommit groupCommit = new GroupCommit(
                 raft,

@@ -5,7 +5,7 @@ import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.apply.AppliedEntries;
-import io.cairn.consensus.directory.Provenance;
+import io.cairn.consensus.directory.CopySources;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.store.snapshot.Snapshot;
@@ -20,7 +20,7 @@ final class ReceivingPeer implements AutoCloseable {
     final SnapshotStore snapshots;
     final SnapshotControl control;
     final Path incoming;
-    final Provenance provenance;
+    final CopySources copySources;
     private final LocalState state;
     private final Snapshotter snapshotter;
     private final SimulatedTime time;
@@ -29,13 +29,13 @@ final class ReceivingPeer implements AutoCloseable {
         this.time = time;
         snapshots = SnapshotStore.open(directory.resolve("snapshots"), 2);
         incoming = directory.resolve("incoming");
-        provenance = new Provenance(directory.resolve("provenance"), 1);
+        copySources = new CopySources(directory.resolve("provenance"), 1);
         state = new LocalState(
                 entries.store(),
                 entries.progress(),
                 snapshots,
                 () -> 9,
-                provenance,
+                copySources,
                 () -> snapshots.adopt(incoming).lastIncluded());
         NoRaftLog raftLog = NoRaftLog.in(directory.resolve("log"));
         var policy = new SnapshotPolicy(

@@ -444,7 +444,7 @@ class SnapshotTransferTest {
     @Test
     void shouldRecordWhoseDataItCopies() throws Exception {
         fetch(3);
-        assertEquals(Set.of(1L, 2L, 7L), peer.provenance.sources());
+        assertEquals(Set.of(1L, 2L, 7L), peer.copySources.sources());
     }
 
     @Test
@@ -472,10 +472,10 @@ class SnapshotTransferTest {
         SnapshotStore local = SnapshotStore.open(directory.resolve("repaired"), 1);
         Path incoming = directory.resolve("incoming");
 
-        SnapshotDownload alone = new SnapshotDownload(hello, List.of(), peer.provenance, () -> Long.MAX_VALUE, time);
+        SnapshotDownload alone = new SnapshotDownload(hello, List.of(), peer.copySources, () -> Long.MAX_VALUE, time);
         IOException refusal = assertThrows(IOException.class, () -> alone.fetch(1, id -> true, local, incoming));
         assertEquals("this peer knows of no other", refusal.getMessage());
-        new SnapshotDownload(hello, List.of("2"), peer.provenance, () -> Long.MAX_VALUE, time)
+        new SnapshotDownload(hello, List.of("2"), peer.copySources, () -> Long.MAX_VALUE, time)
                 .fetch(1, id -> true, local, incoming);
 
         assertEquals(leader.last(), local.adopt(incoming).lastIncluded().index());
@@ -494,7 +494,7 @@ class SnapshotTransferTest {
             throw new UnsupportedRocksDbException("table format 6");
         });
         var download =
-                new SnapshotDownload(hello, List.of("2"), peer.provenance, () -> Long.MAX_VALUE, oldRocksDb, time);
+                new SnapshotDownload(hello, List.of("2"), peer.copySources, () -> Long.MAX_VALUE, oldRocksDb, time);
 
         assertThrows(
                 UnsupportedRocksDbException.class,

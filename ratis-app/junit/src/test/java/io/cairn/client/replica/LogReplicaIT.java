@@ -316,7 +316,7 @@ class LogReplicaIT {
 
     @Test
     void shouldSayThatACommandWasAppliedIfASnapshotSkipsIt() {
-        HeapState<Words> local = new HeapState<>(name, snapshots.restore());
+        ReplicaState<Words> local = new ReplicaState<>(name, snapshots.restore());
         assertFails(
                 Kind.RESPONSE_LOST,
                 Applied.YES,

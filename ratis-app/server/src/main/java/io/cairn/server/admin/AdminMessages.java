@@ -31,7 +31,7 @@ import io.cairn.store.View;
 import io.cairn.store.command.Versions;
 import io.cairn.store.logs.Overdue;
 import io.cairn.store.session.IdempotencyKeys;
-import io.cairn.store.timer.Hold;
+import io.cairn.store.timer.RestorePause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -210,7 +210,7 @@ public final class AdminMessages {
     }
 
     static DescribeOverdueResponse overdue(View view) {
-        Hold hold = view.logs().hold();
+        RestorePause hold = view.logs().hold();
         Overdue overdue = view.logs().overdue(Math.max(view.timeMillis(), System.currentTimeMillis()));
         return DescribeOverdueResponse.newBuilder()
                 .setHoldsExpiry(hold.expiry())

@@ -76,7 +76,7 @@ import io.cairn.store.command.Command;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.model.BackupStatus;
 import io.cairn.store.session.IdempotencyKeys;
-import io.cairn.store.timer.Hold;
+import io.cairn.store.timer.RestorePause;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -417,7 +417,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
                     .setCompactRevision(view.compactedRevision())
                     .setUserData(AdminMessages.userData(view))
                     .setMachine(machine.apply(view))
-                    .setHoldsOverdue(!view.logs().hold().equals(Hold.NONE))
+                    .setHoldsOverdue(!view.logs().hold().equals(RestorePause.NONE))
                     .setBackupAgeMs(schedule.ageMillis(System.currentTimeMillis()))
                     .setBackupContinuous(schedule.continuous())
                     .setBackupIntervalMs(schedule.intervalMillis());

@@ -10,9 +10,9 @@ import io.cairn.api.admin.ReadEntriesResponse;
 import io.cairn.api.admin.TimeStandstill;
 import io.cairn.consensus.AppliedRaftLog;
 import io.cairn.store.View;
+import io.cairn.store.model.ClockStall;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
-import io.cairn.store.model.Standstill;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,7 +48,7 @@ public final class EntrySender {
                 .setSource(source)
                 .setSequence(view.logs().lastSequence())
                 .setChecksum(view.checksum());
-        view.standstills().forEach(standstill -> entries.addStandstills(message(standstill)));
+        view.clockStalls().forEach(clockStall -> entries.addStandstills(message(clockStall)));
         if (request.getClusterId() == entries.getClusterId()) {
 
             AppliedRaftLog.Page page = page(request.getFirstIndex(), entries.getStateIndex());
@@ -98,13 +98,13 @@ public final class EntrySender {
                 .toList();
     }
 
-    private static TimeStandstill message(Standstill standstill) {
+    private static TimeStandstill message(ClockStall clockStall) {
         return TimeStandstill.newBuilder()
-                .setStoppedMs(standstill.stoppedMillis())
-                .setEarliestMs(standstill.earliestMillis())
-                .setLatestMs(standstill.latestMillis())
-                .setFirstRevision(standstill.firstRevision())
-                .setLastRevision(standstill.lastRevision())
+                .setStoppedMs(clockStall.stoppedMillis())
+                .setEarliestMs(clockStall.earliestMillis())
+                .setLatestMs(clockStall.latestMillis())
+                .setFirstRevision(clockStall.firstRevision())
+                .setLastRevision(clockStall.lastRevision())
                 .build();
     }
 }

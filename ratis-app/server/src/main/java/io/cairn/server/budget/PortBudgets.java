@@ -40,7 +40,7 @@ public final class PortBudgets {
     private final Budget renewals;
     private final Budget responses;
     private final Spools spools;
-    private final Shares shares;
+    private final TenantShares shares;
     private volatile BooleanSupplier loginRequired = () -> false;
     private final Set<ConnectionMemory> open = ConcurrentHashMap.newKeySet();
 
@@ -62,7 +62,7 @@ public final class PortBudgets {
         renewals = new Budget("renewals", sizes.requests() / 8);
         responses = new Budget("responses", sizes.responses() / 2);
         spools = new Spools(responses, disk);
-        shares = new Shares(sizes.connections());
+        shares = new TenantShares(sizes.connections());
     }
 
     public static PortBudgets ofClientPort(MemoryPlan plan, SpoolDisk disk) {
@@ -85,7 +85,7 @@ public final class PortBudgets {
     }
 
     /** What the connections with open calls hold of {@link #connections}, by the tenant who has authenticated on them. */
-    Shares shares() {
+    TenantShares shares() {
         return shares;
     }
 

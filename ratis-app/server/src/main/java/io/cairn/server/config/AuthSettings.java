@@ -18,7 +18,7 @@ final class AuthSettings {
 
     private AuthSettings() {}
 
-    static Authentication authentication(Layers layers) throws ConfigException {
+    static Authentication authentication(LayeredSettings layers) throws ConfigException {
         JwtOptions jwt = jwt(layers.get(Setting.AUTH_TOKEN), layers::warn);
         SettingValue lifetime = layers.get(Setting.AUTH_TOKEN_TTL);
         SettingValue cost = layers.get(Setting.BCRYPT_COST);

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** Builds a {@link PeerConfig} from the merged settings, validating each value and then their combination. */
 final class ConfigAssembly {
-    private final Layers layers;
+    private final LayeredSettings layers;
     private final boolean member;
     private final boolean peerPort;
 
@@ -21,7 +21,7 @@ final class ConfigAssembly {
      *     effect
      * @param peerPort whether to open the peer port
      */
-    ConfigAssembly(Layers layers, boolean member, boolean peerPort) {
+    ConfigAssembly(LayeredSettings layers, boolean member, boolean peerPort) {
         this.layers = layers;
         this.member = member;
         this.peerPort = peerPort;

@@ -106,7 +106,7 @@ final class EtcdFlags {
      * @param text the flag's value; empty or false is accepted silently
      * @return false if the flag is unknown, or not allowed in a file
      */
-    static boolean accept(String key, String text, String origin, Layers layers) throws ConfigException {
+    static boolean accept(String key, String text, String origin, LayeredSettings layers) throws ConfigException {
         String name = key.startsWith(EXPERIMENTAL) ? key.substring(EXPERIMENTAL.length()) : key;
         Setting setting = Setting.ofKey(name).filter(Setting::allowedInFile).orElse(ALIASES.get(name));
         if (setting != null) {
@@ -140,7 +140,7 @@ final class EtcdFlags {
      * Applies {@code --feature-gates}. Both supported gates are alpha in etcd, so {@code AllAlpha} sets each gate that
      * is not named explicitly.
      */
-    private static void gates(String text, String origin, Layers layers) {
+    private static void gates(String text, String origin, LayeredSettings layers) {
         Map<String, String> gates = new LinkedHashMap<>();
         for (String gate : text.split(",")) {
             String[] pair = gate.split("=", 2);

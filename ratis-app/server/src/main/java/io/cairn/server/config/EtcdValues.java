@@ -28,10 +28,10 @@ final class EtcdValues {
 
     private static final String ANY_PORT = ":0";
 
-    private final Layers layers;
+    private final LayeredSettings layers;
     private final Set<Integer> chosenPorts = new HashSet<>();
 
-    EtcdValues(Layers layers) {
+    EtcdValues(LayeredSettings layers) {
         this.layers = layers;
     }
 

@@ -15,7 +15,7 @@ final class MaintenanceSettings {
 
     private MaintenanceSettings() {}
 
-    static AutoCompaction autoCompaction(Layers layers) throws ConfigException {
+    static AutoCompaction autoCompaction(LayeredSettings layers) throws ConfigException {
         SettingValue mode = layers.get(Setting.AUTO_COMPACTION_MODE);
         SettingValue retention = layers.get(Setting.AUTO_COMPACTION_RETENTION);
         boolean number = retention.text().matches("\\d+");
@@ -35,7 +35,7 @@ final class MaintenanceSettings {
                         AutoCompaction.Mode.PERIODIC, Limits.atLeast(retention, period, Limits.RETENTION_MIN), 0);
     }
 
-    static CorruptionChecks corruptionChecks(Layers layers) throws ConfigException {
+    static CorruptionChecks corruptionChecks(LayeredSettings layers) throws ConfigException {
         SettingValue time = layers.get(Setting.COMPACT_HASH_CHECK_TIME);
         boolean afterCompaction = layers.get(Setting.COMPACT_HASH_CHECK).isTrue();
         return new CorruptionChecks(
@@ -44,7 +44,7 @@ final class MaintenanceSettings {
                 afterCompaction ? Quantities.duration(time) : Duration.ZERO);
     }
 
-    static DiskWatermarks diskMarks(Layers layers) throws ConfigException {
+    static DiskWatermarks diskMarks(LayeredSettings layers) throws ConfigException {
         SettingValue warn = layers.get(Setting.DISK_WARN_BYTES);
         SettingValue purge = layers.get(Setting.DISK_PURGE_BYTES);
         SettingValue refuse = layers.get(Setting.DISK_REFUSE_BYTES);
@@ -65,7 +65,7 @@ final class MaintenanceSettings {
         }
     }
     /** Returns null if tracing is disabled; as in etcd, the other tracing settings are then ignored. */
-    static @Nullable Tracing tracing(Layers layers) throws ConfigException {
+    static @Nullable Tracing tracing(LayeredSettings layers) throws ConfigException {
         if (!layers.get(Setting.ENABLE_DISTRIBUTED_TRACING).isTrue()) {
             return null;
         }

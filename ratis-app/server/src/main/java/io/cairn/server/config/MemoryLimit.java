@@ -11,7 +11,7 @@ final class MemoryLimit {
 
     private MemoryLimit() {}
 
-    static MemoryPlan read(Layers layers, int maxRequestBytes) throws ConfigException {
+    static MemoryPlan read(LayeredSettings layers, int maxRequestBytes) throws ConfigException {
         SettingValue given = layers.get(Setting.MEMORY_LIMIT);
         boolean automatic = given.text().equals("auto");
         String cgroup = layers.cgroupMemory();

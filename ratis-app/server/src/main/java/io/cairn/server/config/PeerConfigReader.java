@@ -50,7 +50,7 @@ public final class PeerConfigReader {
     public static PeerConfig readEmbedded(
             String[] args, Consumer<String> warnings, Function<Path, Optional<PersistedSettings>> directories)
             throws ConfigException {
-        Layers layers = layers(args, Map.of());
+        LayeredSettings layers = layers(args, Map.of());
         layers.putIfAbsent(Setting.LISTEN_CLIENT_URLS, "", SettingValue.DEFAULT);
         layers.putIfAbsent(Setting.LISTEN_METRICS_URLS, "", SettingValue.DEFAULT);
         boolean peerPort = Stream.of(
@@ -60,7 +60,7 @@ public final class PeerConfigReader {
     }
 
     private static PeerConfig read(
-            Layers layers,
+            LayeredSettings layers,
             boolean peerPort,
             Consumer<String> warnings,
             Function<Path, Optional<PersistedSettings>> directories)
@@ -86,8 +86,8 @@ public final class PeerConfigReader {
      * Fails if a data directory that was overridden by another source of settings holds a peer's data. Ignoring that
      * directory could create a new, empty cluster.
      */
-    private static void requireSameDataDirectory(Layers layers, Function<Path, Optional<PersistedSettings>> directories)
-            throws ConfigException {
+    private static void requireSameDataDirectory(
+            LayeredSettings layers, Function<Path, Optional<PersistedSettings>> directories) throws ConfigException {
         SettingValue ignored = layers.replaced(Setting.DATA_DIR).orElse(null);
         if (ignored != null && directories.apply(ignored.path()).isPresent()) {
             throw new ConfigException("--data-dir " + ignored.origin() + " is " + ignored.text()
@@ -96,8 +96,8 @@ public final class PeerConfigReader {
         }
     }
 
-    private static Layers layers(String[] args, Map<String, String> env) throws ConfigException {
-        Layers layers = new Layers(env);
+    private static LayeredSettings layers(String[] args, Map<String, String> env) throws ConfigException {
+        LayeredSettings layers = new LayeredSettings(env);
         SettingSources.etcdEnvironment(env, layers);
         SettingSources.environment(env, layers);
         SettingSources.flags(args, layers);
@@ -106,7 +106,7 @@ public final class PeerConfigReader {
             return layers;
         }
         ConfigFile file = ConfigFile.read(path);
-        layers = new Layers(env);
+        layers = new LayeredSettings(env);
         if (file.isEtcdFormat()) {
             SettingSources.etcdEnvironment(env, layers);
             Map<Setting, SettingValue> variables = layers.given();
@@ -150,7 +150,7 @@ public final class PeerConfigReader {
     }
 
     /** Fills in omitted settings from the values that an earlier start saved in the data directory. */
-    private static void complete(Layers layers, PersistedSettings earlier) {
+    private static void complete(LayeredSettings layers, PersistedSettings earlier) {
         if (earlier.name().equals(EtcdValues.DEFAULT_NAME)) {
             layers.putIfAbsent(Setting.NAME, earlier.name(), FROM_DATA_DIRECTORY);
         }

@@ -54,7 +54,7 @@ final class SettingSources {
 
     private SettingSources() {}
 
-    static void flags(String[] args, Layers into) throws ConfigException {
+    static void flags(String[] args, LayeredSettings into) throws ConfigException {
         Deque<String> words = new ArrayDeque<>(Arrays.asList(args));
         while (!words.isEmpty()) {
             String word = words.remove();
@@ -91,7 +91,7 @@ final class SettingSources {
     }
 
     /** Reads etcd's variables, which may be present on a machine set up for etcd. */
-    static void etcdEnvironment(Map<String, String> env, Layers into) throws ConfigException {
+    static void etcdEnvironment(Map<String, String> env, LayeredSettings into) throws ConfigException {
         for (Map.Entry<String, String> entry : new TreeMap<>(env).entrySet()) {
             String variable = entry.getKey();
             String text = entry.getValue();
@@ -113,7 +113,7 @@ final class SettingSources {
         }
     }
 
-    static void environment(Map<String, String> env, Layers into) throws ConfigException {
+    static void environment(Map<String, String> env, LayeredSettings into) throws ConfigException {
         Map<String, Setting> byVariable = new TreeMap<>();
         for (Setting setting : Setting.values()) {
             byVariable.put(setting.variable(), setting);
@@ -134,7 +134,7 @@ final class SettingSources {
                 || SERVICE_LINK.matcher(variable).matches();
     }
 
-    static void file(ConfigFile file, Layers into) throws ConfigException {
+    static void file(ConfigFile file, LayeredSettings into) throws ConfigException {
         for (Map.Entry<String, String> entry : file.texts().entrySet()) {
             String key = entry.getKey();
             if (!EtcdFlags.accept(key, entry.getValue(), "from " + file.path(), into)) {
@@ -150,6 +150,6 @@ final class SettingSources {
                 .map(spelling)
                 .toList();
         return new ConfigException(
-                "unknown " + what + ": " + word + "; did you mean " + Spelling.closest(word, known) + "?");
+                "unknown " + what + ": " + word + "; did you mean " + SpellingSuggestions.closest(word, known) + "?");
     }
 }

@@ -25,9 +25,9 @@ final class TlsSettings {
     private static final Pattern WEAK = Pattern.compile(
             "TLS_(ECDHE_RSA|ECDHE_ECDSA|RSA)_WITH_(RC4_128|3DES_EDE_CBC)_SHA|TLS_RSA_WITH_AES_(128|256)_(CBC|GCM)_SHA(256|384)?");
 
-    private final Layers layers;
+    private final LayeredSettings layers;
 
-    TlsSettings(Layers layers) {
+    TlsSettings(LayeredSettings layers) {
         this.layers = layers;
     }
 
@@ -166,8 +166,8 @@ final class TlsSettings {
             } else if (WEAK.matcher(suite).matches()) {
                 layers.warn(given.message(suite + " is ignored: this JVM has disabled it as too weak"));
             } else {
-                throw given.invalid(
-                        "unknown cipher suite " + suite + "; did you mean " + Spelling.closest(suite, known) + "?");
+                throw given.invalid("unknown cipher suite " + suite + "; did you mean "
+                        + SpellingSuggestions.closest(suite, known) + "?");
             }
         }
         if (suites.isEmpty()) {

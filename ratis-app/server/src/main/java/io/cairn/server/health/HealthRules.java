@@ -13,7 +13,7 @@ import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
 import io.cairn.consensus.Stalls;
 import io.cairn.consensus.metrics.MetricName;
-import io.cairn.store.model.Standstill;
+import io.cairn.store.model.ClockStall;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ public final class HealthRules {
     private static final Duration APPLY_WAIT_MAX = Duration.ofSeconds(5);
 
     /** The cluster's time is sampled with a timeout of one second, and may be that far behind. */
-    private static final Duration CLOCK_SKEW_MAX = Standstill.TOLERANCE;
+    private static final Duration CLOCK_SKEW_MAX = ClockStall.TOLERANCE;
 
     /**
      * The number of intervals after which a backup or check is overdue. One backup may fail and be retried, and a
@@ -119,7 +119,7 @@ public final class HealthRules {
                         raftLog(status),
                         quota(status),
                         clock(status),
-                        standstill(status),
+                        clockStall(status),
                         certificate("client"),
                         certificate("peer"),
                         tlsReload("client"),
@@ -262,7 +262,7 @@ public final class HealthRules {
                         + (skew < 0 ? " behind" : " ahead of") + " the cluster's time"));
     }
 
-    private static Optional<Finding> standstill(PeerStatusResponse status) {
+    private static Optional<Finding> clockStall(PeerStatusResponse status) {
         long behind = status.getStandstillMs();
         return when(
                 behind > CLOCK_SKEW_MAX.toMillis(),

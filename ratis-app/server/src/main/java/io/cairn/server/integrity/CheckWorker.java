@@ -49,7 +49,7 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
 
     private final ReplicatedStore replicated;
     private final long ownId;
-    private final UnrepairedDamage damage;
+    private final UnrepairedCorruption damage;
     private final Clock clock;
 
     /** Runs the checks. Its queue stays short, because each check cancels the previous one. */
@@ -60,7 +60,7 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
     /** @param ended a future that completes with the reason why this peer no longer works on the check */
     private record Job(LocalCheck check, CompletableFuture<String> ended) {}
 
-    CheckWorker(ReplicatedStore replicated, UnrepairedDamage damage, Clock clock) {
+    CheckWorker(ReplicatedStore replicated, UnrepairedCorruption damage, Clock clock) {
         this.replicated = replicated;
         this.ownId = replicated.consensus().replica().memberId();
         this.damage = damage;

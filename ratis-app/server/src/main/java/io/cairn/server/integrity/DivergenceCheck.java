@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>If a result of the state machine differs, the peer reports it and goes on.
- *   <li>If a majority of {@link Witnesses} agrees on another checksum, the peer stops for a repair.
+ *   <li>If a majority of {@link IndependentMajority} agrees on another checksum, the peer stops for a repair.
  *   <li>If the checksums differ and there is no such majority, the peer raises the CORRUPT alarm.
  *   <li>If it is the state machine that made the data differ, the peer suspends the state machine instead of raising
  *       the alarm, and also instead of a stop from which it would not come back by itself.
@@ -63,7 +63,7 @@ public final class DivergenceCheck implements AutoCloseable {
 
     private final Store store;
     private final PeerNetwork network;
-    private final Witnesses witnesses;
+    private final IndependentMajority independentMajority;
     private final Proposals proposals;
     private final ResultHashes results;
     private final MachineChecksums machineChecksums;
@@ -84,7 +84,7 @@ public final class DivergenceCheck implements AutoCloseable {
     public DivergenceCheck(
             Store store,
             PeerNetwork network,
-            Witnesses witnesses,
+            IndependentMajority independentMajority,
             Proposals proposals,
             ResultHashes results,
             BooleanSupplier mayRepair,
@@ -92,7 +92,7 @@ public final class DivergenceCheck implements AutoCloseable {
             Scheduler scheduler) {
         this.store = store;
         this.network = network;
-        this.witnesses = witnesses;
+        this.independentMajority = independentMajority;
         this.proposals = proposals;
         this.results = results;
         this.machineChecksums = new MachineChecksums(store, network);
@@ -221,7 +221,7 @@ public final class DivergenceCheck implements AutoCloseable {
                 ended = true;
                 confirmed(index);
             } else if (verdict instanceof HashVerdict.Outvoted outvoted) {
-                witnesses
+                independentMajority
                         .areMajority(outvoted.majority())
                         .thenAcceptAsync(independent -> weigh(outvoted.majority(), independent), scheduler);
             } else if (pending == 0) {
@@ -316,7 +316,7 @@ public final class DivergenceCheck implements AutoCloseable {
         LOG.error("suspending the state machine: {}", reason);
         try (View view = store.view()) {
             proposals.propose(
-                    new MachineControl.Suspend(index, reason, view.machine().footprint()), Requester.CLUSTER);
+                    new MachineControl.Suspend(index, reason, view.machine().writeSet()), Requester.CLUSTER);
         }
     }
 

@@ -7,7 +7,7 @@ import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.Replica;
 import io.cairn.consensus.Requester;
-import io.cairn.consensus.directory.Provenance;
+import io.cairn.consensus.directory.CopySources;
 import io.cairn.consensus.raft.AppliedIndex;
 import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.store.Store;
@@ -50,12 +50,12 @@ public final class FullChecks implements CheckControl, AutoCloseable {
 
     private final ReplicatedStore replicated;
     private final Replica replica;
-    private final Witnesses witnesses;
+    private final IndependentMajority independentMajority;
     private final CorruptionChecks settings;
     private final FailStop failStop;
-    private final UnrepairedDamage damage;
+    private final UnrepairedCorruption damage;
     private final CheckWorker worker;
-    private final CheckSurvey survey;
+    private final CheckStatusReport survey;
     private final Scheduler scheduler;
 
     /** Confined to {@link #scheduler}. */
@@ -65,18 +65,22 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     private final AppliedIndex judged = new AppliedIndex();
 
     /** Call before the Raft node starts. */
-    public FullChecks(ReplicatedStore replicated, Witnesses witnesses, CorruptionChecks settings, FailStop failStop) {
-        this.witnesses = witnesses;
+    public FullChecks(
+            ReplicatedStore replicated,
+            IndependentMajority independentMajority,
+            CorruptionChecks settings,
+            FailStop failStop) {
+        this.independentMajority = independentMajority;
         this.replicated = replicated;
         this.replica = replicated.consensus().replica();
         this.scheduler = replicated.consensus().backgroundScheduler("check");
         this.settings = settings;
         this.failStop = failStop;
-        this.damage = new UnrepairedDamage(
+        this.damage = new UnrepairedCorruption(
                 () -> replica.network().configuration().get().memberIds().size() == 1, failStop);
         this.worker = new CheckWorker(replicated, damage, Clock.SYSTEM);
-        this.survey =
-                new CheckSurvey(replicated.store()::view, replica.network(), witnesses, worker::progress, Clock.SYSTEM);
+        this.survey = new CheckStatusReport(
+                replicated.store()::view, replica.network(), independentMajority, worker::progress, Clock.SYSTEM);
         this.schedule = new CheckSchedule(settings, Clock.SYSTEM);
         replicated.consensus().register(worker);
     }
@@ -104,10 +108,10 @@ public final class FullChecks implements CheckControl, AutoCloseable {
 
     private void poll() {
         worker.dropIfReported();
-        Tally tally;
+        CheckVerdicts tally;
         long compacted;
         try (View view = replicated.store().view()) {
-            tally = Tally.of(view);
+            tally = CheckVerdicts.of(view);
             compacted = view.compactedRevision();
         }
         try {
@@ -126,7 +130,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         }
     }
 
-    private boolean isDue(Tally tally, long compacted) {
+    private boolean isDue(CheckVerdicts tally, long compacted) {
         boolean allRespond = tally.configuration().memberIds().stream()
                 .allMatch(id -> id == replica.memberId() || replica.silentMillis(id) < SILENCE_MAX.toMillis());
         return schedule.isDue(tally.status(), compacted, replica.timeMillis(), allRespond);
@@ -136,7 +140,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
      * Whether the check has ended. Returns false if its status has changed since the tally, so that the next poll
      * evaluates the new status.
      */
-    private boolean hasEnded(Tally tally) {
+    private boolean hasEnded(CheckVerdicts tally) {
         return survey.describe().join().getEnded()
                 && replicated.store().checks().equals(tally.status());
     }
@@ -145,7 +149,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
      * Acts on the check's verdict on this peer. While the CORRUPT alarm of a dispute is raised, no store is replaced:
      * an operator decides.
      */
-    private void judge(Tally tally) {
+    private void judge(CheckVerdicts tally) {
         long index = tally.status().index();
         HashVerdict verdict = tally.verdict(replica.memberId());
         if (verdict instanceof HashVerdict.Unknown) {
@@ -154,7 +158,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         if (verdict instanceof HashVerdict.Confirmed || tally.disputed() || isCausedByMachine(index)) {
             judged.publish(index);
         } else if (verdict instanceof HashVerdict.Outvoted outvoted
-                && witnesses.areMajority(outvoted.majority()).join()) {
+                && independentMajority.areMajority(outvoted.majority()).join()) {
             String message = "after entry " + index + ", the hash of all its data differs from that of a majority";
             failStop.stop(message, new FailStop.OutvotedException(message, index, outvoted.majority()));
             scheduler.close();
@@ -165,7 +169,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     }
 
     /** The alarm stops all writes, so it is left to the voters, which raise it if they differ from each other. */
-    private void dispute(Tally tally) {
+    private void dispute(CheckVerdicts tally) {
         String problem = "members have different data after entry "
                 + tally.status().index() + ", and no independent majority agrees";
         if (tally.configuration().hasVoter(replica.memberId())) {
@@ -194,16 +198,16 @@ public final class FullChecks implements CheckControl, AutoCloseable {
      * A peer that copied a snapshot is not an independent witness until a check has compared it with all other members.
      * Records such a confirmation, or begins a check to obtain it.
      */
-    private void confirmCopy(Tally tally) throws IOException {
-        Provenance provenance = replica.provenance();
+    private void confirmCopy(CheckVerdicts tally) throws IOException {
+        CopySources copySources = replica.copySources();
         CheckStatus status = tally.status();
         // The check may have been completed before this peer had its present store, or before it was a member.
         if (status.isComplete()
                 && worker.standsBy(status)
                 && Set.copyOf(status.hashes().values()).size() == 1) {
-            provenance.confirmed(status.index());
+            copySources.confirmed(status.index());
         }
-        if (schedule.isDueForCopy(status, provenance.copiedIndex()) && hasEnded(tally)) {
+        if (schedule.isDueForCopy(status, copySources.copiedIndex()) && hasEnded(tally)) {
             begin(Requester.CLUSTER).join();
             schedule.begunForCopy();
         }

@@ -67,8 +67,8 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    private final Map<Long, FollowerState> followers = new HashMap<>();
-    private final Set<FollowerState> due = new LinkedHashSet<>();
+    private final Map<Long, SubscriberState> followers = new HashMap<>();
+    private final Set<SubscriberState> due = new LinkedHashSet<>();
 
     /** The requests that were handled, and in whose place no others were asked for yet. */
     private int handled = STEPS_PER_TURN;
@@ -160,7 +160,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     }
 
     private void handle(FollowRequest request) {
-        FollowerState follower = followers.get(request.getId());
+        SubscriberState follower = followers.get(request.getId());
         if (request.hasCreate()) {
             if (follower != null) {
                 throw EtcdError.DUPLICATE_FOLLOWER.exception();
@@ -191,7 +191,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
             reject(id, (invalid != null ? invalid : EtcdError.TOO_MANY_FOLLOWERS).exception());
             return;
         }
-        FollowerState follower = new FollowerState(created, logs, subscription);
+        SubscriberState follower = new SubscriberState(created, logs, subscription);
         followers.put(id, follower);
         ReadStart start = LogRequests.start(request);
         Lane lane = logs.isPrefix() && (start instanceof ReadStart.Last || start instanceof ReadStart.Time)
@@ -214,7 +214,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         });
     }
 
-    private void begin(FollowerState follower, Bookmark start, @Nullable Throwable failure) {
+    private void begin(SubscriberState follower, Bookmark start, @Nullable Throwable failure) {
         handled++;
         if (failure == null) {
             follower.begin(start);
@@ -224,14 +224,14 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         }
     }
 
-    private void wake(@Nullable FollowerState follower) {
+    private void wake(@Nullable SubscriberState follower) {
         if (follower != null && follower.equals(followers.get(follower.id())) && follower.isDue()) {
             due.add(follower);
         }
     }
 
     /** Returns the bytes that were sent. */
-    private long serve(FollowerState follower) {
+    private long serve(SubscriberState follower) {
         due.remove(follower);
         try (ResponseWriter out = new ResponseWriter(context.replies().spools().create())) {
             boolean isNews = follower.next(context, caller, out);
@@ -255,7 +255,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         boolean isOwn = cause instanceof GapException
                 || cause instanceof StatusRuntimeException known
                         && known.getStatus().getCode() != Status.Code.UNAUTHENTICATED;
-        if (id == FollowerState.SOLE || !isOwn) {
+        if (id == SubscriberState.SOLE || !isOwn) {
             fail(cause);
             return;
         }
@@ -266,7 +266,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         call.onNext(FollowResponse.newBuilder().setId(id).setError(error).build());
     }
 
-    private boolean remove(FollowerState follower) {
+    private boolean remove(SubscriberState follower) {
         follower.close();
         due.remove(follower);
         return followers.remove(follower.id(), follower);
@@ -291,13 +291,13 @@ final class FollowCall implements StreamObserver<FollowRequest> {
 
     /** A consumer that waits for records would otherwise not learn that it has lost its cursor. */
     private void rejectFenced() {
-        List<FollowerState> fenced;
+        List<SubscriberState> fenced;
         try (View view = context.reads().local()) {
             fenced = followers.values().stream()
                     .filter(follower -> follower.isFenced(view))
                     .toList();
         }
-        for (FollowerState follower : fenced) {
+        for (SubscriberState follower : fenced) {
             if (remove(follower)) {
                 reject(follower.id(), EtcdError.FENCED.exception());
             }
@@ -310,7 +310,9 @@ final class FollowCall implements StreamObserver<FollowRequest> {
             long sequence = subscriptions.sequence();
             Heartbeat.Builder heartbeat = Heartbeat.newBuilder().setSequence(sequence);
             if (sequence > announcedSequence) {
-                followers.values().stream().filter(FollowerState::isIdle).forEach(idle -> heartbeat.addIds(idle.id()));
+                followers.values().stream()
+                        .filter(SubscriberState::isIdle)
+                        .forEach(idle -> heartbeat.addIds(idle.id()));
                 announcedSequence = sequence;
             }
             call.onNext(FollowResponse.newBuilder().setHeartbeat(heartbeat).build());
@@ -327,7 +329,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
 
     private void end() {
         ended = true;
-        followers.values().forEach(FollowerState::close);
+        followers.values().forEach(SubscriberState::close);
         followers.clear();
         due.clear();
     }

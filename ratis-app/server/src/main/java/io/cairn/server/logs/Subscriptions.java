@@ -1,7 +1,7 @@
 package io.cairn.server.logs;
 
 import io.cairn.consensus.MemoryPlan;
-import io.cairn.server.budget.Shares;
+import io.cairn.server.budget.TenantShares;
 import io.cairn.store.auth.Tenant;
 import io.cairn.store.logs.LogListener;
 import io.cairn.store.model.LogSelector;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells followers when their logs have changed. A waiting follower holds neither a thread nor a view. Thread-safe. */
 public final class Subscriptions implements LogListener {
-    private final Shares shares;
+    private final TenantShares shares;
 
     private final Map<LogSelector, Set<Subscription>> subscribed = new HashMap<>();
 
@@ -28,7 +28,7 @@ public final class Subscriptions implements LogListener {
     private long sequence;
 
     public Subscriptions(MemoryPlan memory) {
-        this.shares = new Shares(memory.followers());
+        this.shares = new TenantShares(memory.followers());
     }
 
     /** One follower's interest in its logs. It begins as changed. */

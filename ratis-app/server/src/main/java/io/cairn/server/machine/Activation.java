@@ -46,7 +46,7 @@ final class Activation {
     }
 
     private final String peer;
-    private final OwnMachine own;
+    private final ConfiguredMachine own;
     private final Store store;
     private final CodeUpload upload;
     private final Supplier<CompletableFuture<Responses>> features;
@@ -59,7 +59,7 @@ final class Activation {
     /** @param peer this peer's name */
     Activation(
             String peer,
-            OwnMachine own,
+            ConfiguredMachine own,
             Store store,
             Supplier<CompletableFuture<Responses>> features,
             Proposals proposals) {

@@ -44,7 +44,7 @@ final class Deployment {
     /** @param previous the code that was active before; null if there was none */
     record Change(MachineCode code, @Nullable MachineCode previous) {}
 
-    private final OwnMachine own;
+    private final ConfiguredMachine own;
     private final ReplicatedStore replicated;
     private final PeerNetwork network;
     private final Supplier<CompletableFuture<MachineReports>> reports;
@@ -52,7 +52,7 @@ final class Deployment {
 
     /** Starts serving the other members' requests. */
     Deployment(
-            OwnMachine own,
+            ConfiguredMachine own,
             ReplicatedStore replicated,
             Supplier<CompletableFuture<MachineReports>> reports,
             Executor blocking) {

@@ -70,7 +70,7 @@ public final class MachineHost implements AutoCloseable {
      */
     public record Options(String peer, Path dataDirectory, int messageBytesMax, boolean restartsItself) {}
 
-    private final OwnMachine own;
+    private final ConfiguredMachine own;
     private final Store store;
     private final FailStop failStop;
     private final CloseStack resources = new CloseStack();
@@ -88,7 +88,7 @@ public final class MachineHost implements AutoCloseable {
     private final Supervisor supervisor;
     private final Activation activation;
     private final Deployment deployment;
-    private final Adoption adoption;
+    private final DivergenceResolver divergenceResolver;
     private final Submissions submissions;
     private final Queries queries;
     private final Scheduler scheduler;
@@ -105,7 +105,11 @@ public final class MachineHost implements AutoCloseable {
      * @throws StartRefusedException if this peer's state machine cannot be loaded, or is not that of the store
      */
     public MachineHost(
-            Options options, OwnMachine own, ReplicatedStore replicated, MemberFeatures features, FailStop failStop)
+            Options options,
+            ConfiguredMachine own,
+            ReplicatedStore replicated,
+            MemberFeatures features,
+            FailStop failStop)
             throws IOException, StartRefusedException {
         this.own = own;
         this.store = replicated.store();
@@ -130,7 +134,7 @@ public final class MachineHost implements AutoCloseable {
         replicated.consensus().register(new MatchCheck());
         activation = new Activation(options.peer(), own, store, features::query, replicated);
         deployment = new Deployment(own, replicated, recovery::reports, blocking);
-        adoption = new Adoption(replicated, failStop, options.restartsItself(), Clock.SYSTEM);
+        divergenceResolver = new DivergenceResolver(replicated, failStop, options.restartsItself(), Clock.SYSTEM);
         submissions = services.push(new Submissions(activation::obstacle, options.messageBytesMax(), Clock.SYSTEM));
         queries = services.push(new Queries(
                 new QueryCode(),
@@ -184,7 +188,7 @@ public final class MachineHost implements AutoCloseable {
             Suspension suspension = view.machineState().suspension();
             return suspension == null || !suspension.diverged()
                     ? CompletableFuture.completedFuture(null)
-                    : adoption.step(suspension, view.machine().footprint(), reports);
+                    : divergenceResolver.step(suspension, view.machine().writeSet(), reports);
         }
     }
 

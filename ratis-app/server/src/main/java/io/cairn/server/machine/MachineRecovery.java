@@ -168,7 +168,7 @@ final class MachineRecovery {
     }
 
     /**
-     * Ends a suspension after a stall, or chooses the copy that an {@link Adoption} continues from.
+     * Ends a suspension after a stall, or chooses the copy that an {@link DivergenceResolver} continues from.
      *
      * @param from the name or the hexadecimal id of a member; may be empty after a stall
      */

@@ -43,7 +43,7 @@ final class Supervisor implements MachineDriver, AutoCloseable {
 
     /** The other parts of the peer that the supervisor works with. */
     record Context(
-            OwnMachine own,
+            ConfiguredMachine own,
             CodeCache code,
             MachineJournal journal,
             ResultHashes results,

@@ -4,7 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.etcd.auth.Tokens;
-import io.cairn.server.etcd.kv.DeepTxns;
+import io.cairn.server.etcd.kv.NestedTxnParser;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.rpc.Streaming;
 import io.cairn.server.trace.Traces;
@@ -83,7 +83,7 @@ public final class GrpcServices implements AutoCloseable {
         writeStreams = new WriteStreamHandlers(budgets, authorization, this::counts);
         for (BindableService service : services) {
             ServerServiceDefinition admitted = ServerInterceptors.interceptForward(
-                    DeepTxns.readableIn(service.bindService()),
+                    NestedTxnParser.readableIn(service.bindService()),
                     admission,
                     authorization,
                     new TrafficInterceptor(telemetry.traffic()));

@@ -9,7 +9,7 @@ import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.store.command.ClusterCommand.SetAlarm;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Growth;
+import io.cairn.store.command.GrowthEstimate;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.model.Alarm;
 import java.time.Duration;
@@ -123,10 +123,10 @@ final class Quota implements Proposals, AutoCloseable {
 
     @Override
     public CompletableFuture<Outcome> propose(Command command, Requester requester) {
-        long growth = Growth.of(command);
+        long growth = GrowthEstimate.of(command);
         boolean cursorCommit =
-                Growth.isCursorCommit(command) && inputs.hasReserve().getAsBoolean();
-        if (growth > 0 || cursorCommit && Growth.isUnknown(command)) {
+                GrowthEstimate.isCursorCommit(command) && inputs.hasReserve().getAsBoolean();
+        if (growth > 0 || cursorCommit && GrowthEstimate.isUnknown(command)) {
             if (!admits(growth, cursorCommit)) {
                 return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_SPACE));
             }

@@ -8,7 +8,7 @@ import io.cairn.common.concurrent.Clock;
 
 /** Everything a peer records about its clients. Thread-safe. */
 public final class TrafficMonitor {
-    private final Authors authors = new Authors();
+    private final RevisionAuthors authors = new RevisionAuthors();
     private final Recordings<TopResponse> tables;
     private final Recordings<RequestLogResponse> logs;
 
@@ -17,7 +17,7 @@ public final class TrafficMonitor {
         logs = new Recordings<>(clock);
     }
 
-    public Authors authors() {
+    public RevisionAuthors authors() {
         return authors;
     }
 

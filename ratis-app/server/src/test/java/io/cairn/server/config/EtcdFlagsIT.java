@@ -34,7 +34,7 @@ class EtcdFlagsIT {
 
     private static boolean isKnown(String key) {
         try {
-            SettingSources.flags(new String[] {"--" + key + "="}, new Layers(Map.of()));
+            SettingSources.flags(new String[] {"--" + key + "="}, new LayeredSettings(Map.of()));
             return true;
         } catch (ConfigException unknown) {
             return false;

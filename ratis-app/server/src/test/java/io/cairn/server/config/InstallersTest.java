@@ -95,14 +95,14 @@ final class InstallersTest {
                 ADVERTISED + " initial-cluster-state=new initial-cluster=" + A,
                 ADVERTISED + " initial-cluster-state=existing initial-cluster=" + B + "," + A,
                 ""),
-        RKE2(Form.FILE, K3S_FILE, K3S.founding, K3S.joining, K3S.joining),
+        RKE2(Form.FILE, K3S_FILE, K3S.initialCluster, K3S.joining, K3S.joining),
         KUBEADM(
                 Form.FLAGS,
                 KUBEADM_FLAGS + "feature-gates=InitialCorruptCheck=true watch-progress-notify-interval=5s",
                 "initial-cluster=" + A,
                 "initial-cluster-state=existing initial-cluster=" + B + "," + A,
                 "initial-cluster=" + A),
-        KUBEADM_FOR_3_5(Form.FLAGS, KUBEADM_FLAGS + FOR_3_5, KUBEADM.founding, KUBEADM.joining, KUBEADM.later),
+        KUBEADM_FOR_3_5(Form.FLAGS, KUBEADM_FLAGS + FOR_3_5, KUBEADM.initialCluster, KUBEADM.joining, KUBEADM.later),
         TALOS(
                 Form.FLAGS,
                 TALOS_FLAGS + """
@@ -116,7 +116,7 @@ final class InstallersTest {
         TALOS_FOR_3_5(
                 Form.FLAGS,
                 TALOS_FLAGS + FOR_3_5 + "experimental-compact-hash-check-enabled=true",
-                TALOS.founding,
+                TALOS.initialCluster,
                 TALOS.joining,
                 TALOS.later),
         KUBESPRAY(
@@ -145,14 +145,14 @@ final class InstallersTest {
 
         private final Form form;
         private final String always;
-        private final String founding;
+        private final String initialCluster;
         private final String joining;
         private final String later;
 
-        Installer(Form form, String always, String founding, String joining, String later) {
+        Installer(Form form, String always, String initialCluster, String joining, String later) {
             this.form = form;
             this.always = always;
-            this.founding = founding;
+            this.initialCluster = initialCluster;
             this.joining = joining;
             this.later = later;
         }
@@ -166,7 +166,7 @@ final class InstallersTest {
     @ParameterizedTest
     @EnumSource
     void shouldFoundACluster(Installer installer) throws Exception {
-        PeerConfig config = read(installer, installer.founding, Optional.empty());
+        PeerConfig config = read(installer, installer.initialCluster, Optional.empty());
         assertObeyed(installer, config);
         assertFalse(config.consensus().cluster().joining());
         assertEquals(
@@ -188,7 +188,7 @@ final class InstallersTest {
     @ParameterizedTest
     @EnumSource
     void shouldStartAgain(Installer installer) throws Exception {
-        String token = read(installer, installer.founding, Optional.empty())
+        String token = read(installer, installer.initialCluster, Optional.empty())
                 .consensus()
                 .cluster()
                 .token();
@@ -242,14 +242,14 @@ final class InstallersTest {
     void shouldRejectWhatItCannotHonor(String what, Installer installer, String setting, String advice) {
         String message = assertThrows(
                         ConfigException.class,
-                        () -> read(installer, installer.founding + " " + setting, Optional.empty()))
+                        () -> read(installer, installer.initialCluster + " " + setting, Optional.empty()))
                 .getMessage();
         assertTrue(message.contains(advice), message);
     }
 
     @Test
     void shouldListenWhereK3sExpectsHttp() throws Exception {
-        assertTrue(read(Installer.K3S, Installer.K3S.founding, Optional.empty())
+        assertTrue(read(Installer.K3S, Installer.K3S.initialCluster, Optional.empty())
                 .api()
                 .clients()
                 .listenUrls()

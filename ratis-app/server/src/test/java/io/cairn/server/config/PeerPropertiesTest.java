@@ -26,7 +26,7 @@ final class PeerPropertiesTest {
     @Test
     void shouldDocumentEverySettingWithItsHelpAndDefault() throws IOException {
         List<String> lines = Files.readAllLines(ROOT.resolve("conf/peer.properties"));
-        Layers defaults = new Layers(Map.of());
+        LayeredSettings defaults = new LayeredSettings(Map.of());
         List<String> documented = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
             Matcher matcher = COMMENTED_SETTING.matcher(lines.get(i));
@@ -60,7 +60,7 @@ final class PeerPropertiesTest {
     @Test
     void shouldListEverySettingInTheOperatorsTable() throws IOException {
         String text = Files.readString(ROOT.resolve("docs/reference/settings.md"));
-        Layers defaults = new Layers(Map.of());
+        LayeredSettings defaults = new LayeredSettings(Map.of());
         for (Setting setting : Setting.values()) {
             String value = defaults.get(setting).text();
             String meaning = setting.help().replace("|", "\\|").replace("<", "\\<");

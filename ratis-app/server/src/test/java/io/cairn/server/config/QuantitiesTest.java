@@ -43,8 +43,9 @@ final class QuantitiesTest {
     @Test
     void shouldFindTheNearestWord() {
         assertEquals(
-                "snapshot-age", Spelling.closest("snapshot-ago", List.of("snapshot-keep", "snapshot-age", "name")));
-        assertEquals(3, Spelling.distance("kitten", "sitting"));
-        assertEquals(4, Spelling.distance("", "name"));
+                "snapshot-age",
+                SpellingSuggestions.closest("snapshot-ago", List.of("snapshot-keep", "snapshot-age", "name")));
+        assertEquals(3, SpellingSuggestions.distance("kitten", "sitting"));
+        assertEquals(4, SpellingSuggestions.distance("", "name"));
     }
 }

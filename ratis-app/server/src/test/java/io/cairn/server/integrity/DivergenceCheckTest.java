@@ -10,7 +10,7 @@ import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.FailStop;
-import io.cairn.consensus.directory.Provenance;
+import io.cairn.consensus.directory.CopySources;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.consensus.peer.PeerService;
@@ -77,7 +77,7 @@ class DivergenceCheckTest {
         final long id;
         final Store store;
         final PeerService service;
-        final Provenance provenance;
+        final CopySources copySources;
         final CompletableFuture<Throwable> stopped = new CompletableFuture<>();
         final ResultHashes results = new ResultHashes();
         boolean silent;
@@ -91,11 +91,11 @@ class DivergenceCheckTest {
             service = new PeerService(id, () -> 1);
             PeerCalls peers = new PeerCalls(DivergenceCheckTest.this::send, id, () -> 1, String::valueOf);
             PeerNetwork network = new PeerNetwork(id, () -> new Configuration(members, List.of()), peers, service);
-            provenance = new Provenance(directory.resolve("provenance" + id), id);
+            copySources = new CopySources(directory.resolve("provenance" + id), id);
             new DivergenceCheck(
                             store,
                             network,
-                            new Witnesses(provenance, network),
+                            new IndependentMajority(copySources, network),
                             (command, requester) -> propose(node -> command),
                             results,
                             () -> mayRepair,
@@ -124,7 +124,7 @@ class DivergenceCheckTest {
             }
         }
 
-        Set<Long> outvotedBy() {
+        Set<Long> divergedFrom() {
             return ((FailStop.OutvotedException)
                             stopped.orTimeout(30, TimeUnit.SECONDS).join())
                     .majority();
@@ -198,7 +198,7 @@ class DivergenceCheckTest {
         diverge(2L);
         time.advance(PROMISED);
 
-        assertEquals(Set.of(1L, 3L), node(2).outvotedBy());
+        assertEquals(Set.of(1L, 3L), node(2).divergedFrom());
         time.advance(LONG);
         assertRunning(1, 3);
         assertEquals(List.of(), alarms());
@@ -211,7 +211,7 @@ class DivergenceCheckTest {
         diverge(1L);
         write(DivergenceCheck.INTERVAL.multipliedBy(DivergenceCheck.DELAY_ROUNDS + 1));
 
-        assertEquals(Set.of(2L, 3L, 4L), node(1).outvotedBy());
+        assertEquals(Set.of(2L, 3L, 4L), node(1).divergedFrom());
     }
 
     @Test
@@ -220,8 +220,8 @@ class DivergenceCheckTest {
         diverge(1L, 2L);
         write(PROMISED);
 
-        assertEquals(Set.of(3L, 4L, 5L), node(1).outvotedBy());
-        assertEquals(Set.of(3L, 4L, 5L), node(2).outvotedBy());
+        assertEquals(Set.of(3L, 4L, 5L), node(1).divergedFrom());
+        assertEquals(Set.of(3L, 4L, 5L), node(2).divergedFrom());
         assertRunning(3, 4, 5);
     }
 
@@ -234,7 +234,7 @@ class DivergenceCheckTest {
         diverge(1L);
         write(Duration.ofSeconds(4).plus(PROMISED));
 
-        assertEquals(Set.of(2L, 3L), node(1).outvotedBy());
+        assertEquals(Set.of(2L, 3L), node(1).divergedFrom());
         assertEquals(List.of(), alarms());
     }
 
@@ -244,7 +244,7 @@ class DivergenceCheckTest {
         propose(node -> put(node.id == 1 ? "right" : "equally wrong"));
         write(PROMISED);
 
-        assertEquals(Set.of(1L), node(2).outvotedBy());
+        assertEquals(Set.of(1L), node(2).divergedFrom());
         assertRunning(1);
     }
 
@@ -267,14 +267,14 @@ class DivergenceCheckTest {
         away(false);
         time.advance(PROMISED);
 
-        assertEquals(Set.of(1L, 3L), node(2).outvotedBy());
+        assertEquals(Set.of(1L, 3L), node(2).divergedFrom());
         assertEquals(List.of(), alarms());
     }
 
     @Test
     void shouldRaiseTheAlarmInsteadOfLettingACopyAndItsSourceOutvoteAPeer() throws IOException {
         cluster(3, 0);
-        node(3).provenance.copying(1, Set.of(2L));
+        node(3).copySources.copying(1, Set.of(2L));
         diverge(1L);
         time.advance(LONG);
         assertEquals(List.of(CheckStatus.DISPUTE), alarms());
@@ -288,19 +288,19 @@ class DivergenceCheckTest {
     @Test
     void shouldCountACopyWhoseSourceIsOutvoted() throws IOException {
         cluster(3, 0);
-        node(3).provenance.copying(1, Set.of(1L));
+        node(3).copySources.copying(1, Set.of(1L));
         diverge(1L);
         time.advance(PROMISED);
-        assertEquals(Set.of(2L, 3L), node(1).outvotedBy());
+        assertEquals(Set.of(2L, 3L), node(1).divergedFrom());
     }
 
     @Test
     void shouldWaitForFurtherWitnessesIfTheFirstMajorityHasACopy() throws IOException {
         cluster(5, 0);
-        node(3).provenance.copying(1, Set.of(2L));
+        node(3).copySources.copying(1, Set.of(2L));
         diverge(1L);
         time.advance(PROMISED);
-        assertEquals(Set.of(2L, 3L, 4L, 5L), node(1).outvotedBy());
+        assertEquals(Set.of(2L, 3L, 4L, 5L), node(1).divergedFrom());
         assertEquals(List.of(), alarms());
     }
 
@@ -340,7 +340,7 @@ class DivergenceCheckTest {
         propose(node -> new ClusterCommand.SetAlarm(new Alarm(0, Alarm.Type.CORRUPT, false), false));
         time.advance(PROMISED);
 
-        assertEquals(Set.of(2L, 3L), node(1).outvotedBy());
+        assertEquals(Set.of(2L, 3L), node(1).divergedFrom());
         assertEquals(List.of(), alarms());
     }
 
@@ -364,7 +364,7 @@ class DivergenceCheckTest {
         diverge(2L);
         time.advance(PROMISED);
 
-        assertEquals(Set.of(1L, 3L), node(2).outvotedBy());
+        assertEquals(Set.of(1L, 3L), node(2).divergedFrom());
     }
 
     @Test
@@ -437,7 +437,7 @@ class DivergenceCheckTest {
         cluster(3, 0);
         divergeByMachine(2L);
         time.advance(PROMISED);
-        assertEquals(Set.of(1L, 3L), node(2).outvotedBy());
+        assertEquals(Set.of(1L, 3L), node(2).divergedFrom());
         assertNull(node(1).store.machine().suspension());
     }
 
@@ -457,7 +457,7 @@ class DivergenceCheckTest {
         divergeByMachine(2L);
         time.advance(PROMISED);
 
-        node(2).outvotedBy();
+        node(2).divergedFrom();
         assertTrue(node(1).results.differenceAfter(0).orElseThrow().inData());
     }
 }

@@ -410,7 +410,7 @@ class LogServiceIT {
                 .setWindowed(true)
                 .build());
         following.next();
-        String half = "x".repeat(FollowerState.WINDOW_BYTES / 2);
+        String half = "x".repeat(SubscriberState.WINDOW_BYTES / 2);
 
         append("l", half);
         assertTrue(following.next().getContinues());

@@ -35,14 +35,14 @@ class ActivationTest {
 
     private final Map<Long, FeaturesResponse> received = new HashMap<>();
     private OneMember member;
-    private OwnMachine own;
+    private ConfiguredMachine own;
     private FeaturesResponse same;
     private Activation activation;
 
     @BeforeEach
     void open() throws Exception {
         member = new OneMember(directory);
-        own = new OwnMachine(
+        own = new ConfiguredMachine(
                 null,
                 Files.writeString(
                         directory.resolve("A.java"),

@@ -86,7 +86,7 @@ class SupervisorTest {
             return command;
         };
         var context = new Supervisor.Context(
-                new OwnMachine(machine, null),
+                new ConfiguredMachine(machine, null),
                 new CodeCache(null),
                 journal,
                 new ResultHashes(),

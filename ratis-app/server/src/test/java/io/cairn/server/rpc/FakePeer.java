@@ -49,6 +49,7 @@ import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.CheckStatus;
+import io.cairn.store.model.ClockStall;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Event;
@@ -62,7 +63,6 @@ import io.cairn.store.model.PageRequest;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.SpareTable;
-import io.cairn.store.model.Standstill;
 import io.cairn.store.model.TokenKey;
 import io.cairn.store.offline.UserDataExport;
 import io.cairn.store.row.RowTable;
@@ -430,7 +430,7 @@ public final class FakePeer
         }
 
         @Override
-        public List<Standstill> standstills() {
+        public List<ClockStall> clockStalls() {
             return List.of();
         }
 

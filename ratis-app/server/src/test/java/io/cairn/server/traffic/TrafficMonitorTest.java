@@ -127,7 +127,7 @@ class TrafficMonitorTest {
 
     @Test
     void shouldForgetAnOldAuthorRatherThanNameAnother() {
-        Authors authors = traffic.authors();
+        RevisionAuthors authors = traffic.authors();
         authors.record(ANA, put(2));
         assertEquals("ana", authors.of(2).orElseThrow().getUser());
         authors.record(BOB, put(2 + TrafficLimits.AUTHORS));

@@ -20,7 +20,7 @@ final class Draft {
     /** Fewer voters tolerate no fault at all. */
     private static final int VOTERS_MIN = 2;
 
-    private final int founders;
+    private final int initialMembers;
     private final IntUnaryOperator choice;
     private final List<Step> steps = new ArrayList<>();
     private final List<String> voters = new ArrayList<>();
@@ -33,10 +33,10 @@ final class Draft {
     private boolean possible = true;
 
     /** @param choice a function that picks an index below the given number of candidates */
-    Draft(int founders, IntUnaryOperator choice) {
-        this.founders = founders;
+    Draft(int initialMembers, IntUnaryOperator choice) {
+        this.initialMembers = initialMembers;
         this.choice = choice;
-        while (peers < founders) {
+        while (peers < initialMembers) {
             voters.add("n" + ++peers);
         }
         step(Verb.LEAD, "n1");
@@ -213,6 +213,6 @@ final class Draft {
         step(Verb.SETTLE);
         affected.stream().filter(this::isVoter).forEach(peer -> step(Verb.LEAD, peer));
         step(Verb.CRASH_LEADER);
-        return new Scenario(name, founders, steps);
+        return new Scenario(name, initialMembers, steps);
     }
 }

@@ -32,7 +32,7 @@ final class ExploredCluster implements AutoCloseable {
     private final ObservedRaftLog observed;
     private final ProxyNetwork network;
     private final Map<String, ExploredPeer> peers = new LinkedHashMap<>();
-    private final List<ExploredPeer> founders = new ArrayList<>();
+    private final List<ExploredPeer> initialMembers = new ArrayList<>();
     /** The peers whose removal was requested, whatever the outcome. */
     private final Set<ExploredPeer> leaving = new HashSet<>();
 
@@ -69,12 +69,12 @@ final class ExploredCluster implements AutoCloseable {
     void found(int voters) throws IOException {
         writeCode("first");
         for (int i = 1; i <= voters; i++) {
-            founders.add(create("n" + i));
+            initialMembers.add(create("n" + i));
         }
         // The first peer starts last: it decides the list of founders, and would wait before retrying peers that were
         // not up yet.
         for (int i = voters - 1; i >= 0; i--) {
-            start(founders.get(i));
+            start(initialMembers.get(i));
         }
     }
 
@@ -86,8 +86,9 @@ final class ExploredCluster implements AutoCloseable {
 
     /** Starts a peer. Founders keep their original flags, unless those flags name a peer that is gone. */
     void start(ExploredPeer peer) throws IOException {
-        boolean founds = founders.contains(peer) && founders.stream().noneMatch(leaving::contains);
-        String members = (founds ? founders : peers())
+        boolean founds =
+                initialMembers.contains(peer) && initialMembers.stream().noneMatch(leaving::contains);
+        String members = (founds ? initialMembers : peers())
                 .stream().map(other -> other.name() + "=" + url(other.name())).collect(Collectors.joining(","));
         peer.start(List.of(
                 "--state-machine=" + codeFile(),

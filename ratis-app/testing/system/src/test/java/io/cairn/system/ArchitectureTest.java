@@ -180,7 +180,7 @@ class ArchitectureTest {
     void shouldKeepReflectionInOneClass() {
         noClasses()
                 .that()
-                .doNotHaveFullyQualifiedName("io.cairn.consensus.ratis.repair.RatisInternals")
+                .doNotHaveFullyQualifiedName("io.cairn.consensus.ratis.workaround.RatisInternals")
                 .should()
                 .dependOnClassesThat()
                 .areAssignableTo(AccessibleObject.class)

@@ -11,7 +11,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts only certificates valid for one of these hosts. */
-record AllowedHosts(Set<String> hosts) implements StricterTrust.Rule {
+record AllowedHosts(Set<String> hosts) implements StrictTrustPolicy.Rule {
     /** Subject alternative name types, as numbered in RFC 5280, section 4.2.1.6. */
     private static final int DNS_NAME = 2;
 

@@ -84,7 +84,7 @@ record Credentials(
 
     private static X509ExtendedTrustManager stricter(
             X509ExtendedTrustManager authorities, AllowedCertificates allowed, @Nullable Revocations revocations) {
-        List<StricterTrust.Rule> rules = new ArrayList<>();
+        List<StrictTrustPolicy.Rule> rules = new ArrayList<>();
         if (!allowed.names().isEmpty()) {
             rules.add(new AllowedNames(allowed.names()));
         }
@@ -94,7 +94,7 @@ record Credentials(
         if (revocations != null) {
             rules.add(revocations);
         }
-        return new StricterTrust(authorities, rules);
+        return new StrictTrustPolicy(authorities, rules);
     }
 
     private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
@@ -104,7 +104,7 @@ record Credentials(
     }
 
     /** Accepts only certificates with one of these common names. */
-    record AllowedNames(Set<String> names) implements StricterTrust.Rule {
+    record AllowedNames(Set<String> names) implements StrictTrustPolicy.Rule {
         @Override
         public void check(X509Certificate[] chain) throws CertificateException {
             String name = CommonName.of(chain[0]);

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param verified whether a trusted CA has signed at least one list in the file
  */
-record Revocations(List<X509CRL> lists, boolean verified) implements StricterTrust.Rule {
+record Revocations(List<X509CRL> lists, boolean verified) implements StrictTrustPolicy.Rule {
     /**
      * Parses CRLs in PEM or DER.
      *

@@ -43,7 +43,7 @@ final class CopiedLeases implements AutoCloseable {
     private final ScheduledExecutorService clock = DaemonThreads.scheduler("lease-renewal");
 
     /** Starts renewing the new cluster's existing leases. */
-    CopiedLeases(BothClusters clusters) throws InterruptedException {
+    CopiedLeases(MigrationEndpoints clusters) throws InterruptedException {
         this.source = clusters.source();
         this.target = clusters.target();
         this.retry = clusters.retry();

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Checks that both clusters hold the same data at a revision. */
-record CopyCheck(BothClusters clusters) {
+record CopyCheck(MigrationEndpoints clusters) {
     /** The number of keys per page. It is small because a value can be several megabytes. */
     private static final int PAGE = 100;
 

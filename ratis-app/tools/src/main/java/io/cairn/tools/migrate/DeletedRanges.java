@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Reconstructs the old cluster's range deletes, which a watch reports only as individual keys. */
-record DeletedRanges(BothClusters clusters) {
+record DeletedRanges(MigrationEndpoints clusters) {
     /**
      * Returns the operations that reproduce a change.
      *

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * @param quiet how long the old cluster must have had no writes before the migration ends
  * @param holdLeases how long leases are kept alive in the new cluster before their holders must renew them there
  */
-public record Migration(BothClusters clusters, Duration quiet, Duration holdLeases, Listener listener) {
+public record Migration(MigrationEndpoints clusters, Duration quiet, Duration holdLeases, Listener listener) {
     /** How often leases without keys are synced. Other leases are copied with their keys. */
     private static final Duration ALIGN_LEASES_INTERVAL = Duration.ofSeconds(10);
 

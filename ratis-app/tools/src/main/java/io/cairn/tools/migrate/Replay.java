@@ -47,7 +47,7 @@ final class Replay {
                     + " old one with --bump-revision=0 --no-mark-compacted (start-cluster.sh: --exact)";
 
     private final CairnClient target;
-    private final BothClusters clusters;
+    private final MigrationEndpoints clusters;
     private final CopiedLeases leases;
     private final Deque<Sent> inFlight = new ArrayDeque<>();
     private long revision;
@@ -57,7 +57,7 @@ final class Replay {
     private record Sent(Change change, Txn txn, CompletableFuture<TxnResult> response) {}
 
     /** @param revision the revision of the new cluster */
-    Replay(BothClusters clusters, CopiedLeases leases, long revision) {
+    Replay(MigrationEndpoints clusters, CopiedLeases leases, long revision) {
         this.clusters = clusters;
         this.leases = leases;
         this.target = clusters.target();
@@ -164,10 +164,10 @@ final class Replay {
         try {
             Runnable write = smallestRequest(change);
             reached(change, clusters.retry().untilResponse(() -> {
-                if (BothClusters.revisionNow(target) == change.revision() - 1) {
+                if (MigrationEndpoints.revisionNow(target) == change.revision() - 1) {
                     write.run();
                 }
-                return BothClusters.revisionNow(target);
+                return MigrationEndpoints.revisionNow(target);
             }));
         } catch (CairnException failure) {
             throw Retry.exceedsLimit(failure) ? beyondLimits(change, failure) : failure;

@@ -24,14 +24,14 @@ final class SourceChanges implements AutoCloseable {
     /** About a second of a busy cluster's writes. May be exceeded by one revision. */
     private static final long AHEAD_BYTES_MAX = 64L << 20;
 
-    private final BothClusters clusters;
+    private final MigrationEndpoints clusters;
     private long next;
     private ReadAhead ahead;
     /** The revision at which the watch was last restarted after a gap or failure. */
     private long restartedAt;
 
     /** @param from first revision */
-    SourceChanges(BothClusters clusters, long from) {
+    SourceChanges(MigrationEndpoints clusters, long from) {
         this.clusters = clusters;
         this.next = from;
         this.ahead = new ReadAhead(from);

@@ -6,7 +6,7 @@ import io.cairn.api.admin.RaftMember;
 import io.cairn.api.admin.RaftMembers;
 import io.cairn.server.machine.MachineFile;
 import io.cairn.server.machine.ReplayDriver;
-import io.cairn.store.Milestone;
+import io.cairn.store.ReplayTarget;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.command.BatchCodec.MalformedBatchException;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param observer receives the store before the first entry and after each entry
  */
 record ArchiveReplay(
-        Source source, long files, Milestone last, long lastMillis, boolean compare, Consumer<Store> observer) {
+        Source source, long files, ReplayTarget last, long lastMillis, boolean compare, Consumer<Store> observer) {
     static final long NO_LIMIT = Long.MAX_VALUE;
 
     /** Bounds the memory for deleting compacted history. */
@@ -106,7 +106,7 @@ record ArchiveReplay(
     }
 
     private void replay(Store store, Skipped skipped, ToolListener listener) throws IOException {
-        if (last instanceof Milestone.Position && store.hasReached(last)) {
+        if (last instanceof ReplayTarget.Position && store.hasReached(last)) {
             throw new MissedException("was saved after that record");
         }
         observer.accept(store);
@@ -117,7 +117,7 @@ record ArchiveReplay(
             reached = reached || !apply(file, store, skipped);
             collectGarbage(store);
         }
-        if (last instanceof Milestone.Position && !reached) {
+        if (last instanceof ReplayTarget.Position && !reached) {
             throw new MissedException("and its archive do not reach that record");
         }
         if (store.timeMillis() > lastMillis) {

@@ -10,9 +10,9 @@ import io.cairn.store.command.Outcome;
 import io.cairn.store.kv.RevisionTimes.Lookup;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.PageRequest;
-import io.cairn.store.offline.Seed;
+import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.rocksdb.StoreOptions;
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
 import io.cairn.tools.storage.BackupAddress;
@@ -43,21 +43,21 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
      * @param source one backup, a snapshot file, or a location of backups
      * @param moment the moment to read; empty for the newest state
      */
-    public void write(String source, Optional<Moment> moment, String prefix, Path file) throws IOException {
+    public void write(String source, Optional<PointInTime> moment, String prefix, Path file) throws IOException {
         KeyRange range = KeyRange.prefix(Bytes.utf8(prefix));
         Optional<BackupAddress> address = BackupAddress.parse(source);
         long revision = moment.isPresent() && address.isPresent()
                 ? writeMoment(source, address.get(), moment.get(), range, file)
                 : writeBackup(source, moment, range, file);
-        String state = moment.orElse(null) instanceof Moment.Time time ? time.describe() : "the old state";
+        String state = moment.orElse(null) instanceof PointInTime.Time time ? time.describe() : "the old state";
         listener.info(state + " is revision " + revision + " of the backup");
     }
 
     /** Reads the history of a later backup if that has the moment, and otherwise replays the archive onto an earlier one. */
-    private long writeMoment(String source, BackupAddress address, Moment moment, KeyRange range, Path file)
+    private long writeMoment(String source, BackupAddress address, PointInTime moment, KeyRange range, Path file)
             throws IOException {
         try (BackupStore store = BackupStore.open(address.location())) {
-            if (moment instanceof Moment.Position) {
+            if (moment instanceof PointInTime.Position) {
                 return replay(store, address, moment, range, file);
             }
             try {
@@ -78,7 +78,7 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
         }
     }
 
-    private long replay(BackupStore store, BackupAddress address, Moment moment, KeyRange range, Path file)
+    private long replay(BackupStore store, BackupAddress address, PointInTime moment, KeyRange range, Path file)
             throws IOException {
         Replayer replayer =
                 new Replayer(store, address, staging, new RestoreOptions(Optional.of(moment), machine, true), listener);
@@ -90,7 +90,8 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
         }
     }
 
-    private long writeBackup(String source, Optional<Moment> moment, KeyRange range, Path file) throws IOException {
+    private long writeBackup(String source, Optional<PointInTime> moment, KeyRange range, Path file)
+            throws IOException {
         return staging.local(source, found -> {
             listener.info("reading " + found.path().getFileName());
             try (RestoreInput input =
@@ -101,10 +102,11 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
     }
 
     /** Returns the revision that was read. */
-    private static long write(StoreFiles input, Optional<Moment> moment, KeyRange range, Path file) throws IOException {
+    private static long write(StoreFiles input, Optional<PointInTime> moment, KeyRange range, Path file)
+            throws IOException {
         try (ScratchDirectory scratch = new ScratchDirectory(file)) {
             Path copy = scratch.newPath("copy");
-            input.verifyCopy(Seed.copy(input.files(), copy), copy);
+            input.verifyCopy(StoreSeeder.copy(input.files(), copy), copy);
             try (Store store = Store.open(copy, StoreOptions.DEFAULTS);
                     View view = store.view()) {
                 long revision = moment.map(past -> revisionAt(past, view)).orElse(view.revision());
@@ -114,13 +116,13 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
         }
     }
 
-    private static long revisionAt(Moment moment, View view) {
-        if (moment instanceof Moment.Position) {
+    private static long revisionAt(PointInTime moment, View view) {
+        if (moment instanceof PointInTime.Position) {
             throw ToolException.badArguments("a position names a moment only in a location with an archive");
         }
-        return moment instanceof Moment.Time time
+        return moment instanceof PointInTime.Time time
                 ? revisionAt(time.instant(), view, Instant.ofEpochMilli(view.timeMillis()))
-                : checked(((Moment.Revision) moment).revision(), view);
+                : checked(((PointInTime.Revision) moment).revision(), view);
     }
 
     private static long checked(long revision, View view) {

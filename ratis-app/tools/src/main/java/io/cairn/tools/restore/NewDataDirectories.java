@@ -15,7 +15,7 @@ import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.MachineCode;
 import io.cairn.store.offline.FormatConverter;
 import io.cairn.store.offline.Inspection;
-import io.cairn.store.offline.Seed;
+import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.snapshot.FileCopy;
 import io.cairn.store.snapshot.Manifest.FileSum;
@@ -134,7 +134,7 @@ final class NewDataDirectories implements AutoCloseable {
         long total = DurableFiles.totalSize(source.files());
         String step = "restoring the directory of " + String.join(", ", targets.keySet());
         try (TaskGroup firstSyncs = TaskGroup.onOwnThread("cairn-sync-first")) {
-            List<FileSum> copied = Seed.copy(source.files(), stores(), new FileCopy.Listener() {
+            List<FileSum> copied = StoreSeeder.copy(source.files(), stores(), new FileCopy.Listener() {
                 @Override
                 public void progress(long bytes) {
                     listener.progress(step, bytes, total);
@@ -156,7 +156,7 @@ final class NewDataDirectories implements AutoCloseable {
     private static void convert(Path store, boolean runsKeptCode) throws IOException {
         DurableFiles.sync(Inspection.live(store));
         FormatConverter.convert(store);
-        Seed.restoreMachine(store, runsKeptCode);
+        StoreSeeder.restoreMachine(store, runsKeptCode);
     }
 
     private Contents contents(StoreFiles source) throws IOException {

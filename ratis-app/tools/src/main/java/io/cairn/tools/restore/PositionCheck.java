@@ -2,7 +2,7 @@ package io.cairn.tools.restore;
 
 import io.cairn.store.Store;
 import io.cairn.store.View;
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import io.cairn.tools.ToolException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * not list their logs, so this takes a replay of the newest archive, and of all archives if the log was deleted within them. Use an instance only once.
  */
 final class PositionCheck {
-    private final Moment.Position position;
+    private final PointInTime.Position position;
     private final Replayer replayer;
     private final Path scratch;
 
@@ -29,7 +29,7 @@ final class PositionCheck {
     private long newestLog;
 
     /** @param scratch a working directory that does not exist yet */
-    PositionCheck(Moment.Position position, Replayer replayer, Path scratch) {
+    PositionCheck(PointInTime.Position position, Replayer replayer, Path scratch) {
         this.position = position;
         this.replayer = replayer;
         this.scratch = scratch;

@@ -10,7 +10,7 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.offline.FormatConverter;
 import io.cairn.store.offline.Inspection;
-import io.cairn.store.offline.Seed;
+import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.snapshot.Manifest.FileSum;
 import io.cairn.store.snapshot.Snapshot;
@@ -43,7 +43,7 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
         Base base = from.base();
         if (base != null) {
             listener.progress("copying the state of " + from.name(), 0, 1);
-            Seed.copy(base.files(), directory);
+            StoreSeeder.copy(base.files(), directory);
         }
         listener.progress("applying the Raft log of " + from.name(), 0, 1);
         try (Store store = Store.open(directory, StoreOptions.DEFAULTS)) {
@@ -67,7 +67,7 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
             throws IOException {
         Path directory = OwnerOnly.create(scratch).resolve("store");
         listener.progress("copying the backup", 0, 1);
-        from.verifyCopy(Seed.copy(from.files(), directory), directory);
+        from.verifyCopy(StoreSeeder.copy(from.files(), directory), directory);
         if (FormatConverter.isNeeded(from.files())) {
             throw new ToolException(
                     "an unreleased build made this backup, and this build cannot replay its archive. Name the backup"

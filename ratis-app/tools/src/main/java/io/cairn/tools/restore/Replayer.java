@@ -2,9 +2,9 @@ package io.cairn.tools.restore;
 
 import io.cairn.common.DurableFiles;
 import io.cairn.server.machine.MachineFile;
-import io.cairn.store.Milestone;
+import io.cairn.store.ReplayTarget;
 import io.cairn.store.Store;
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
 import io.cairn.tools.storage.BackupAddress;
@@ -61,7 +61,7 @@ record Replayer(
                     plan,
                     scratch,
                     files -> new ArchiveReplay(
-                            files, plan.files().size(), Milestone.NONE, ArchiveReplay.NO_LIMIT, false, observer),
+                            files, plan.files().size(), ReplayTarget.NONE, ArchiveReplay.NO_LIMIT, false, observer),
                     (backup, state) -> state);
         } finally {
             DurableFiles.delete(scratch);
@@ -84,16 +84,18 @@ record Replayer(
         });
     }
 
-    private Milestone milestone() {
-        Moment moment = options.at().orElse(null);
-        if (moment instanceof Moment.Position record) {
-            return new Milestone.Position(record.log(), record.position());
+    private ReplayTarget milestone() {
+        PointInTime moment = options.at().orElse(null);
+        if (moment instanceof PointInTime.Position record) {
+            return new ReplayTarget.Position(record.log(), record.position());
         }
-        return moment instanceof Moment.Revision last ? new Milestone.Revision(last.revision()) : Milestone.NONE;
+        return moment instanceof PointInTime.Revision last
+                ? new ReplayTarget.Revision(last.revision())
+                : ReplayTarget.NONE;
     }
 
     private long lastMillis() {
-        return options.at().orElse(null) instanceof Moment.Time last
+        return options.at().orElse(null) instanceof PointInTime.Time last
                 ? last.instant().toEpochMilli()
                 : ArchiveReplay.NO_LIMIT;
     }

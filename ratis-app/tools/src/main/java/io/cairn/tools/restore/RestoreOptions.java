@@ -1,6 +1,6 @@
 package io.cairn.tools.restore;
 
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import java.util.Optional;
 
 /**
@@ -11,10 +11,10 @@ import java.util.Optional;
  * @param checkHash false to accept a snapshot file without its SHA-256, or a replay whose result differs from the
  *     peer's
  */
-public record RestoreOptions(Optional<Moment> at, ReplayMachine machine, boolean checkHash) {
+public record RestoreOptions(Optional<PointInTime> at, ReplayMachine machine, boolean checkHash) {
     public static final RestoreOptions DEFAULTS = new RestoreOptions(Optional.empty(), ReplayMachine.NONE, true);
 
-    public RestoreOptions at(Moment moment) {
+    public RestoreOptions at(PointInTime moment) {
         return new RestoreOptions(Optional.of(moment), machine, checkHash);
     }
 

@@ -3,8 +3,8 @@ package io.cairn.tools.restore;
 import io.cairn.api.admin.CommittedEntries;
 import io.cairn.api.admin.TimeStandstill;
 import io.cairn.api.archive.ArchiveFile;
-import io.cairn.store.model.Standstill;
-import io.cairn.tools.Moment;
+import io.cairn.store.model.ClockStall;
+import io.cairn.tools.PointInTime;
 import io.cairn.tools.storage.Archive;
 import io.cairn.tools.storage.BackupAddress;
 import io.cairn.tools.storage.BackupChoice;
@@ -132,8 +132,8 @@ final class RestorePlanner {
      * Plans a restore to a moment, starting from the backup that the address names, or else from the last backup before the
      * moment. For a position, it returns a plan from each backup up to the next, newest first.
      */
-    List<RestorePlan> to(Moment moment) throws IOException {
-        return moment instanceof Moment.Position ? eachBackup(moment) : List.of(at(moment));
+    List<RestorePlan> to(PointInTime moment) throws IOException {
+        return moment instanceof PointInTime.Position ? eachBackup(moment) : List.of(at(moment));
     }
 
     private boolean isNamed(StoredBackup backup) {
@@ -144,7 +144,7 @@ final class RestorePlanner {
         return byCluster(backup -> isNamed(backup) && backup.problem().isEmpty());
     }
 
-    private List<RestorePlan> eachBackup(Moment moment) throws IOException {
+    private List<RestorePlan> eachBackup(PointInTime moment) throws IOException {
         Collection<List<StoredBackup>> clusters = candidates().values();
         if (clusters.isEmpty()) {
             throw noIntactBackup();
@@ -170,14 +170,14 @@ final class RestorePlanner {
     }
 
     /** @param moment a revision or a time */
-    RestorePlan at(Moment moment) throws IOException {
+    RestorePlan at(PointInTime moment) throws IOException {
         Map<Long, List<StoredBackup>> clusters = candidates();
         for (List<StoredBackup> ofCluster : clusters.values()) {
             Optional<RestorePlan> plan = reach(ofCluster, moment);
             if (plan.isPresent()) {
                 requireMovingTime(ofCluster.get(0), moment);
                 requireOneLineage(plan.get(), clusters, moment);
-                if (moment instanceof Moment.Revision && plan.get().files().isEmpty()) {
+                if (moment instanceof PointInTime.Revision && plan.get().files().isEmpty()) {
                     requireOneState(plan.get().backup(), moment);
                 }
                 return plan.get();
@@ -190,27 +190,27 @@ final class RestorePlanner {
     }
 
     /** Fails if the cluster's time stood still at this moment. Only later files know of it if a clock was ahead. */
-    void requireMovingTime(StoredBackup backup, Moment moment) throws IOException {
-        if (!(moment instanceof Moment.Time given)) {
+    void requireMovingTime(StoredBackup backup, PointInTime moment) throws IOException {
+        if (!(moment instanceof PointInTime.Time given)) {
             return;
         }
         Instant time = given.instant();
         for (TimeStandstill wire : lastFile(backup, file -> true).getStandstillsList()) {
-            Standstill standstill = new Standstill(
+            ClockStall clockStall = new ClockStall(
                     wire.getStoppedMs(),
                     wire.getEarliestMs(),
                     wire.getLatestMs(),
                     wire.getFirstRevision(),
                     wire.getLastRevision());
-            if (standstill.contains(time)) {
-                throw new IOException(standstill.explain(time, standstill.firstRevision(), standstill.lastRevision())
+            if (clockStall.contains(time)) {
+                throw new IOException(clockStall.explain(time, clockStall.firstRevision(), clockStall.lastRevision())
                         + ", or earlier ones if a clock was ahead. Name a revision or LOG@POSITION");
             }
         }
     }
 
     /** Fails if a backup already has the revision, and logs went on while the revision stayed the same. */
-    private void requireOneState(StoredBackup backup, Moment revision) throws IOException {
+    private void requireOneState(StoredBackup backup, PointInTime revision) throws IOException {
         long sequence = backups.stream()
                 .filter(other -> other.manifest().isPresent()
                         && other.clusterId().equals(backup.clusterId())
@@ -256,7 +256,7 @@ final class RestorePlanner {
         return CommittedEntries.getDefaultInstance();
     }
 
-    private Optional<RestorePlan> reach(List<StoredBackup> oldestFirst, Moment moment) throws IOException {
+    private Optional<RestorePlan> reach(List<StoredBackup> oldestFirst, PointInTime moment) throws IOException {
         Optional<StoredBackup> base = base(oldestFirst, moment);
         if (base.isPresent()) {
             RestorePlan plan = upTo(base.get(), moment);
@@ -274,9 +274,9 @@ final class RestorePlanner {
      * The last backup from which a replay can reach the moment. A backup at exactly the requested revision does not
      * qualify: it may include later commands that created no revision, such as appends.
      */
-    private static Optional<StoredBackup> base(List<StoredBackup> oldestFirst, Moment moment) {
+    private static Optional<StoredBackup> base(List<StoredBackup> oldestFirst, PointInTime moment) {
         return oldestFirst.stream()
-                .filter(backup -> compare(Point.of(backup), moment) < (moment instanceof Moment.Time ? 1 : 0))
+                .filter(backup -> compare(Point.of(backup), moment) < (moment instanceof PointInTime.Time ? 1 : 0))
                 .reduce((earlier, later) -> later);
     }
 
@@ -284,8 +284,8 @@ final class RestorePlanner {
      * Plans the replay of a backup's archive up to the moment. Several files may end in the same millisecond as the
      * moment. The file after them is left out, because it is not needed and may be damaged.
      */
-    private RestorePlan upTo(StoredBackup base, Moment moment) throws IOException {
-        if (moment instanceof Moment.Revision) {
+    private RestorePlan upTo(StoredBackup base, PointInTime moment) throws IOException {
+        if (moment instanceof PointInTime.Revision) {
             return withArchive(base, file -> compare(Point.after(file), moment) >= 0);
         }
         RestorePlan plan = withArchive(base, file -> compare(Point.after(file), moment) > 0);
@@ -301,7 +301,7 @@ final class RestorePlanner {
     /**
      * Fails if the moment may refer to another cluster, even if the moment falls into a gap in that cluster's archive.
      */
-    private void requireOneLineage(RestorePlan plan, Map<Long, List<StoredBackup>> clusters, Moment moment)
+    private void requireOneLineage(RestorePlan plan, Map<Long, List<StoredBackup>> clusters, PointInTime moment)
             throws IOException {
         List<StoredBackup> candidates = new ArrayList<>();
         for (List<StoredBackup> ofCluster : clusters.values()) {
@@ -331,13 +331,13 @@ final class RestorePlanner {
                 + address.backup().map(name -> name + " ").orElse("") + "in " + address.location());
     }
 
-    private boolean spans(List<StoredBackup> oldestFirst, Moment moment) {
+    private boolean spans(List<StoredBackup> oldestFirst, PointInTime moment) {
         Point newest = Point.of(last(oldestFirst));
         Point end = archiveEnds.getOrDefault(last(oldestFirst).clusterId().orElseThrow(), newest);
         return compare(Point.of(oldestFirst.get(0)), moment) <= 0 && compare(end.max(newest), moment) >= 0;
     }
 
-    private IOException outsideRanges(Moment moment, List<StoredBackup> considered) throws IOException {
+    private IOException outsideRanges(PointInTime moment, List<StoredBackup> considered) throws IOException {
         List<RestorableRange> ranges = RestorableRange.of(store, considered, damaged -> {});
         if (ranges.isEmpty()) {
             return noIntactBackup();
@@ -346,7 +346,7 @@ final class RestorePlanner {
                 + ranges.stream().map(range -> "\n  " + describe(range)).collect(Collectors.joining()));
     }
 
-    private String reason(Moment moment, List<RestorableRange> ranges) {
+    private String reason(PointInTime moment, List<RestorableRange> ranges) {
         boolean afterAll = ranges.stream().allMatch(range -> compare(range.to(), moment) < 0);
         if (afterAll && archiveEnds.values().stream().anyMatch(end -> compare(end, moment) >= 0)) {
             return "a file of the archive before it is missing or damaged. These can:";
@@ -367,14 +367,14 @@ final class RestorePlanner {
      * Returns a negative number if the point is before the moment. Times are compared in milliseconds, the precision of
      * the Raft log.
      */
-    private static int compare(Point point, Moment moment) {
-        return moment instanceof Moment.Time time
+    private static int compare(Point point, PointInTime moment) {
+        return moment instanceof PointInTime.Time time
                 ? point.time().compareTo(time.instant().truncatedTo(ChronoUnit.MILLIS))
-                : Long.compare(point.revision(), ((Moment.Revision) moment).revision());
+                : Long.compare(point.revision(), ((PointInTime.Revision) moment).revision());
     }
 
-    private static String describe(Moment moment) {
-        return moment instanceof Moment.Time ? moment.toString() : "revision " + moment;
+    private static String describe(PointInTime moment) {
+        return moment instanceof PointInTime.Time ? moment.toString() : "revision " + moment;
     }
 
     private static String describe(Point point) {

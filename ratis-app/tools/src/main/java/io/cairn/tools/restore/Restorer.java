@@ -1,7 +1,7 @@
 package io.cairn.tools.restore;
 
 import io.cairn.server.etcd.snapshotfile.SnapshotReader;
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
 import io.cairn.tools.storage.BackupAddress;
@@ -62,7 +62,7 @@ public final class Restorer {
             List<RestorePlan> plans = options.at().isEmpty()
                     ? List.of(planner.latest())
                     : planner.to(options.at().get());
-            return plans.get(0).files().isEmpty() && !(options.at().orElse(null) instanceof Moment.Position)
+            return plans.get(0).files().isEmpty() && !(options.at().orElse(null) instanceof PointInTime.Position)
                     ? run.copy(address.get().of(plans.get(0).backup()))
                     : run.replay(new Replayer(store, address.get(), staging, options, listener), plans);
         }
@@ -99,7 +99,7 @@ public final class Restorer {
         Result replay(Replayer replayer, List<RestorePlan> plans) throws IOException {
             try (NewDataDirectories members = NewDataDirectories.open(cluster, listener)) {
                 Path scratch = members.workspace().resolveSibling("replay");
-                if (options.at().orElse(null) instanceof Moment.Position position) {
+                if (options.at().orElse(null) instanceof PointInTime.Position position) {
                     new PositionCheck(position, replayer, scratch).requireUnambiguous(plans);
                 }
                 return replayer.replay(plans, scratch, (found, state) -> {
@@ -107,7 +107,7 @@ public final class Restorer {
                             state, highestRevision(found), options.machine().runsKeptCode());
                     listener.info("replayed the Raft log of cluster " + Long.toHexString(state.clusterId())
                             + " up to revision " + state.revision() + " at " + state.time());
-                    if (options.at().orElse(null) instanceof Moment.Revision && state.hasLogs()) {
+                    if (options.at().orElse(null) instanceof PointInTime.Revision && state.hasLogs()) {
                         listener.warn(
                                 "records have no revisions, so those that were appended after that revision and before"
                                         + " the next are left out. To keep them, name a time or LOG@POSITION");

@@ -1,7 +1,7 @@
 package io.cairn.tools.restore;
 
 import io.cairn.store.backup.Backup;
-import io.cairn.store.offline.Seed;
+import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.snapshot.Manifest;
 import io.cairn.store.snapshot.Manifest.FileSum;
 import io.cairn.store.snapshot.Snapshot;
@@ -48,7 +48,7 @@ record SavedBackup(Backup backup, ScratchDirectory scratch) implements RestoreIn
     /** Like {@link #verify}, for files that are known to match their checksums. */
     VerifiedBackup verifyState() throws IOException {
         Path copy = scratch.newPath("copy");
-        Seed.link(backup.files(), copy);
+        StoreSeeder.link(backup.files(), copy);
         backup.checkState(copy);
         long now = System.currentTimeMillis();
         if (Files.isWritable(backup.directory())) {

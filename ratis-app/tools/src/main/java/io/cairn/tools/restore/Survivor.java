@@ -86,7 +86,7 @@ record Survivor(
             return logged;
         }
         return base == null
-                ? new Configuration(directory.identity().founders(), List.of())
+                ? new Configuration(directory.identity().initialMembers(), List.of())
                 : base.inspection().configuration();
     }
 

@@ -1,6 +1,6 @@
 package io.cairn.tools.storage;
 
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;
@@ -61,7 +61,7 @@ public final class BackupChoice {
      *
      * @throws IOException if there is no such backup, or if another cluster's backup may be meant
      */
-    public StoredBackup firstAfter(Moment moment) throws IOException {
+    public StoredBackup firstAfter(PointInTime moment) throws IOException {
         List<StoredBackup> later = backups.stream()
                 .filter(backup -> backup.problem().isEmpty() && isAtOrAfter(backup, moment))
                 .toList();
@@ -75,10 +75,10 @@ public final class BackupChoice {
         return first;
     }
 
-    private static boolean isAtOrAfter(StoredBackup backup, Moment moment) {
-        return moment instanceof Moment.Time time
+    private static boolean isAtOrAfter(StoredBackup backup, PointInTime moment) {
+        return moment instanceof PointInTime.Time time
                 ? !time(backup).isBefore(time.instant())
-                : revision(backup) >= ((Moment.Revision) moment).revision();
+                : revision(backup) >= ((PointInTime.Revision) moment).revision();
     }
 
     private IOException unrelated() {

@@ -1,6 +1,6 @@
 package io.cairn.tools.undo;
 
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import io.cairn.tools.ToolException;
 import java.util.Optional;
 
@@ -39,7 +39,7 @@ public sealed interface Changes {
      * @param backup the source of the old state if the cluster has compacted it: one backup, a snapshot file, or a
      *     location of backups
      */
-    record Since(Optional<Moment> to, Optional<Moment> until, Optional<String> backup, boolean overwrites)
+    record Since(Optional<PointInTime> to, Optional<PointInTime> until, Optional<String> backup, boolean overwrites)
             implements Changes {
         public Since {
             if (to.isEmpty() && backup.isEmpty()) {

@@ -8,7 +8,7 @@ import io.cairn.client.Header;
 import io.cairn.client.KeyRange;
 import io.cairn.client.Op;
 import io.cairn.client.Txn;
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import io.cairn.tools.Retry;
 import io.cairn.tools.ToolException;
 import java.io.IOException;
@@ -27,7 +27,8 @@ public record PrefixHistory(CairnClient client, String prefix, UndoListener list
      *
      * @param to the moment to compare with; empty for the present
      */
-    public void diff(Moment from, Optional<Moment> to, KeyDiff.Sink sink) throws IOException, InterruptedException {
+    public void diff(PointInTime from, Optional<PointInTime> to, KeyDiff.Sink sink)
+            throws IOException, InterruptedException {
         Header present = present();
         SortedKeys before = keysAt(revisionAt(Optional.of(from), present));
         new KeyComparison(before, keysAt(revisionAt(to, present)), true).run(listener, sink);
@@ -65,8 +66,8 @@ public record PrefixHistory(CairnClient client, String prefix, UndoListener list
     }
 
     /** @param moment the moment to resolve; empty for the present */
-    long revisionAt(Optional<Moment> moment, Header present) {
-        if (moment.orElse(null) instanceof Moment.Revision given && given.revision() > present.revision()) {
+    long revisionAt(Optional<PointInTime> moment, Header present) {
+        if (moment.orElse(null) instanceof PointInTime.Revision given && given.revision() > present.revision()) {
             throw new ToolException("revision " + given + " is in the future; the cluster is at " + present.revision());
         }
         return moment.map(past -> past.revisionIn(client, listener)).orElse(present.revision());

@@ -1,7 +1,7 @@
 package io.cairn.tools.undo;
 
 import io.cairn.client.Header;
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.restore.KeyExport;
 import io.cairn.tools.restore.ReplayMachine;
@@ -89,7 +89,7 @@ public record Revert(PrefixHistory keys, Changes changes, Staging staging, Repla
 
     private void compare(Header present, KeyDiff.Sink sink) throws IOException, InterruptedException {
         if (changes instanceof Changes.OfRevision one) {
-            long revision = keys.revisionAt(Optional.of(new Moment.Revision(one.revision())), present);
+            long revision = keys.revisionAt(Optional.of(new PointInTime.Revision(one.revision())), present);
             compare(revision - 1, revision, sink);
         } else if (changes instanceof Changes.Since since) {
             compare(since, present, sink);
@@ -114,7 +114,7 @@ public record Revert(PrefixHistory keys, Changes changes, Staging staging, Repla
         new KeyComparison(keys.keysAt(first), keys.keysAt(last), true).run(keys.listener(), sink);
     }
 
-    private void compareWithBackup(String backup, Optional<Moment> moment, long last, KeyDiff.Sink sink)
+    private void compareWithBackup(String backup, Optional<PointInTime> moment, long last, KeyDiff.Sink sink)
             throws IOException, InterruptedException {
         Path file = SavedPlan.temporaryFile(SavedPlan.createDirectory(staging.directory()));
         try {

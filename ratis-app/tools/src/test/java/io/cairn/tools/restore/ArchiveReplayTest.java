@@ -10,7 +10,7 @@ import io.cairn.api.admin.CommittedEntry;
 import io.cairn.api.admin.RaftMember;
 import io.cairn.api.admin.RaftMembers;
 import io.cairn.common.Bytes;
-import io.cairn.store.Milestone;
+import io.cairn.store.ReplayTarget;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.command.Batch;
@@ -108,7 +108,7 @@ class ArchiveReplayTest {
         new ArchiveReplay(
                         files.iterator()::next,
                         files.size(),
-                        new Milestone.Revision(lastRevision),
+                        new ReplayTarget.Revision(lastRevision),
                         lastMillis,
                         true,
                         state -> {})
@@ -205,7 +205,7 @@ class ArchiveReplayTest {
         log.set(2, log.get(2).toBuilder().setSkipped(true).build());
         archive(1, 2000);
 
-        new ArchiveReplay(files.iterator()::next, 1, Milestone.NONE, ArchiveReplay.NO_LIMIT, false, state -> {})
+        new ArchiveReplay(files.iterator()::next, 1, ReplayTarget.NONE, ArchiveReplay.NO_LIMIT, false, state -> {})
                 .replay(store, null, false, ToolListener.NONE);
 
         assertEquals(List.of(3L), store.machine().skipped());

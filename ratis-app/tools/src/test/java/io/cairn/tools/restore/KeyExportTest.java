@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.api.etcd.KeyValue;
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
 import java.io.IOException;
@@ -33,7 +33,7 @@ class KeyExportTest {
         backup = SampleBackup.make(folder);
     }
 
-    private List<String> export(String prefix, Optional<Moment> moment) throws IOException {
+    private List<String> export(String prefix, Optional<PointInTime> moment) throws IOException {
         Path out = folder.resolve("keys");
         new KeyExport(new Staging(folder.resolve("staging")), ReplayMachine.NONE, ToolListener.NONE)
                 .write(backup.toString(), moment, prefix, out);
@@ -48,7 +48,7 @@ class KeyExportTest {
 
     @Test
     void shouldWriteAPrefixAtARevision() throws Exception {
-        assertEquals(List.of("key1", "key10", "key11"), export("key1", Optional.of(new Moment.Revision(13))));
+        assertEquals(List.of("key1", "key10", "key11"), export("key1", Optional.of(new PointInTime.Revision(13))));
         assertEquals(SampleBackup.KEYS, export("", Optional.empty()).size());
     }
 
@@ -61,7 +61,8 @@ class KeyExportTest {
             })
     void shouldRefuseAMomentThatTheBackupLacks(String moment, String reason) {
         String message = assertThrows(
-                        ToolException.class, () -> export("", Optional.of(Moment.parse(moment, Clock.systemUTC()))))
+                        ToolException.class,
+                        () -> export("", Optional.of(PointInTime.parse(moment, Clock.systemUTC()))))
                 .getMessage();
 
         assertTrue(message.startsWith(reason), message);

@@ -8,7 +8,7 @@ import io.cairn.api.admin.CommittedEntries;
 import io.cairn.api.admin.CommittedEntry;
 import io.cairn.api.admin.TimeStandstill;
 import io.cairn.api.archive.ArchiveFile;
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.storage.Archive;
 import io.cairn.tools.storage.BackupAddress;
@@ -38,12 +38,12 @@ class RestorePlannerTest {
         return Instant.parse("2026-03-01T00:00:00Z").plusSeconds(n);
     }
 
-    private static Moment time(long second) {
-        return new Moment.Time(second(second), Optional.empty());
+    private static PointInTime time(long second) {
+        return new PointInTime.Time(second(second), Optional.empty());
     }
 
-    private static Moment revision(long revision) {
-        return new Moment.Revision(revision);
+    private static PointInTime revision(long revision) {
+        return new PointInTime.Revision(revision);
     }
 
     private static String restoredIn(long second) {

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.tools.Moment;
+import io.cairn.tools.PointInTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +96,7 @@ class BackupChoiceTest {
 
     private Path firstAfter(String moment) throws IOException {
         BackupChoice choice = new BackupChoice(directory.toString(), new DirectoryBackups(directory).list());
-        return directory.resolve(choice.firstAfter(Moment.parse(moment, Clock.fixed(Instant.MAX, ZoneOffset.UTC)))
+        return directory.resolve(choice.firstAfter(PointInTime.parse(moment, Clock.fixed(Instant.MAX, ZoneOffset.UTC)))
                 .name());
     }
 

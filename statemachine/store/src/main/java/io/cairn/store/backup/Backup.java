@@ -6,7 +6,7 @@ import io.cairn.store.View;
 import io.cairn.store.kv.HashResult;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.offline.FormatConverter;
-import io.cairn.store.offline.Seed;
+import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.snapshot.CheckedText;
 import io.cairn.store.snapshot.CorruptSnapshotException;
@@ -84,7 +84,7 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
      * Opens a copy of the backup, reads it in full, and compares it with what the source peer reported. Checksums only
      * show that the files arrived intact; this shows that they hold the right state.
      *
-     * @param copy a store that {@link Seed} has created from {@link #files}; it is first converted to this build's
+     * @param copy a store that {@link StoreSeeder} has created from {@link #files}; it is first converted to this build's
      *     format
      * @throws CorruptSnapshotException if the copy fails to open or holds a different state
      */

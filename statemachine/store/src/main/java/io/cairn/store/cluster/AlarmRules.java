@@ -5,7 +5,7 @@ import io.cairn.store.command.Command.Compact;
 import io.cairn.store.command.Command.LeaseExpire;
 import io.cairn.store.command.Command.LeaseRevoke;
 import io.cairn.store.command.Command.MachineCommand;
-import io.cairn.store.command.Growth;
+import io.cairn.store.command.GrowthEstimate;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Operation.Txn;
 import io.cairn.store.command.Outcome.Reason;
@@ -23,7 +23,7 @@ public final class AlarmRules {
         if (clusterMetadata.alarmed(Alarm.Type.CORRUPT) && changesKeys(command)) {
             return Reason.CORRUPT;
         }
-        return clusterMetadata.alarmed(Alarm.Type.NOSPACE) && Growth.of(command) > 0 ? Reason.NO_SPACE : null;
+        return clusterMetadata.alarmed(Alarm.Type.NOSPACE) && GrowthEstimate.of(command) > 0 ? Reason.NO_SPACE : null;
     }
 
     /** Whether timers may fire and data may expire. Both can free space, so only a CORRUPT alarm suspends them. */
@@ -32,7 +32,7 @@ public final class AlarmRules {
     }
 
     private static boolean changesKeys(Command command) {
-        return Growth.of(command) > 0
+        return GrowthEstimate.of(command) > 0
                 || command instanceof MachineCommand
                 || command instanceof Compact
                 || command instanceof LeaseRevoke

@@ -101,7 +101,7 @@ public sealed interface Command
     /** Does nothing. Its entry carries the time, so that timers fire and records expire while no client writes. */
     record Tick() implements Command {}
 
-    /** Ends the {@link io.cairn.store.timer.Hold} of a restore. */
+    /** Ends the {@link io.cairn.store.timer.RestorePause} of a restore. */
     record ReleaseHold() implements Command {}
 
     /** Sets how long idempotency keys are remembered, including those that exist already. */

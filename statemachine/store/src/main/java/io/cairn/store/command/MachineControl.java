@@ -27,7 +27,7 @@ public sealed interface MachineControl extends Command {
      *     copy since
      * @param fence the keys and logs that clients must not use
      */
-    record Suspend(long index, String reason, Footprint fence) implements MachineControl {}
+    record Suspend(long index, String reason, WriteSet fence) implements MachineControl {}
 
     /**
      * Chooses the copy of the data that all peers continue from.

@@ -59,7 +59,7 @@ final class MachineControlCodec {
         return switch (tag) {
             case Tag.STORE_CODE -> new StoreCode(in.readBytes(), (int) in.readVarint(), in.readBytes());
             case Tag.ACTIVATE_CODE -> new ActivateCode(MachineCode.read(in), Tag.readFlags(in, Tag.AUTOMATIC) != 0);
-            case Tag.SUSPEND -> new Suspend(in.readVarint(), in.readText(), Footprint.read(in));
+            case Tag.SUSPEND -> new Suspend(in.readVarint(), in.readText(), WriteSet.read(in));
             case Tag.CHOOSE_COPY -> new ChooseCopy(in.readVarint(), in.readFixed64());
             case Tag.RESUME -> new Resume(in.readVarint());
             case Tag.RETRY_TIMERS, Tag.DISCARD_TIMERS ->

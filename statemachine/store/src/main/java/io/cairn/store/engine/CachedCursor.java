@@ -57,7 +57,7 @@ final class CachedCursor implements State.Cursor {
         RangeCache.Page page = cache.from(start);
         if (page == null || !page.range().contains(start)) {
             KeyRange unknown = take(start, page == null ? null : page.range().start());
-            return new OfferingCursor(cache, stored.apply(unknown), unknown, revision, false);
+            return new CacheFillingCursor(cache, stored.apply(unknown), unknown, revision, false);
         }
         KeyRange known = take(start, page.range().end());
         List<KeyValue> kvs = page.kvs();
@@ -65,7 +65,7 @@ final class CachedCursor implements State.Cursor {
             return stored.apply(known);
         }
         if (kvs == null) {
-            return new OfferingCursor(cache, stored.apply(known), known, revision, true);
+            return new CacheFillingCursor(cache, stored.apply(known), known, revision, true);
         }
         Bytes end = known.end();
         return new PageCursor(

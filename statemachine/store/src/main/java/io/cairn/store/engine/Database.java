@@ -9,9 +9,9 @@ import io.cairn.store.rocksdb.LiveFiles;
 import io.cairn.store.rocksdb.NativeLibrary;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.RocksManifest;
+import io.cairn.store.rocksdb.RocksTuning;
 import io.cairn.store.rocksdb.RocksVersion;
 import io.cairn.store.rocksdb.StoreOptions;
-import io.cairn.store.rocksdb.Tuning;
 import io.cairn.store.row.Family;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,12 +47,12 @@ public final class Database {
 
     private final RocksDB rocks;
     private final List<ColumnFamilyHandle> handles;
-    private final References references = new References();
+    private final ReferenceCount references = new ReferenceCount();
     private final RangeCache ranges;
     private final RecordFiles recordFiles;
     private final OpenSnapshots snapshots = new OpenSnapshots();
     private final KeyCache keys = new KeyCache();
-    private final PastCounts pastCounts = new PastCounts();
+    private final HistoricalCounts pastCounts = new HistoricalCounts();
     private final AtomicReference<ScanHints> collected = new AtomicReference<>(ScanHints.UNKNOWN);
     private volatile @Nullable Runnable afterClose;
     private volatile boolean closed;
@@ -72,14 +72,14 @@ public final class Database {
     public static Database open(Path directory, StoreOptions options, boolean create) throws IOException {
         RocksVersion.loaded().requireReadable(directory);
         boolean exists = requireKnownFamilies(directory);
-        try (Tuning tuning = new Tuning(options, create && !exists)) {
+        try (RocksTuning tuning = new RocksTuning(options, create && !exists)) {
             return open(directory, tuning, new RangeCache(options.rangeCacheBytes()));
         } catch (RocksDBException e) {
             throw create ? RocksFailures.creating(directory, e) : RocksFailures.opening(directory, e);
         }
     }
 
-    private static Database open(Path directory, Tuning tuning, RangeCache ranges)
+    private static Database open(Path directory, RocksTuning tuning, RangeCache ranges)
             throws IOException, RocksDBException {
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
         for (Family family : Family.values()) {
@@ -140,11 +140,11 @@ public final class Database {
         return snapshots;
     }
 
-    PastCounts pastCounts() {
+    HistoricalCounts pastCounts() {
         return pastCounts;
     }
 
-    /** The scan hints that the {@link Collector} keeps between its calls. */
+    /** The scan hints that the {@link HistoryCollector} keeps between its calls. */
     AtomicReference<ScanHints> collected() {
         return collected;
     }

@@ -1,6 +1,6 @@
 package io.cairn.store.engine;
 
-import io.cairn.store.engine.Collector.CollectorRow;
+import io.cairn.store.engine.HistoryCollector.CollectorRow;
 import io.cairn.store.model.Event;
 import io.cairn.store.model.Events;
 import io.cairn.store.model.KeyValue;

@@ -7,7 +7,7 @@ import io.cairn.store.cluster.ClusterMetadataCodec;
 import io.cairn.store.cluster.DedupTable;
 import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Versions;
-import io.cairn.store.engine.Collector.CollectorRow;
+import io.cairn.store.engine.HistoryCollector.CollectorRow;
 import io.cairn.store.entry.EntryLimit;
 import io.cairn.store.kv.RevisionTimes;
 import io.cairn.store.model.ByteReader;

@@ -17,7 +17,7 @@ public final class ReadSnapshot {
     private final ScanHintsCache.Chain chain;
     private final DeletedRuns deletedRuns;
     private final RecentRows recent;
-    private final References references = new References();
+    private final ReferenceCount references = new ReferenceCount();
 
     /** Retains its own reference to the database, which must be open. */
     public ReadSnapshot(Database database) {

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the keys of a range as they were a few changes ago, as the later pages of a paginated read require.
- * Scans the latest versions, and looks up only the keys that have changed since. Unlike {@link PastCursor}, it never
+ * Scans the latest versions, and looks up only the keys that have changed since. Unlike {@link HistoricalCursor}, it never
  * has to skip old versions.
  */
 final class RecentCursor implements State.Cursor {
-    /** With more changes than this, a {@link PastCursor} is faster for a page of 500 keys. */
+    /** With more changes than this, a {@link HistoricalCursor} is faster for a page of 500 keys. */
     static final int CHANGES_MAX = 2048;
 
     /** The equivalent of {@link #CHANGES_MAX} in bytes, for large values. Also bounds the heap for the changed keys. */
@@ -40,7 +40,7 @@ final class RecentCursor implements State.Cursor {
     private boolean latestValid;
 
     /** A cursor on the current key if that key has changed since the revision; otherwise null. */
-    private @Nullable PastCursor older;
+    private @Nullable HistoricalCursor older;
 
     private RecentCursor(Rows rows, KeyRange range, long revision, NavigableSet<Bytes> changed) {
         this.rows = rows;
@@ -92,7 +92,7 @@ final class RecentCursor implements State.Cursor {
             Bytes key = changed.first();
             changed.remove(key);
             latestUsed = latestValid && latest.key().equals(key);
-            older = new PastCursor(rows, KeyRange.single(key), revision);
+            older = new HistoricalCursor(rows, KeyRange.single(key), revision);
             if (!older.next()) {
                 closeOlder();
             }

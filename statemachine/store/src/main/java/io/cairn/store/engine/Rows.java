@@ -58,7 +58,7 @@ public final class Rows implements State {
         if (at >= revision || newest != null && newest.modRevision() <= at) {
             return newest;
         }
-        try (PastCursor cursor = new PastCursor(this, KeyRange.single(key), at)) {
+        try (HistoricalCursor cursor = new HistoricalCursor(this, KeyRange.single(key), at)) {
             return cursor.next() ? cursor.keyValue() : null;
         }
     }
@@ -88,9 +88,9 @@ public final class Rows implements State {
         if (at >= revision) {
             return latest(range);
         }
-        try (PastCost past = new PastCost(this, range, at)) {
+        try (HistoricalReadCost past = new HistoricalReadCost(this, range, at)) {
             Cursor recent = RecentCursor.open(this, range, at, past::reaches);
-            return recent == null ? new PastCursor(this, range, at) : recent;
+            return recent == null ? new HistoricalCursor(this, range, at) : recent;
         }
     }
 

@@ -1,6 +1,6 @@
 /**
  * Reads and writes rows in RocksDB. {@code Rows} reads a snapshot, {@code Overlay} holds the changes of one entry, and
- * {@code Writer} stores them.
+ * {@code BatchWriter} stores them.
  *
  * <h2>Hints for scans</h2>
  *
@@ -12,7 +12,7 @@
  *   <li>{@code Gaps} are the ranges that hold only tombstones, which a scan skips. {@code DeletedRuns} records gaps
  *       while keys are being deleted, and {@code GapSearch} finds the remaining gaps.
  *   <li>{@code Counts} are the numbers of keys in parts of the queue. {@code RangeCounter} adds them up and scans
- *       only what they do not cover. {@code CountAhead} computes counts before a client asks, and {@code PastCounts}
+ *       only what they do not cover. {@code KeyPrecounter} computes counts before a client asks, and {@code HistoricalCounts}
  *       keeps the counts of earlier revisions.
  * </ul>
  *

@@ -2,7 +2,7 @@ package io.cairn.store.kv;
 
 import io.cairn.common.Bytes;
 import io.cairn.store.View;
-import io.cairn.store.engine.PastCursor;
+import io.cairn.store.engine.HistoricalCursor;
 import io.cairn.store.engine.Rows;
 import io.cairn.store.engine.Scan;
 import io.cairn.store.model.KeyChange;
@@ -44,7 +44,7 @@ public final class KeyHistory {
         if (index.value()[0] == IndexValue.DELETE) {
             return new KeyChange(main, true, 0, 0);
         }
-        KeyValue put = PastCursor.keyValue(rows, index.key());
+        KeyValue put = HistoricalCursor.keyValue(rows, index.key());
         return new KeyChange(main, false, put.value().length(), put.lease());
     }
 }

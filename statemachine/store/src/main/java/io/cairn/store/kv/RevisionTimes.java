@@ -8,8 +8,8 @@ import io.cairn.store.engine.Rows;
 import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.ClockStall;
 import io.cairn.store.model.Restore;
-import io.cairn.store.model.Standstill;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.TableOverlay;
 import java.nio.ByteBuffer;
@@ -116,20 +116,20 @@ public final class RevisionTimes {
                         + restoredAt(restore) + " from older data");
             }
         }
-        for (Standstill standstill : standstills()) {
-            long low = Math.min(revision, standstill.firstRevision());
-            long high = Math.max(revision, standstill.lastRevision());
-            if (standstill.contains(second) && low < high) {
+        for (ClockStall clockStall : clockStalls()) {
+            long low = Math.min(revision, clockStall.firstRevision());
+            long high = Math.max(revision, clockStall.lastRevision());
+            if (clockStall.contains(second) && low < high) {
                 return new Lookup.Unknown(
-                        standstill.explain(second, low, high) + ". Name one; `cairn history KEY` lists those of a key");
+                        clockStall.explain(second, low, high) + ". Name one; `cairn history KEY` lists those of a key");
             }
         }
         return new Lookup.Found(revision);
     }
 
     /** The periods in which times say nothing about the order of writes, oldest first. */
-    public List<Standstill> standstills() {
-        return Standstills.read(rows.meta());
+    public List<ClockStall> clockStalls() {
+        return ClockStalls.read(rows.meta());
     }
 
     /**

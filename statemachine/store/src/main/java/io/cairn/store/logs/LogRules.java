@@ -19,7 +19,7 @@ import io.cairn.store.model.LogSelector;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.session.IdempotencyKeys;
-import io.cairn.store.timer.Hold;
+import io.cairn.store.timer.RestorePause;
 import io.cairn.store.timer.Timers;
 import java.util.HashSet;
 import java.util.List;
@@ -191,7 +191,7 @@ public final class LogRules {
         // The timers stand still while a restored cluster holds back what is overdue.
         if (!versions.get().hasV11()
                 || !cursors.areMany(log.name())
-                || Hold.of(table).expiry()) {
+                || RestorePause.of(table).expiry()) {
             return false;
         }
         Bytes timer = Bytes.utf8(log.name());
@@ -211,7 +211,8 @@ public final class LogRules {
     }
 
     private LogHead trimToRetention(LogHead log) {
-        boolean byAge = log.retention().ageMillis() > 0 && !Hold.of(table).expiry();
+        boolean byAge =
+                log.retention().ageMillis() > 0 && !RestorePause.of(table).expiry();
         long due = RetentionCheck.of(log, nowMillis, byAge).firstRetained(table);
         long before = due > log.first() && log.retention().waitsForCursors() ? Math.min(due, firstUnread(log)) : due;
         if (before < due && expiries.dueMillis(Bytes.utf8(log.name())) > nowMillis + WAIT_INTERVAL_MILLIS) {

@@ -9,7 +9,7 @@ import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
-import io.cairn.store.timer.Hold;
+import io.cairn.store.timer.RestorePause;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -94,7 +94,7 @@ public final class LogView {
     }
 
     /** What is held back since a restore. Costs one lookup. */
-    public Hold hold() {
-        return Hold.of(table.get());
+    public RestorePause hold() {
+        return RestorePause.of(table.get());
     }
 }

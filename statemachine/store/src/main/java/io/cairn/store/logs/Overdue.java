@@ -3,7 +3,7 @@ package io.cairn.store.logs;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
-import io.cairn.store.timer.Hold;
+import io.cairn.store.timer.RestorePause;
 import io.cairn.store.timer.Timers;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +47,6 @@ public record Overdue(long logs, long records, long timers, List<String> names) 
     /** Holds back each kind of which something is overdue when a restored cluster begins. */
     public static void hold(TableOverlay table, long nowMillis) {
         Overdue any = at(table, nowMillis, 1);
-        new Hold(any.logs > 0, any.timers > 0).save(table);
+        new RestorePause(any.logs > 0, any.timers > 0).save(table);
     }
 }

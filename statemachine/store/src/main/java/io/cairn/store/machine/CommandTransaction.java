@@ -196,12 +196,12 @@ public final class CommandTransaction implements Transaction {
 
         @Override
         public @Nullable Bytes get(Bytes key) {
-            return call.read(new OwnKeyReader(table), key);
+            return call.read(new PrivateKeyReader(table), key);
         }
 
         @Override
         public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
-            call.scan(new OwnKeyReader(table), range, visitor);
+            call.scan(new PrivateKeyReader(table), range, visitor);
         }
 
         @Override
@@ -213,7 +213,7 @@ public final class CommandTransaction implements Transaction {
 
         @Override
         public void delete(Bytes key) {
-            if (call.get(() -> new OwnKeyReader(table).get(key)) != null) {
+            if (call.get(() -> new PrivateKeyReader(table).get(key)) != null) {
                 charge(EntryBudget.changeOf(key));
                 table.delete(UserDataRows.MACHINE_KEY.key(key));
             }

@@ -1,7 +1,7 @@
 package io.cairn.store.machine;
 
 import io.cairn.common.Bytes;
-import io.cairn.store.command.Footprint;
+import io.cairn.store.command.WriteSet;
 import io.cairn.store.engine.Overlay;
 import io.cairn.store.row.Family;
 import io.cairn.store.row.LocalRows;
@@ -52,7 +52,7 @@ final class EffectRecorder {
             add(results, checksum);
             add(changes, rows.checksum());
             MachineRows.putChecksum(table, (int) changes.getValue());
-            widenFootprint(transaction);
+            widenWriteSet(transaction);
         }
     }
 
@@ -72,15 +72,15 @@ final class EffectRecorder {
         return (int) changes.getValue();
     }
 
-    private void widenFootprint(CommandTransaction transaction) {
+    private void widenWriteSet(CommandTransaction transaction) {
         List<Bytes> names = new ArrayList<>();
         transaction.logs().forEach(log -> names.add(Bytes.utf8(log)));
         transaction.sharedChanges().forEach(change -> names.add(change.key()));
         if (names.isEmpty()) {
             return;
         }
-        Footprint stored = rows.footprint();
-        Footprint wider = stored;
+        WriteSet stored = rows.writeSet();
+        WriteSet wider = stored;
         for (Bytes name : names) {
             wider = wider.with(name);
         }

@@ -2,7 +2,7 @@ package io.cairn.store.machine;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Keys;
-import io.cairn.store.command.Footprint;
+import io.cairn.store.command.WriteSet;
 import io.cairn.store.engine.MetaRows;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
@@ -19,7 +19,7 @@ import java.util.function.Function;
  * <pre>
  * state "state"       see {@link MachineState}
  * state "checksum"    varint: see {@link #checksum}
- * state "footprint"   see {@link Footprint}
+ * state "footprint"   see {@link WriteSet}
  * note  "reason"      the reason for the suspension
  * note  "copy"        fingerprint:fixed64 revision:varint
  * note  "dropped"     count:varint id timeMillis:varint failure
@@ -50,8 +50,8 @@ public record MachineRows(RowTable table) {
         return read(CHECKSUM, in -> (int) in.readVarint(), 0);
     }
 
-    public Footprint footprint() {
-        return read(FOOTPRINT, Footprint::read, Footprint.NONE);
+    public WriteSet writeSet() {
+        return read(FOOTPRINT, WriteSet::read, WriteSet.NONE);
     }
 
     /** Why the state machine was last suspended. */
@@ -76,7 +76,7 @@ public record MachineRows(RowTable table) {
 
     /** The state machine's own keys. */
     public Keys keys() {
-        return new OwnKeyReader(table);
+        return new PrivateKeyReader(table);
     }
 
     /** The pending timers that are due first, or the failed ones that were. */
@@ -109,8 +109,8 @@ public record MachineRows(RowTable table) {
                         .toArray());
     }
 
-    static void put(TableOverlay table, Footprint footprint) {
-        table.put(FOOTPRINT, footprint.write(new ByteWriter()).toArray());
+    static void put(TableOverlay table, WriteSet writeSet) {
+        table.put(FOOTPRINT, writeSet.write(new ByteWriter()).toArray());
     }
 
     static void putReason(TableOverlay table, String reason) {

@@ -1,6 +1,6 @@
 package io.cairn.store.machine;
 
-import io.cairn.store.command.Footprint;
+import io.cairn.store.command.WriteSet;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import java.util.OptionalLong;
@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  * @param fence the keys and logs that may differ between peers, and that clients must not use
  * @param chosen the {@link Copy#fingerprint} of the copy that the peers continue from; empty until an operator chooses
  */
-public record Suspension(long index, long timeMillis, boolean diverged, Footprint fence, OptionalLong chosen) {
+public record Suspension(long index, long timeMillis, boolean diverged, WriteSet fence, OptionalLong chosen) {
     /**
      * One peer's data when the suspension began. Peers that had the same data then still have, since nothing
      * nondeterministic runs meanwhile.
@@ -21,7 +21,7 @@ public record Suspension(long index, long timeMillis, boolean diverged, Footprin
     public record Copy(long fingerprint, long revision, long sequence) {}
 
     static Suspension afterStall(long index, long timeMillis) {
-        return new Suspension(index, timeMillis, false, Footprint.NONE, OptionalLong.empty());
+        return new Suspension(index, timeMillis, false, WriteSet.NONE, OptionalLong.empty());
     }
 
     /** Whether another copy was chosen, so that a peer with this one must fetch it. */
@@ -40,7 +40,7 @@ public record Suspension(long index, long timeMillis, boolean diverged, Footprin
                 in.readVarint(),
                 in.readVarint(),
                 in.readByte() != 0,
-                Footprint.read(in),
+                WriteSet.read(in),
                 in.remaining() > 0 ? OptionalLong.of(in.readFixed64()) : OptionalLong.empty());
     }
 }

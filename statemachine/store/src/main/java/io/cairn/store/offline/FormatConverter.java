@@ -2,12 +2,12 @@ package io.cairn.store.offline;
 
 import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Versions;
+import io.cairn.store.engine.BatchWriter;
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.MetaRows;
 import io.cairn.store.engine.Overlay;
 import io.cairn.store.engine.Rows;
 import io.cairn.store.engine.StoreMetadata;
-import io.cairn.store.engine.Writer;
 import io.cairn.store.logs.OldLogs;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.rocksdb.StoreOptions;
@@ -55,7 +55,7 @@ public final class FormatConverter {
     /**
      * Converts a store if that is needed. It is durable on return, and unusable after a failure.
      *
-     * @param directory the directory of a store that {@link Seed} has made, and that is not open
+     * @param directory the directory of a store that {@link StoreSeeder} has made, and that is not open
      * @throws io.cairn.store.model.FaultException if its files are corrupt
      */
     public static void convert(Path directory) throws IOException {
@@ -95,7 +95,7 @@ public final class FormatConverter {
 
     /** Converts the logs of a database whose other rows are in the current format. The caller flushes. */
     static void convertLogs(Database database) {
-        try (Writer writer = new Writer();
+        try (BatchWriter writer = new BatchWriter();
                 ReadOptions lookups = new ReadOptions()) {
             Rows rows = new Rows(database, lookups, null, 0, 0);
             StoreMetadata metadata = MetaRows.read(rows);

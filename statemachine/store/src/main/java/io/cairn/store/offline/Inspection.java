@@ -13,9 +13,9 @@ import io.cairn.store.recordfile.RecordFileFormat;
 import io.cairn.store.rocksdb.Generations;
 import io.cairn.store.rocksdb.NativeLibrary;
 import io.cairn.store.rocksdb.RocksFailures;
+import io.cairn.store.rocksdb.RocksTuning;
 import io.cairn.store.rocksdb.RocksVersion;
 import io.cairn.store.rocksdb.TableScrub;
-import io.cairn.store.rocksdb.Tuning;
 import io.cairn.store.row.Family;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -179,7 +179,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
     private static <T> T read(Path files, List<byte[]> labels, Reader<T> reader) throws IOException {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         // Pass options to every descriptor; otherwise it allocates its own, which leak.
-        try (DBOptions options = new DBOptions().setMaxOpenFiles(Tuning.MAX_OPEN_FILES);
+        try (DBOptions options = new DBOptions().setMaxOpenFiles(RocksTuning.MAX_OPEN_FILES);
                 ColumnFamilyOptions plain = new ColumnFamilyOptions();
                 RocksDB rocks = RocksDB.openReadOnly(options, files.toString(), families(labels, plain), handles)) {
             return reader.read(rocks, handles);

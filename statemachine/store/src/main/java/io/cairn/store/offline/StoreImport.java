@@ -43,7 +43,7 @@ import org.rocksdb.WriteOptions;
 
 /**
  * Builds a store from etcd data. Changes are copied byte for byte, preserving revisions and hashes. The store has no
- * members until {@link Seed#initialize}, and is unusable until {@link #finish} returns. Not thread-safe.
+ * members until {@link StoreSeeder#initialize}, and is unusable until {@link #finish} returns. Not thread-safe.
  */
 public final class StoreImport implements AutoCloseable {
     /** Large enough to amortize the cost of a write, yet small relative to any heap. */

@@ -93,7 +93,7 @@ final class BlobFileFormat {
                 .putInt(VERSION)
                 .putInt(familyId)
                 .put(NO_FLAGS)
-                .put(Tuning.BLOB_COMPRESSION.getValue())
+                .put(RocksTuning.BLOB_COMPRESSION.getValue())
                 .array();
     }
 

@@ -51,7 +51,7 @@ public final class TableScrub {
     /** Verifies a table or the records of a blob file by itself, through the page cache. Other files are ignored. */
     public static void verifyFile(Path file) throws RocksDBException {
         if (Generations.isTable(file)) {
-            try (Tuning tuning = new Tuning(StoreOptions.DEFAULTS, false);
+            try (RocksTuning tuning = new RocksTuning(StoreOptions.DEFAULTS, false);
                     Options buffered = new Options(tuning.database(), tuning.of(Family.LATEST))) {
                 verify(file, buffered);
             }
@@ -115,7 +115,7 @@ public final class TableScrub {
 
     private static void verifyTables(RocksDB rocks, LongConsumer throttle) throws RocksDBException {
         // Only a reader that knows the filter policy finds the partitions of a filter.
-        try (Tuning tuning = new Tuning(StoreOptions.DEFAULTS, false);
+        try (RocksTuning tuning = new RocksTuning(StoreOptions.DEFAULTS, false);
                 Options direct = new Options(tuning.database(), tuning.of(Family.LATEST)).setUseDirectReads(true);
                 Options buffered = new Options(tuning.database(), tuning.of(Family.LATEST))) {
             for (LiveFileMetaData table : rocks.getLiveFilesMetaData()) {

@@ -251,7 +251,7 @@ class AgedStoreTest {
     @Test
     void shouldCountNewKeysBeforeAClientAsks() {
         countAhead();
-        int keys = CountAhead.SPAN_KEYS_MAX + ROWS;
+        int keys = KeyPrecounter.SPAN_KEYS_MAX + ROWS;
         putJobs(keys);
         countAhead();
         assertCheap(() -> assertFirst(0, keys, 0));

@@ -122,7 +122,7 @@ class ModelTest {
         if (at > 0 && at >= rows.compactedRevision() && at <= rows.revision()) {
             State.Cursor recent = RecentCursor.open(rows, range.range(), at, changes -> true);
             if (recent != null) {
-                assertEquals(read(recent), read(new PastCursor(rows, range.range(), at)), where);
+                assertEquals(read(recent), read(new HistoricalCursor(rows, range.range(), at)), where);
             }
         }
     }

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.ReadOptions;
 
 /**
- * Lists that are long enough for {@link PastCounts}, which those of {@link ModelTest} are not. They begin with
- * {@link RecentCursor} and end with {@link PastCursor}.
+ * Lists that are long enough for {@link HistoricalCounts}, which those of {@link ModelTest} are not. They begin with
+ * {@link RecentCursor} and end with {@link HistoricalCursor}.
  */
 class PagedListTest {
     private static final int KEYS = 20 * RangeCounter.STRIDE;
@@ -54,7 +54,7 @@ class PagedListTest {
                 try (State.Cursor large = rows.cursor(KeyRange.all(), at);
                         State.Cursor small = rows.cursor(KeyRange.prefix(Bytes.utf8("key123")), at)) {
                     assertInstanceOf(RecentCursor.class, large);
-                    assertInstanceOf(PastCursor.class, small);
+                    assertInstanceOf(HistoricalCursor.class, small);
                 }
             }
         }

@@ -21,7 +21,7 @@ import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Spans.Span;
 import io.cairn.store.model.KeyValue;
-import io.cairn.store.offline.Seed;
+import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.row.Family;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -191,7 +191,7 @@ class ScanHintsModelTest {
         Path own = files;
         Path checkpoint = Path.of(scratch + "-before");
         behind.store.writeCheckpoint(checkpoint);
-        Seed.link(checkpoint, scratch);
+        StoreSeeder.link(checkpoint, scratch);
         open(scratch);
         write();
         Path ahead = Path.of(scratch + "-after");

@@ -19,8 +19,8 @@ import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Member;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.Retention;
-import io.cairn.store.offline.Seed;
-import io.cairn.store.timer.Hold;
+import io.cairn.store.offline.StoreSeeder;
+import io.cairn.store.timer.RestorePause;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,11 +65,11 @@ class RestoredLogsTest {
     private void restore(Path backup, long nowMillis) throws IOException {
         fixture.close();
         Path store = directory.resolve("restored-" + System.nanoTime());
-        Seed.link(backup, store);
+        StoreSeeder.link(backup, store);
         Member member = new Member(Fixture.ORIGIN, "n1", List.of(), List.of(), true);
-        Seed.initialize(
+        StoreSeeder.initialize(
                 store,
-                new Seed.NewCluster(
+                new StoreSeeder.NewCluster(
                         List.of(member),
                         Fixture.configuration(Fixture.ORIGIN),
                         new Restore(1, 1, 1, nowMillis),
@@ -154,7 +154,7 @@ class RestoredLogsTest {
         fixture.apply(Fixture.append("a", 0, "4"), new Retain("a", new Retention(3, 0, DAY_MILLIS)));
         assertEquals(2, fixture.log("a").first(), "only the bound on the count applies");
         try (View view = fixture.store.view()) {
-            assertEquals(new Hold(true, false), view.logs().hold());
+            assertEquals(new RestorePause(true, false), view.logs().hold());
             assertEquals(new Overdue(1, 2, 0, List.of("a")), view.logs().overdue(fixture.timeMillis + 1000));
         }
 
@@ -183,7 +183,7 @@ class RestoredLogsTest {
         restore(backUp(), BACKUP_MILLIS + DAY_MILLIS);
 
         try (View view = fixture.store.view()) {
-            assertEquals(Hold.NONE, view.logs().hold());
+            assertEquals(RestorePause.NONE, view.logs().hold());
         }
     }
 }

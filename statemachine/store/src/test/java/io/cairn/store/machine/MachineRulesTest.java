@@ -14,7 +14,6 @@ import io.cairn.store.View;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchCodec;
 import io.cairn.store.command.EntryCodec;
-import io.cairn.store.command.Footprint;
 import io.cairn.store.command.MachineControl.ActivateCode;
 import io.cairn.store.command.MachineControl.ChooseCopy;
 import io.cairn.store.command.MachineControl.Resume;
@@ -25,10 +24,11 @@ import io.cairn.store.command.Operation.Submit;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Outcome.Reason;
 import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.command.WriteSet;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.MachineCode;
-import io.cairn.store.offline.Seed;
+import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.row.UserDataRows;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -89,7 +89,7 @@ class MachineRulesTest {
     private long suspend() {
         try (View view = fixture.store.view()) {
             fixture.apply(
-                    new Suspend(fixture.index, "they differ", view.machine().footprint()));
+                    new Suspend(fixture.index, "they differ", view.machine().writeSet()));
         }
         return fixture.index;
     }
@@ -158,7 +158,7 @@ class MachineRulesTest {
         fixture.apply(new ChooseCopy(suspension, ownCopy()), new Resume(suspension));
 
         assertEquals("two", text(fixture.applyOne(WRITE)));
-        assertEquals(Reason.MACHINE_CHANGED, reason(fixture.applyOne(new Suspend(suspension, "late", Footprint.ALL))));
+        assertEquals(Reason.MACHINE_CHANGED, reason(fixture.applyOne(new Suspend(suspension, "late", WriteSet.ALL))));
     }
 
     @Test
@@ -174,7 +174,7 @@ class MachineRulesTest {
     void shouldRunRestoredCodeOnlyOnceItIsActivated() throws IOException {
         deploy("one", true);
         fixture.close();
-        Seed.restoreMachine(directory, false);
+        StoreSeeder.restoreMachine(directory, false);
         open();
         assertEquals(Reason.NO_STATE_MACHINE, reason(fixture.applyOne(WRITE)));
 
@@ -185,19 +185,19 @@ class MachineRulesTest {
 
     @Test
     void shouldCoverEveryKeyWithAFewRanges() {
-        Footprint footprint = Footprint.NONE;
+        WriteSet writeSet = WriteSet.NONE;
         List<Bytes> keys = IntStream.range(0, 3000)
                 .mapToObj(i -> Bytes.utf8((i % 2 == 0 ? "order/" : "stock/") + i))
                 .toList();
         for (Bytes key : keys) {
-            footprint = footprint.with(key);
+            writeSet = writeSet.with(key);
         }
 
         for (Bytes key : keys) {
-            assertTrue(footprint.isTouchedBy(Operation.Put.of(key, key)));
+            assertTrue(writeSet.isTouchedBy(Operation.Put.of(key, key)));
         }
-        assertFalse(footprint.isTouchedBy(Fixture.put("payment/1", "")));
-        assertTrue(footprint.ranges().size() <= 32);
+        assertFalse(writeSet.isTouchedBy(Fixture.put("payment/1", "")));
+        assertTrue(writeSet.ranges().size() <= 32);
     }
 
     @Test
@@ -205,8 +205,8 @@ class MachineRulesTest {
         Batch batch = fixture.batch(
                 new StoreCode(Bytes.utf8("d"), 3, Bytes.utf8("c")),
                 new ActivateCode(code("one"), true),
-                new Suspend(7, "why", Footprint.NONE.with(Bytes.utf8("key"))),
-                new Suspend(7, "", Footprint.ALL),
+                new Suspend(7, "why", WriteSet.NONE.with(Bytes.utf8("key"))),
+                new Suspend(7, "", WriteSet.ALL),
                 new ChooseCopy(7, -1),
                 new Resume(7),
                 new Submit(Bytes.utf8("pay"), "key"),

@@ -10,9 +10,9 @@ import io.cairn.store.Fixture;
 import io.cairn.store.View;
 import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Versions;
+import io.cairn.store.engine.BatchWriter;
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.MetaRows;
-import io.cairn.store.engine.Writer;
 import io.cairn.store.logs.LogReader;
 import io.cairn.store.logs.ReadStart;
 import io.cairn.store.model.ByteReader;
@@ -59,7 +59,7 @@ class FormatConverterTest {
     /** @param appliedFields how many of its six fields the applied row has */
     private void setBackTo(int format, int appliedFields) throws IOException, RocksDBException {
         Database database = Database.open(Inspection.live(directory), StoreOptions.DEFAULTS, false);
-        try (Writer writer = new Writer()) {
+        try (BatchWriter writer = new BatchWriter()) {
             byte[] applied = database.rocks().get(database.handle(Family.META), MetaRows.APPLIED);
             writer.writeMeta(database, MetaRows.APPLIED, Arrays.copyOf(applied, appliedFields * Long.BYTES));
             writer.writeMeta(database, MetaRows.FORMAT_ROW, new byte[] {(byte) format});
@@ -91,7 +91,7 @@ class FormatConverterTest {
     @Test
     void shouldOrderTheLogsOfVersion5ByTimeAndLeaveOutWhatIsTrimmed() throws Exception {
         Database database = Database.open(Inspection.live(directory), StoreOptions.DEFAULTS, false);
-        try (Writer writer = new Writer()) {
+        try (BatchWriter writer = new BatchWriter()) {
             writer.writeMeta(database, MetaRows.FORMAT_ROW, new byte[] {5});
             putOldHead(database, "old/a", 2, 4);
             putOldChunk(database, "old/a", 1, 6000, "trimmed", "a");

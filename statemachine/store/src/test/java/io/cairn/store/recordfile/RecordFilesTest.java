@@ -17,7 +17,7 @@ import io.cairn.store.command.Records;
 import io.cairn.store.logs.LogView.LogRecord;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.offline.Inspection;
-import io.cairn.store.offline.Seed;
+import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.offline.UserDataExport;
 import io.cairn.store.recordfile.RecordFileCollector.Scope;
 import java.io.IOException;
@@ -365,7 +365,7 @@ class RecordFilesTest {
         try {
             for (int i = 0; i < 40 && !writer.isDone() && !collector.isDone(); i++) {
                 Path copy = directory.resolve("copy" + i);
-                Seed.link(checkpoint(), copy);
+                StoreSeeder.link(checkpoint(), copy);
                 try (Fixture other = new Fixture(copy)) {
                     other.store.verify();
                     assertEquals(

@@ -18,7 +18,7 @@ import io.cairn.store.command.Command.OpenSession;
 import io.cairn.store.command.Command.RequestId;
 import io.cairn.store.command.Command.SessionWrite;
 import io.cairn.store.command.Command.UserCommand;
-import io.cairn.store.command.Growth;
+import io.cairn.store.command.GrowthEstimate;
 import io.cairn.store.command.Operation.DeleteRange;
 import io.cairn.store.command.Operation.Put;
 import io.cairn.store.command.Operation.Range;
@@ -142,7 +142,7 @@ class SessionsTest {
         assertEquals(first, fixture.applyOne(write(1, PUT)));
         assertEquals(new Outcome.Rejected(2, Outcome.Reason.NO_SPACE), fixture.applyOne(write(2, PUT)));
         assertInstanceOf(Outcome.SessionOpened.class, fixture.applyOne(new OpenSession(1)), "to delete something");
-        assertEquals(Growth.of(PUT), Growth.of(write(2, PUT)));
+        assertEquals(GrowthEstimate.of(PUT), GrowthEstimate.of(write(2, PUT)));
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.cairn.consensus.ratis.rpc;
 
-import io.cairn.consensus.ratis.repair.VoterRole;
+import io.cairn.consensus.ratis.workaround.VoterRole;
 import java.util.Collection;
 import java.util.function.ToLongFunction;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;

@@ -1,6 +1,6 @@
 package io.cairn.consensus.ratis.rpc;
 
-import io.cairn.consensus.ratis.repair.VoteRequests;
+import io.cairn.consensus.ratis.workaround.VoteRequests;
 import io.cairn.consensus.transport.PeerPort;
 import io.cairn.consensus.transport.PeerTransport;
 import io.cairn.consensus.transport.RpcMethod;

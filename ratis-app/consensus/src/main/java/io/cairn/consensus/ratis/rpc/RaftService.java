@@ -1,8 +1,8 @@
 package io.cairn.consensus.ratis.rpc;
 
 import io.cairn.common.concurrent.DaemonThreads;
-import io.cairn.consensus.ratis.repair.DeadLeader;
-import io.cairn.consensus.ratis.repair.RaftCallGuard;
+import io.cairn.consensus.ratis.workaround.LeaderExitDetector;
+import io.cairn.consensus.ratis.workaround.RaftCallGuard;
 import io.cairn.consensus.transport.PeerHandler;
 import io.cairn.consensus.transport.PeerPort;
 import io.cairn.consensus.transport.RpcMethod;
@@ -40,7 +40,7 @@ public final class RaftService {
 
     private final RaftCallGuard guard;
     private final PeerHandler calls;
-    private final DeadLeader deadLeader;
+    private final LeaderExitDetector deadLeader;
     private final Consumer<RaftPeerProto> announcedLeader;
     private final PeerTraffic traffic;
     private final ExecutorService workers = new ThreadPoolExecutor(
@@ -55,7 +55,7 @@ public final class RaftService {
     public RaftService(
             RaftCallGuard guard,
             PeerHandler calls,
-            DeadLeader deadLeader,
+            LeaderExitDetector deadLeader,
             Consumer<RaftPeerProto> announcedLeader,
             PeerTraffic traffic) {
         this.guard = guard;

@@ -4,8 +4,8 @@ import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.raft.Pipelining;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.ratis.convert.RaftIds;
-import io.cairn.consensus.ratis.repair.EntryPause;
-import io.cairn.consensus.ratis.repair.MemberStaging;
+import io.cairn.consensus.ratis.workaround.AppendSuspension;
+import io.cairn.consensus.ratis.workaround.MemberStaging;
 import io.cairn.store.command.Entry;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -59,7 +59,7 @@ public final class Replicator extends LogAppenderBase {
 
     /** @param unreadable the index of the last entry that could not be read from the Raft log */
     record Shared(
-            EntryPause pause,
+            AppendSuspension pause,
             EarlyCommit earlyCommit,
             LeavingVoters leaving,
             Hedging hedging,

@@ -4,7 +4,7 @@ import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.ratis.convert.RaftIds;
-import io.cairn.consensus.ratis.repair.EntryPause;
+import io.cairn.consensus.ratis.workaround.AppendSuspension;
 import io.cairn.store.command.Entry;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
@@ -23,7 +23,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 
 /** The {@link Replicator}s of this peer while it leads, and what they share. Thread-safe. */
 public final class Replicators {
-    private final EntryPause pause;
+    private final AppendSuspension pause;
     private final CatchUpCosts costs;
     private final Duration electionTimeout;
     private final Clock clock;
@@ -31,7 +31,7 @@ public final class Replicators {
     private final AtomicLong unreadable = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
     private final Map<Long, Replicator> byFollower = new ConcurrentHashMap<>();
 
-    public Replicators(EntryPause pause, CatchUpCosts costs, Duration electionTimeout, Clock clock) {
+    public Replicators(AppendSuspension pause, CatchUpCosts costs, Duration electionTimeout, Clock clock) {
         this.electionTimeout = electionTimeout;
         this.pause = pause;
         this.costs = costs;

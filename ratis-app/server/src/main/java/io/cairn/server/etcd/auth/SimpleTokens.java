@@ -1,7 +1,7 @@
 package io.cairn.server.etcd.auth;
 
 import io.cairn.common.concurrent.Clock;
-import io.cairn.server.budget.Shares;
+import io.cairn.server.budget.TenantShares;
 import io.cairn.store.auth.AuthView;
 import io.cairn.store.auth.Tenant;
 import io.cairn.store.model.PasswordHash;
@@ -50,7 +50,7 @@ public final class SimpleTokens implements Tokens {
     }
 
     private final ConcurrentMap<String, Session> sessions = new ConcurrentHashMap<>();
-    private final Shares shares = new Shares(REMEMBERED_MAX);
+    private final TenantShares shares = new TenantShares(REMEMBERED_MAX);
     private final Duration lifetime;
     private final Clock clock;
     private final AtomicLong sweptNanos;

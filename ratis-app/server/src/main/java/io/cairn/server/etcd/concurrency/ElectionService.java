@@ -109,7 +109,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     /** The elections as the current call's caller sees them. */
     private Elections elections() {
-        return new Elections(new Candidacy(context, leases, pump));
+        return new Elections(new LeasedKeyQueue(context, leases, pump));
     }
 
     private static StatusRuntimeException unknown(String text) {
@@ -137,6 +137,6 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     @Override
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> call) {
         Bytes name = fromWire(request.getName());
-        new Observation((ServerCallStreamObserver<LeaderResponse>) call, elections(), name, pump, context).begin();
+        new ElectionObserver((ServerCallStreamObserver<LeaderResponse>) call, elections(), name, pump, context).begin();
     }
 }

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** Leader election among clients, independent of the wire format. Thread-safe; never blocks. */
-record Elections(Candidacy candidacy) {
+record Elections(LeasedKeyQueue candidacy) {
     /** etcd's error for a client that proclaims without being elected. */
     private static final String NOT_LEADER = "election: not leader";
 

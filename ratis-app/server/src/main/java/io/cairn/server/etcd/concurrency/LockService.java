@@ -54,7 +54,7 @@ public final class LockService extends LockGrpc.LockImplBase {
         CompletableFuture<Void> cancelled = new CompletableFuture<>();
         ((ServerCallStreamObserver<LockResponse>) call).setOnCancelHandler(() -> cancelled.complete(null));
         Candidates candidates = Candidates.of(fromWire(request.getName()));
-        Candidacy own = new Candidacy(context, leases, pump);
+        LeasedKeyQueue own = new LeasedKeyQueue(context, leases, pump);
         CompletableFuture<Locked> locked =
                 own.lease(request.getLease()).thenCompose(lease -> lock(own, candidates, lease, cancelled));
         replies.later(
@@ -67,7 +67,7 @@ public final class LockService extends LockGrpc.LockImplBase {
     }
 
     private CompletableFuture<Locked> lock(
-            Candidacy own, Candidates candidates, long lease, CompletableFuture<Void> cancelled) {
+            LeasedKeyQueue own, Candidates candidates, long lease, CompletableFuture<Void> cancelled) {
         Bytes key = candidates.key(lease);
         Range ownKey = Range.of(KeyRange.single(key));
         Put put = new Put(key, Bytes.EMPTY, lease, false, false, false);
@@ -104,7 +104,7 @@ public final class LockService extends LockGrpc.LockImplBase {
         }
         DeleteRange delete = new DeleteRange(KeyRange.single(fromWire(request.getKey())), false);
         replies.later(
-                new Candidacy(context, leases, pump).release(delete),
+                new LeasedKeyQueue(context, leases, pump).release(delete),
                 new UntypedCall<>(call),
                 outcome -> UnlockResponse.newBuilder()
                         .setHeader(context.header(outcome.revision()))

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** etcd's checks of a transaction before it reaches the Raft log. Null means the request is valid. */
 final class TxnValidation {
-    /** Nesting that etcd's default max-txn-ops allows; {@link DeepTxns} sizes the parser's limit by it. */
+    /** Nesting that etcd's default max-txn-ops allows; {@link NestedTxnParser} sizes the parser's limit by it. */
     static final int MAX_DEPTH = 128;
 
     private TxnValidation() {}

@@ -33,7 +33,7 @@ public final class PeerLeases implements Consensus.Listener, AutoCloseable {
                 raft,
                 replica::confirmLeadership,
                 replica::termBefore,
-                new FormerLeader(replica.memberId(), raft, calls));
+                new PreviousLeaderLookup(replica.memberId(), raft, calls));
         lessor = new Lessor(
                 leadership,
                 replicated::local,

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * Delivers events and responses to listeners. A listener that throws loses its stream; other streams are unaffected.
  */
 final class Delivery {
-    private final Cursors cursors;
+    private final WatchCursors cursors;
     private final PreviousValues previousValues = new PreviousValues();
     private final LongAdder events = new LongAdder();
 
-    Delivery(Cursors cursors) {
+    Delivery(WatchCursors cursors) {
         this.cursors = cursors;
     }
 

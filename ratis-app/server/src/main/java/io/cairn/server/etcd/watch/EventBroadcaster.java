@@ -15,14 +15,14 @@ import java.util.Set;
  * ready falls behind at that event, and the broadcaster continues.
  */
 final class EventBroadcaster {
-    private final Cursors cursors;
+    private final WatchCursors cursors;
     private final Delivery delivery;
     private final EventWindow window;
     private final List<WatchCursor> touched = new ArrayList<>();
     private long collectedBytes;
     private volatile long head;
 
-    EventBroadcaster(Cursors cursors, Delivery delivery, long windowBytes) {
+    EventBroadcaster(WatchCursors cursors, Delivery delivery, long windowBytes) {
         this.cursors = cursors;
         this.delivery = delivery;
         this.window = new EventWindow(windowBytes);

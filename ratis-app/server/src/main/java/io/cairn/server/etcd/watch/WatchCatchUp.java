@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * history, and a long backlog delays other watches by at most a page.
  */
 final class WatchCatchUp {
-    private final Cursors cursors;
+    private final WatchCursors cursors;
     private final Delivery delivery;
     private final EventBroadcaster broadcaster;
     private final List<WatchCursor> turn = new ArrayList<>();
@@ -27,7 +27,7 @@ final class WatchCatchUp {
 
     private boolean byArrival;
 
-    WatchCatchUp(Cursors cursors, Delivery delivery, EventBroadcaster broadcaster) {
+    WatchCatchUp(WatchCursors cursors, Delivery delivery, EventBroadcaster broadcaster) {
         this.cursors = cursors;
         this.delivery = delivery;
         this.broadcaster = broadcaster;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The pump thread's logic: handles stream requests and advances their cursors each turn. */
 final class WatchDispatcher {
     private final Supplier<View> views;
-    private final Cursors cursors;
+    private final WatchCursors cursors;
     private final Delivery delivery;
     private final EventBroadcaster broadcaster;
     private final WatchCatchUp catchUp;
@@ -29,13 +29,13 @@ final class WatchDispatcher {
     WatchDispatcher(Supplier<View> views, ProgressTimer progress, MemoryPlan memory) {
         this.views = views;
         this.progress = progress;
-        this.cursors = new Cursors(memory);
+        this.cursors = new WatchCursors(memory);
         this.delivery = new Delivery(cursors);
         this.broadcaster = new EventBroadcaster(cursors, delivery, memory.watchWindowBytes());
         this.catchUp = new WatchCatchUp(cursors, delivery, broadcaster);
     }
 
-    Cursors cursors() {
+    WatchCursors cursors() {
         return cursors;
     }
 

@@ -3,7 +3,7 @@ package io.cairn.server.port.gateway;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.consensus.ClientId;
 import io.cairn.server.budget.FairPool;
-import io.cairn.server.budget.Shares;
+import io.cairn.server.budget.TenantShares;
 import io.cairn.server.port.http.Exchange;
 import io.cairn.server.port.http.HttpHandler;
 import io.cairn.store.auth.Tenant;
@@ -140,8 +140,8 @@ public final class Gateway implements HttpHandler, AutoCloseable {
         private final Set<GatewayCall> working = ConcurrentHashMap.newKeySet();
         private final Set<GatewayCall> waiting = ConcurrentHashMap.newKeySet();
 
-        private final Shares workingShares = new Shares(WORKING_MAX);
-        private final Shares waitingShares = new Shares(WAITING_MAX);
+        private final TenantShares workingShares = new TenantShares(WORKING_MAX);
+        private final TenantShares waitingShares = new TenantShares(WAITING_MAX);
 
         /** Returns false if the limit is reached, or the caller has its share of it. */
         boolean add(GatewayCall call) {
@@ -158,7 +158,7 @@ public final class Gateway implements HttpHandler, AutoCloseable {
             return call.waits() ? waiting : working;
         }
 
-        private Shares shares(GatewayCall call) {
+        private TenantShares shares(GatewayCall call) {
             return call.waits() ? waitingShares : workingShares;
         }
 

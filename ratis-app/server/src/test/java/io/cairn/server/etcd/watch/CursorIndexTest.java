@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
-import io.cairn.server.etcd.watch.Cursors.CursorIndex;
+import io.cairn.server.etcd.watch.WatchCursors.CursorIndex;
 import io.cairn.statemachine.KeyRange;
 import java.time.Duration;
 import java.util.ArrayList;

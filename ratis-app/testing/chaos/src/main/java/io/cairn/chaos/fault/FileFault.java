@@ -46,13 +46,13 @@ sealed interface FileFault extends Fault {
             PeerUnderTest victim = context.peer(Target.FOLLOWER);
             context.allowExit(victim);
             victim.kill();
-            List<Path> files = DamageRecovery.files(victim, where);
+            List<Path> files = CorruptionRecovery.files(victim, where);
             if (files.isEmpty()) {
-                files = DamageRecovery.files(victim, Where.ANY);
+                files = CorruptionRecovery.files(victim, Where.ANY);
             }
             flip(context, files.get(context.random().nextInt(files.size())));
             victim.start();
-            DamageRecovery.recover(context, victim);
+            CorruptionRecovery.recover(context, victim);
         }
 
         private static void flip(FaultContext context, Path path) {
@@ -100,7 +100,7 @@ sealed interface FileFault extends Fault {
             }
             victim.markDataLost();
             victim.start();
-            DamageRecovery.recover(context, victim);
+            CorruptionRecovery.recover(context, victim);
         }
 
         private void bringBack(FaultContext context, PeerUnderTest victim) throws IOException {
@@ -122,7 +122,7 @@ sealed interface FileFault extends Fault {
         }
 
         private static Path any(FaultContext context, PeerUnderTest victim) {
-            List<Path> files = DamageRecovery.files(victim, BitFlip.Where.ANY);
+            List<Path> files = CorruptionRecovery.files(victim, BitFlip.Where.ANY);
             return files.get(context.random().nextInt(files.size()));
         }
     }
@@ -153,7 +153,7 @@ sealed interface FileFault extends Fault {
                 throw new UncheckedIOException(e);
             }
             victim.start();
-            DamageRecovery.recover(context, victim);
+            CorruptionRecovery.recover(context, victim);
         }
 
         /** The file's length in bytes, excluding the preallocated zeros at its end. */

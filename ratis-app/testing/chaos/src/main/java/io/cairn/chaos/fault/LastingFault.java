@@ -74,7 +74,7 @@ record LastingFault(Impairment impairment, Victim role, List<OperatorStep> chang
         Deque<Runnable> repairs = new ArrayDeque<>();
         boolean held;
         try {
-            impairment.begin(context, role == Victim.ALL ? operator.founders() : List.of(victim), repairs::push);
+            impairment.begin(context, role == Victim.ALL ? operator.initialMembers() : List.of(victim), repairs::push);
             context.log((role == Victim.ALL ? "every peer" : victim.name()) + " is impaired");
             held = observe(context, operator, victim);
         } finally {
@@ -90,9 +90,10 @@ record LastingFault(Impairment impairment, Victim role, List<OperatorStep> chang
 
     /** Returns whether the cluster kept serving. */
     private boolean observe(FaultContext context, Operator operator, PeerUnderTest victim) {
-        PeerUnderTest healthy = context.oneOf(
-                operator.founders().stream().filter(peer -> peer != victim).toList());
-        try (Availability availability = new Availability(context, operator.founders(), toString())) {
+        PeerUnderTest healthy = context.oneOf(operator.initialMembers().stream()
+                .filter(peer -> peer != victim)
+                .toList());
+        try (Availability availability = new Availability(context, operator.initialMembers(), toString())) {
             if (impairment.findings().isEmpty()) {
                 context.log("every peer must serve");
             } else if (role == Victim.ALL) {

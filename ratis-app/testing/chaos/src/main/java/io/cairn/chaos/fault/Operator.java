@@ -34,7 +34,7 @@ final class Operator {
 
     private final FaultContext context;
     private final ClusterUnderTest cluster;
-    private final List<PeerUnderTest> founders;
+    private final List<PeerUnderTest> initialMembers;
     private final Map<PeerUnderTest, Long> ids = new HashMap<>();
 
     /** The peers that were added and started, oldest first. */
@@ -53,13 +53,13 @@ final class Operator {
     Operator(FaultContext context) {
         this.context = context;
         this.cluster = context.cluster();
-        this.founders = cluster.peers();
-        founders.forEach(peer -> ids.put(peer, MemberOperations.id(peer)));
+        this.initialMembers = cluster.peers();
+        initialMembers.forEach(peer -> ids.put(peer, MemberOperations.id(peer)));
     }
 
     /** The peers that were voters at the beginning. */
-    List<PeerUnderTest> founders() {
-        return founders;
+    List<PeerUnderTest> initialMembers() {
+        return initialMembers;
     }
 
     /** Adds a learner to the healthy cluster, and waits until it is ready. */
@@ -94,8 +94,8 @@ final class Operator {
                 .forEach(PeerUnderTest::start);
         List<PeerUnderTest> spare = new ArrayList<>(added);
         spare.removeAll(leaving);
-        for (PeerUnderTest founder : founders) {
-            if (leaving.contains(founder)) {
+        for (PeerUnderTest initialMember : initialMembers) {
+            if (leaving.contains(initialMember)) {
                 MemberOperations.promote(context, spare.isEmpty() ? addLearner() : spare.remove(0));
             }
         }

@@ -40,7 +40,7 @@ public final class LogWorkload {
     private final String journal;
     private final String bulk;
     private final SequenceLedger ledger = new SequenceLedger();
-    private final List<RecordedFollower> followers = new ArrayList<>();
+    private final List<RecordedSubscriber> followers = new ArrayList<>();
 
     /**
      * @param cluster its peers run {@link JournalMachine}
@@ -69,10 +69,10 @@ public final class LogWorkload {
         for (int peer = 0; peer < cluster.peers().size(); peer++) {
             actors.add(new Pipeliner(cluster, peer, journal, recorder));
             actors.add(new EndReader(at(peer), journal));
-            followers.add(new RecordedFollower(at(peer), kept, recorder));
+            followers.add(new RecordedSubscriber(at(peer), kept, recorder));
         }
-        followers.add(new RecordedFollower(anywhere(), trimmed, recorder));
-        followers.add(new RecordedFollower(anywhere(), journal, recorder));
+        followers.add(new RecordedSubscriber(anywhere(), trimmed, recorder));
+        followers.add(new RecordedSubscriber(anywhere(), journal, recorder));
         List<Actor> readers = new ArrayList<>(followers);
         readers.add(new PrefixConsumer(anywhere(), prefix, copies, ledger, numbers()));
         readers.add(new PrefixConsumer(anywhere(), prefix, copies, ledger, numbers()));

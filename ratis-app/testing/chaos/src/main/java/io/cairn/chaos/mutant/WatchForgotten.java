@@ -20,7 +20,7 @@ public final class WatchForgotten {
             true,
             List.of(
                     MethodChange.around("io.cairn.store.Store", "swap", WatchForgotten.class),
-                    MethodChange.around("io.cairn.server.etcd.watch.Cursors", "add", Made.class),
+                    MethodChange.around("io.cairn.server.etcd.watch.WatchCursors", "add", Made.class),
                     MethodChange.around("io.cairn.server.etcd.watch.EventBroadcaster", "collect", Silence.class),
                     MethodChange.around(
                             "io.cairn.server.etcd.watch.WatchDispatcher", "sendRequestedProgress", NoProgress.class)));

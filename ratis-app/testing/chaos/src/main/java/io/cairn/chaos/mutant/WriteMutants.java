@@ -64,7 +64,7 @@ final class WriteMutants {
                 "dropped-write",
                 "a peer leaves out one row of an entry",
                 false,
-                List.of(MethodChange.around("io.cairn.store.engine.Writer", "set", DroppedWrite.class)));
+                List.of(MethodChange.around("io.cairn.store.engine.BatchWriter", "set", DroppedWrite.class)));
 
         private DroppedWrite() {}
 

@@ -122,7 +122,7 @@ class RestoreIT {
     }
 
     @Test
-    @Tag("slow") // On each push: RestoredFoundersTest
+    @Tag("slow") // On each push: RestoredInitialMembersTest
     void shouldFoundNothingWithoutAMajorityAndNotJoinAnEarlierRestore() throws Exception {
         Cluster cluster = clusters.of(3, folder);
         restore(cluster, backup, cluster.peer(2));

@@ -1,0 +1,22 @@
+package io.cairn.consensus.apply;
+
+import io.cairn.store.command.Batch;
+
+/**
+ * This process's identity as a proposer.
+ *
+ * @param id Raft id of the data directory
+ * @param incarnation the directory's start count
+ * @param nonce a random number for this process
+ */
+public record ProposerIdentity(long id, long incarnation, long nonce) {
+    /** Whether a batch with these numbers cannot be from this process or an earlier one on the same directory. */
+    boolean isContradictedBy(long batchIncarnation, long batchNonce) {
+        return batchIncarnation > incarnation || (batchIncarnation == incarnation && batchNonce != nonce);
+    }
+
+    /** Whether this process created the batch, as opposed to an earlier one on the same directory. */
+    public boolean made(Batch batch) {
+        return batch.origin() == id && batch.incarnation() == incarnation && batch.nonce() == nonce;
+    }
+}

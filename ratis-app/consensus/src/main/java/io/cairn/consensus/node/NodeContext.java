@@ -1,0 +1,115 @@
+package io.cairn.consensus.node;
+
+import io.cairn.common.CloseStack;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.IdleBackoff;
+import io.cairn.common.concurrent.PooledScheduler;
+import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.StepLoop;
+import io.cairn.consensus.ConsensusOptions;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.StartupPhase;
+import io.cairn.consensus.StartupTimer;
+import io.cairn.consensus.apply.ApplyMeter;
+import io.cairn.consensus.apply.ApplyProgress;
+import io.cairn.consensus.apply.ProposerIdentity;
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.directory.Identity;
+import io.cairn.consensus.metrics.ConsensusMetrics;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.peer.PeerNetwork;
+import io.cairn.consensus.peer.PeerService;
+import io.cairn.consensus.ratis.RatisLog;
+import io.cairn.consensus.recovery.OpenedState;
+import io.cairn.consensus.recovery.SnapshotInstall;
+import io.cairn.consensus.transport.PeerTransport;
+import io.cairn.protocol.PeerRequest.CallCase;
+import io.cairn.store.ReplicatedState;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.function.LongSupplier;
+
+/**
+ * The components that all parts of a {@link RaftNode} share.
+ *
+ * @param openedNanos when this peer began to open its data directory
+ * @param identity the identity that distinguishes this process from all others that ever ran as this member
+ * @param proposerLoop the proposer's loop, which runs on the same event loop as the calls to other peers
+ */
+record NodeContext(
+        ConsensusOptions options,
+        Clock clock,
+        StartupTimer timer,
+        long openedNanos,
+        DataDirectory directory,
+        ProposerIdentity identity,
+        OpenedState state,
+        ApplyProgress progress,
+        RatisLog raft,
+        PeerNetwork network,
+        StepLoop proposerLoop,
+        IdleBackoff backoff,
+        ConsensusMetrics metrics,
+        FailStop failStop) {
+
+    static NodeContext open(ConsensusOptions options, RaftNode.Host host, CloseStack resources)
+            throws IOException, StartRefusedException {
+        Clock clock = Clock.SYSTEM;
+        long openedNanos = clock.nanoTime();
+        DataDirectory directory = host.directory();
+        host.timer().enter(StartupPhase.STORE);
+        OpenedState state = StateLoader.open(options, host);
+        host.timer().enter(StartupPhase.SERVICES);
+        resources.push(state.store());
+        PeerTransport transport = resources.push(host.loops().transport(host.tls()));
+
+        Identity identity = directory.identity();
+        RatisLog raft = new RatisLog();
+        LongSupplier clusterId = () -> directory.identity().clusterId();
+        PeerCalls calls = new PeerCalls(transport::call, identity.id(), clusterId, raft::address);
+        ConsensusMetrics metrics = new ConsensusMetrics(host.metrics());
+        ApplyProgress progress = new ApplyProgress(state.store(), state.from(), new ApplyMeter(metrics, clock));
+        progress.skipStoredEntries();
+        return new NodeContext(
+                options,
+                clock,
+                host.timer(),
+                openedNanos,
+                directory,
+                new ProposerIdentity(identity.id(), identity.incarnation(), new SecureRandom().nextLong()),
+                state,
+                progress,
+                raft,
+                new PeerNetwork(identity.id(), raft::configuration, calls, new PeerService(identity.id(), clusterId)),
+                transport.newStepLoop(),
+                new IdleBackoff(),
+                metrics,
+                host.failStop());
+    }
+
+    long id() {
+        return identity.id();
+    }
+
+    ReplicatedState store() {
+        return state.store();
+    }
+
+    SnapshotInstall install() {
+        return new SnapshotInstall(directory, state.store(), state.snapshots());
+    }
+
+    PeerCalls calls() {
+        return network.calls();
+    }
+
+    void serve(CallCase kind, PeerService.Call call) {
+        network.service().serve(kind, call);
+    }
+
+    /** See {@link io.cairn.consensus.Consensus#backgroundScheduler}. */
+    Scheduler backgroundScheduler(String name) {
+        return backoff.applyTo(new PooledScheduler(name));
+    }
+}

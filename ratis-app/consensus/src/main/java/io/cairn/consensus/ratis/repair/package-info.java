@@ -1,5 +1,0 @@
-/** Workarounds for elections and replication in Ratis 3.3.0. docs/internals/ratis.md lists each with its test. */
-@NullMarked
-package io.cairn.consensus.ratis.repair;
-
-import org.jspecify.annotations.NullMarked;

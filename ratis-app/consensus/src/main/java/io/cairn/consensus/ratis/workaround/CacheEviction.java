@@ -1,0 +1,27 @@
+package io.cairn.consensus.ratis.workaround;
+
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/** Corrects how Ratis 3.3.0 evicts segments from its log's cache. */
+public final class CacheEviction {
+    private CacheEviction() {}
+
+    /**
+     * Lets Ratis evict the segments that it has found on disk. It would keep all that follow the snapshot on the heap once
+     * they are replayed, until it next closes a segment. Call after the log is opened, and before the replay.
+     */
+    public static void allowStored(Division division) {
+        RaftLog raftLog = division.getRaftLog();
+        // The last entry may be in the open segment, whose file is renamed when it is closed.
+        RatisInternals.get().safeCacheEvictIndex(raftLog).updateToMax(raftLog.getFlushIndex() - 1, change -> {});
+    }
+
+    /**
+     * Ratis can deadlock when it closes its log: it waits for the evicting thread while it holds a lock that this thread may
+     * need. So call this just before the division is closed. Blocks while an eviction is running.
+     */
+    public static void stop(Division division) {
+        RatisInternals.get().cacheEviction(division).close();
+    }
+}

@@ -1,0 +1,16 @@
+package io.cairn.consensus.ratis.workaround;
+
+import io.cairn.common.concurrent.Clock;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/** The state of elections that a peer keeps beside Ratis' own, as a voter and as a candidate. Thread-safe. */
+public record ElectionState(ElectionTimer timer, CandidateOrder order, GrantedVotes granted) {
+    /** @param term the current term; does not block */
+    public ElectionState(Duration electionTimeout, LongSupplier term, Clock clock) {
+        this(
+                new ElectionTimer(electionTimeout, term, clock),
+                new CandidateOrder(electionTimeout, clock),
+                new GrantedVotes());
+    }
+}

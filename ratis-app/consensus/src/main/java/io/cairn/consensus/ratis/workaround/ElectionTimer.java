@@ -1,0 +1,181 @@
+package io.cairn.consensus.ratis.workaround;
+
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.Role;
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
+
+/**
+ * Decides when this peer campaigns, and how long it waits for votes. Ratis 3.3.0 takes up to four election timeouts to
+ * notice a dead leader, and gives every election the same time, so that none succeeds if votes take longer to sync. Its
+ * own timeouts are therefore set beyond all of these, see {@link #ratisTimeout}.
+ *
+ * <p>The waits double with each term that ends without a leader. Counting terms makes the backoff the same on all
+ * peers, and keeps it from growing during a partition, since a failed pre-vote begins no term. Thread-safe.
+ */
+public final class ElectionTimer {
+    private static final int POLLS_PER_TIMEOUT = 20;
+
+    /** Still often enough for {@link #poll} to tell a pause of this process, which is half a timeout without a poll. */
+    private static final int POLLS_PER_TIMEOUT_WITH_LEADER = 4;
+
+    /** The longest election then lasts 16 election timeouts, in which a voter has to sync three times. */
+    private static final int DOUBLINGS_MAX = 4;
+
+    private static final long NO_TERM = -1;
+
+    private final long timeoutNanos;
+    private final LongSupplier term;
+    private final Clock clock;
+
+    private long deadlineNanos;
+    private long polledNanos;
+    private boolean leading;
+
+    /** The last term in which this peer knew a leader, or the term in which it started. */
+    private long leaderTerm = NO_TERM;
+
+    /** Whether this peer has heard from a leader that is not known to have exited, and when. */
+    private boolean heard;
+
+    private long heardNanos;
+
+    /** Whether this peer has neither known a leader nor supported a candidate since its process started. */
+    private boolean starting;
+
+    /** @param term the current term; does not block */
+    public ElectionTimer(Duration electionTimeout, LongSupplier term, Clock clock) {
+        this.timeoutNanos = electionTimeout.toNanos();
+        this.term = term;
+        this.clock = clock;
+    }
+
+    /**
+     * The value for Ratis' election timeouts: twice the longest election. Its timer then fires only if this peer could
+     * not begin a campaign for that long, and even then not during an append.
+     */
+    public static Duration ratisTimeout(Duration electionTimeout) {
+        return electionTimeout.multipliedBy(2 << DOUBLINGS_MAX);
+    }
+
+    /**
+     * How long to wait until the next {@link #poll}. The wait is longer while this peer leads, or follows a leader and is far from a
+     * campaign. Poll at once after {@link #leaderDied}.
+     */
+    public synchronized Duration pollInterval() {
+        long relaxedNanos = timeoutNanos / POLLS_PER_TIMEOUT_WITH_LEADER;
+        boolean relaxed = (heard || leading) && deadlineNanos - clock.nanoTime() > relaxedNanos;
+        return Duration.ofNanos(relaxed ? relaxedNanos : timeoutNanos / POLLS_PER_TIMEOUT);
+    }
+
+    /**
+     * Call when the Raft log has been opened. After a process start, this peer waits only as long as a leader takes to find it, and then
+     * asks the other peers with a pre-vote. They refuse if they have a leader, so an early campaign does no harm.
+     */
+    public synchronized void start() {
+        polledNanos = clock.nanoTime();
+        if (leaderTerm == NO_TERM) {
+            leaderTerm = term.getAsLong();
+            starting = true;
+            deadlineNanos = polledNanos + random(timeoutNanos / 10, timeoutNanos / 5);
+        } else {
+            restart();
+        }
+    }
+
+    /** Records a request from the leader of a term. A request from a deposed leader is ignored. */
+    synchronized void leaderHeard(long requestTerm) {
+        if (requestTerm >= term.getAsLong()) {
+            leaderTerm = requestTerm;
+            starting = false;
+            heard = true;
+            heardNanos = clock.nanoTime();
+            restart();
+        }
+    }
+
+    /** Whether the leader of the current term has sent a request within the election timeout. */
+    public synchronized boolean hearsLeader() {
+        return heard && leaderTerm >= term.getAsLong() && clock.nanoTime() - heardNanos < timeoutNanos;
+    }
+
+    /**
+     * Call when the leader's process has exited. This peer then grants pre-votes at once, and campaigns after 1/20 to
+     * 1/4 of a timeout. Campaigning before the other peers have noticed the exit would fail, and cost more time.
+     */
+    public synchronized void leaderDied() {
+        heard = false;
+        deadlineNanos = clock.nanoTime() + random(timeoutNanos / POLLS_PER_TIMEOUT, timeoutNanos / 4);
+    }
+
+    /** Starts the wait again because this peer has granted a vote or a pre-vote, which gives the candidate time for its election. */
+    synchronized void granted() {
+        starting = false;
+        restart();
+    }
+
+    /**
+     * Call when this peer has refused a pre-vote. If it is starting too, it has the better log, and a peer is now running that may not have
+     * been when it last campaigned. It campaigns at once, unless an election has begun since its start.
+     */
+    synchronized void refused() {
+        if (starting && leaderTerm == term.getAsLong()) {
+            deadlineNanos = clock.nanoTime();
+        }
+    }
+
+    private void restart() {
+        deadlineNanos = clock.nanoTime() + randomWait();
+    }
+
+    /**
+     * Between 1.25 and 1.75 timeouts without backoff. Heartbeats reach followers up to half a timeout apart, and a
+     * follower that has heard from the leader within the last timeout refuses a pre-vote.
+     */
+    private long randomWait() {
+        return timeoutNanos * 5 / 4 + random(0, timeoutNanos / 2 << doublings());
+    }
+
+    private int doublings() {
+        return (int) Math.max(0, Math.min(DOUBLINGS_MAX, term.getAsLong() - leaderTerm));
+    }
+
+    private static long random(long from, long to) {
+        return ThreadLocalRandom.current().nextLong(from, to);
+    }
+
+    /** How long a candidate waits for votes or pre-votes in the current term: 2 to 16 election timeouts. */
+    synchronized Duration voteTimeout() {
+        return Duration.ofNanos(timeoutNanos << Math.max(1, doublings()));
+    }
+
+    /** Returns whether it is time to campaign. */
+    synchronized boolean poll(Role role) {
+        long now = clock.nanoTime();
+        // After a pause of this process, requests of the leader may be waiting to be read.
+        boolean paused = heard && now - polledNanos > timeoutNanos / 2;
+        polledNanos = now;
+        leading = role == Role.LEADER;
+        if (leading) {
+            // A leader that steps down has a reason to, so the other peers get the first chance to succeed it.
+            leaderTerm = term.getAsLong();
+            starting = false;
+            heard = false;
+            deadlineNanos = now + 2 * randomWait();
+        } else if (role != Role.FOLLOWER || paused) {
+            restart();
+        }
+        return now - deadlineNanos >= 0;
+    }
+
+    /** Restarts the timer if it is still expired, and returns whether it was. */
+    synchronized boolean restartIfExpired() {
+        boolean expired = clock.nanoTime() - deadlineNanos >= 0;
+        if (expired) {
+            heard = false;
+            restart();
+        }
+        return expired;
+    }
+}

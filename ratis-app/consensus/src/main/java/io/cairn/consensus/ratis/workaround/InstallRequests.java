@@ -1,0 +1,101 @@
+package io.cairn.consensus.ratis.workaround;
+
+import io.cairn.consensus.raft.CommitListener;
+import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.EntryId;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.util.function.CheckedRunnable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves a leader whose log no longer has what this peer needs. The first request starts the fetch of a snapshot, and
+ * the leader repeats it until the snapshot is installed. Ratis never sees these requests: its own install keeps entries
+ * that the snapshot contradicts, and loses the snapshot's configuration. Indices are in Ratis' numbering.
+ */
+public final class InstallRequests {
+    private record Fetch(long term, CompletableFuture<@Nullable EntryId> result) {}
+
+    private final CommitListener consumer;
+    private final CheckedRunnable<IOException> install;
+    private final AtomicReference<@Nullable Fetch> pending = new AtomicReference<>();
+
+    /** @param install closes the log, calls {@link CommitListener#install}, and opens the log again */
+    public InstallRequests(CommitListener consumer, CheckedRunnable<IOException> install) {
+        this.consumer = consumer;
+        this.install = install;
+    }
+
+    /** Handles a request of this peer's leader. One request at a time, and no append meanwhile. Blocks for an install. */
+    public InstallSnapshotReplyProto handle(InstallSnapshotRequestProto request) throws IOException {
+        return InstallSnapshotReplyProto.newBuilder()
+                .setResult(advance(request))
+                .setTerm(request.getLeaderTerm())
+                .setSnapshotIndex(consumer.reported().index() - 1)
+                .build();
+    }
+
+    private InstallSnapshotResult advance(InstallSnapshotRequestProto request) throws IOException {
+        EntryId first =
+                RaftIds.entryId(TermIndex.valueOf(request.getNotification().getFirstAvailableTermIndex()));
+        long own = consumer.reported().index();
+        if (own > 0 && own + 1 >= first.index()) {
+            abandon(pending.get());
+            return InstallSnapshotResult.ALREADY_INSTALLED;
+        }
+        Fetch fetch = fetchFor(request, first);
+        if (!fetch.result.isDone() || fetch.result.isCompletedExceptionally()) {
+            return InstallSnapshotResult.IN_PROGRESS;
+        }
+        pending.set(null);
+        if (fetch.result.join() == null) {
+            return InstallSnapshotResult.SNAPSHOT_UNAVAILABLE;
+        }
+        install.run();
+        return InstallSnapshotResult.SNAPSHOT_INSTALLED;
+    }
+
+    private Fetch fetchFor(InstallSnapshotRequestProto request, EntryId first) {
+        Fetch fetch = pending.get();
+        if (fetch != null && fetch.term == request.getLeaderTerm() && !fetch.result.isCompletedExceptionally()) {
+            return fetch;
+        }
+        abandon(fetch);
+        long leader = RaftIds.id(RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
+        Configuration members = RaftIds.configuration(
+                request.getLastRaftConfigurationLogEntryProto().getConfigurationEntry());
+        Fetch begun = new Fetch(request.getLeaderTerm(), consumer.fetch(leader, first, members));
+        pending.set(begun);
+        return begun;
+    }
+
+    /** A new leader may still have the entries, so the fetch for an earlier one is given up. Thread-safe. */
+    public void leaderChanged(long term) {
+        abandonUpTo(term - 1);
+    }
+
+    /** A leader that sends entries no longer waits for the snapshot that it asked for. Thread-safe. */
+    void entriesReceived(long term) {
+        abandonUpTo(term);
+    }
+
+    private void abandonUpTo(long term) {
+        Fetch fetch = pending.get();
+        if (fetch != null && fetch.term <= term) {
+            abandon(fetch);
+        }
+    }
+
+    private void abandon(@Nullable Fetch fetch) {
+        if (fetch != null && pending.compareAndSet(fetch, null)) {
+            fetch.result.completeExceptionally(new IOException("the leader no longer asks for this snapshot"));
+        }
+    }
+}

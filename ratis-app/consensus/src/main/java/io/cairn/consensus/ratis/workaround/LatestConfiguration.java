@@ -1,0 +1,75 @@
+package io.cairn.consensus.ratis.workaround;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.impl.ServerImplUtils;
+import org.apache.ratis.server.raftlog.LogEntryHeader;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/** Corrects the configuration that Ratis 3.3.0 keeps in memory, and that decides its elections. Thread-safe. */
+final class LatestConfiguration {
+    private LatestConfiguration() {}
+
+    /**
+     * Passes an append to Ratis. If it overlaps the log, Ratis forgets configurations that the log has afterwards: the
+     * request's own if it truncates, and those beyond the request if it does not. One append at a time.
+     */
+    static CompletableFuture<AppendEntriesReplyProto> append(Division division, AppendEntriesRequestProto request)
+            throws IOException {
+        RaftLog raftLog = division.getRaftLog();
+        long first = request.getEntriesCount() == 0
+                ? Long.MAX_VALUE
+                : request.getEntries(0).getIndex();
+        // Ratis rejects a request with entries that it has committed.
+        boolean overlaps = first < raftLog.getNextIndex() && first > raftLog.getLastCommittedIndex();
+        CompletableFuture<AppendEntriesReplyProto> reply =
+                division.getRaftServer().appendEntriesAsync(request);
+        if (overlaps) {
+            reload(division, first);
+        }
+        return reply;
+    }
+
+    private static void reload(Division division, long first) throws IOException {
+        RaftLog raftLog = division.getRaftLog();
+        for (LogEntryHeader header : raftLog.getEntries(first, raftLog.getNextIndex())) {
+            if (header.getLogEntryBodyCase() == LogEntryProto.LogEntryBodyCase.CONFIGURATIONENTRY) {
+                RaftConfiguration logged = LogProtoUtils.toRaftConfiguration(raftLog.get(header.getIndex()));
+                synchronized (division) {
+                    if (logged.getLogEntryIndex() > division.getRaftConf().getLogEntryIndex()) {
+                        RatisInternals.get().setConfiguration(division, logged);
+                    }
+                }
+            }
+        }
+    }
+
+    /**
+     * Makes a candidate go by the new members of a joint configuration alone, as Ratis' leader does from its first entry on.
+     * That is safe because a change adds or removes only one voter. Ratis fails to start a leader whose configuration has a
+     * peer as an old listener and a new voter, and leaves it in that role.
+     */
+    static void leaveJoint(Division division) {
+        synchronized (division) {
+            RaftConfiguration joint = division.getRaftConf();
+            if (division.getInfo().isCandidate()
+                    && !joint.getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty()) {
+                RaftConfiguration next = ServerImplUtils.newRaftConfiguration(
+                        List.copyOf(joint.getCurrentPeers(RaftPeerRole.FOLLOWER)),
+                        List.copyOf(joint.getCurrentPeers(RaftPeerRole.LISTENER)),
+                        joint.getLogEntryIndex(),
+                        List.of(),
+                        List.of());
+                RatisInternals.get().setConfiguration(division, next);
+            }
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.cairn.consensus.ratis.workaround;
+
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.apache.ratis.util.AutoCloseableLock;
+
+/**
+ * The segment of the Raft log that is being written. Ratis 3.3.0 purges only closed segments, closes one only when it
+ * is full or the term changes, and does not tell how much of it is used. Thread-safe.
+ */
+public final class OpenSegment {
+    private OpenSegment() {}
+
+    /** Closes the segment if it has entries. The next entry begins a new one, as it does after a truncation. */
+    public static void close(Division division) {
+        RaftLogBase raftLog = (RaftLogBase) division.getRaftLog();
+        AutoCloseableLock lock = raftLog.writeLock();
+        try (lock) {
+            if (raftLog.isOpened()) {
+                RatisInternals.get().closeOpenSegment(raftLog);
+            }
+        }
+    }
+
+    /** The size of its file without the preallocated space; 0 if there is none. */
+    public static long bytes(Division division) {
+        return RatisInternals.get().openSegmentBytes(division.getRaftLog());
+    }
+}

@@ -1,0 +1,180 @@
+package io.cairn.consensus.ratis.workaround;
+
+import io.cairn.consensus.Role;
+import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.consensus.ratis.storage.TermDurability;
+import io.cairn.store.model.CrashPoint;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer.Division;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The only way into Ratis for the requests of other peers and for this peer's own campaigns, all of which it passes
+ * through one {@link RaftCallQueue}. Ratis 3.3.0 routes requests by group alone and assumes that an address always
+ * belongs to the same peer, so requests for another identity are rejected here.
+ *
+ * <p>Thread-safe. No method blocks. A method rejects a request with an {@link IOException}, thrown or in its result.
+ */
+public final class RaftCallGuard {
+    /** The error for calls that arrive too early; a retry may succeed. Other peers compare the text, so it must not change. */
+    public static final String NOT_YET = "this peer takes no part in a cluster yet";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RaftCallGuard.class);
+
+    private final RatisFollower follower;
+    private final TermDurability durability;
+    private final ElectionState elections;
+    private final BooleanSupplier paused;
+    private final RaftCallQueue queue;
+    private final LeaderRequests leader;
+
+    private volatile @Nullable LongPredicate cutOff;
+
+    /**
+     * @param paused whether this peer has no disk space for entries
+     * @param executor runs the queued calls, which may block
+     */
+    public RaftCallGuard(RatisFollower follower, ElectionState elections, BooleanSupplier paused, Executor executor) {
+        this.follower = follower;
+        this.durability = follower.durability();
+        this.elections = elections;
+        this.paused = paused;
+        this.queue = new RaftCallQueue(executor);
+        this.leader = new LeaderRequests(queue, follower);
+    }
+
+    /** Rejects requests from these peers, by Raft id. For tests of programs that embed a cluster. */
+    public void rejectCallsFrom(LongPredicate senders) {
+        cutOff = senders;
+    }
+
+    private void admit(RaftRpcRequestProto header) throws IOException {
+        if (follower.divisions().get() == null || !durability.isOpen()) {
+            throw new IOException(NOT_YET);
+        }
+        if (!division().getId().toByteString().equals(header.getReplyId())) {
+            throw new IOException(
+                    "meant for another identity than " + division().getId());
+        }
+        LongPredicate senders = cutOff;
+        if (senders != null && senders.test(RaftIds.id(RaftPeerId.valueOf(header.getRequestorId())))) {
+            throw new IOException("cut off by a test");
+        }
+    }
+
+    /** A request counts as contact when it arrives, so that a slow disk of this peer does not end a healthy leader. */
+    private void admitLeader(RaftRpcRequestProto header, long term) throws IOException {
+        admit(header);
+        elections.timer().leaderHeard(term);
+    }
+
+    /** Call anew in each queued call, since an install ahead of it replaces the division. */
+    private Division division() {
+        return Objects.requireNonNull(follower.divisions().get());
+    }
+
+    public CompletableFuture<AppendEntriesReplyProto> appendEntries(AppendEntriesRequestProto request)
+            throws IOException {
+        admitLeader(request.getServerRequest(), request.getLeaderTerm());
+        if (request.getEntriesCount() > 0 && paused.getAsBoolean()) {
+            throw new IOException("not enough disk space for entries");
+        }
+        return leader.append(request);
+    }
+
+    public CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request) throws IOException {
+        if (request.getEntriesCount() > 0) {
+            throw new IOException("a heartbeat with entries");
+        }
+        admitLeader(request.getServerRequest(), request.getLeaderTerm());
+        return leader.heartbeat(request);
+    }
+
+    /** The reply waits while a snapshot that has been fetched is installed. */
+    public CompletableFuture<InstallSnapshotReplyProto> installSnapshot(InstallSnapshotRequestProto request)
+            throws IOException {
+        admitLeader(request.getServerRequest(), request.getLeaderTerm());
+        return leader.install(request);
+    }
+
+    public CompletableFuture<RequestVoteReplyProto> requestVote(RequestVoteRequestProto request) throws IOException {
+        admit(request.getServerRequest());
+        return request.getPreVote()
+                ? CompletableFuture.completedFuture(preVote(request))
+                : queue.submit(() -> vote(request));
+    }
+
+    private RequestVoteReplyProto preVote(RequestVoteRequestProto request) {
+        RequestVoteReplyProto reply =
+                new VoteDecision(division(), request).preVote(elections.timer().hearsLeader());
+        if (reply.getServerReply().getSuccess()) {
+            elections.order().rival(request);
+            elections.timer().granted();
+        } else {
+            elections.timer().refused();
+        }
+        return reply;
+    }
+
+    private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
+        RequestVoteReplyProto reply = new VoteDecision(division(), request).vote();
+        if (reply.getServerReply().getSuccess()) {
+            durability.ensureVote(reply.getTerm());
+            CrashPoint.VOTE_READY.reached();
+            elections.timer().granted();
+        } else {
+            durability.ensure(reply.getTerm());
+        }
+        return reply;
+    }
+
+    /** Handles a leader's request to take over, which skips the pre-vote. */
+    public CompletableFuture<StartLeaderElectionReplyProto> startElection(StartLeaderElectionRequestProto request)
+            throws IOException {
+        admit(request.getServerRequest());
+        return queue.submit(() -> division().getRaftServer().startLeaderElection(request));
+    }
+
+    /** Begins a campaign if the election timer has expired. Call at each {@link ElectionTimer#pollInterval}. */
+    public void pollElectionTimer(Role role) {
+        if (elections.timer().poll(role) && durability.isOpen() && !queue.isBusy()) {
+            queue.submit(this::campaign).exceptionally(failure -> {
+                LOG.warn("could not start an election", failure);
+                return false;
+            });
+        }
+    }
+
+    /** Starts with a pre-vote, so nothing changes if the other peers still hear from the leader. */
+    private boolean campaign() {
+        Division current = division();
+        // Ratis changes roles under this monitor.
+        synchronized (current) {
+            boolean due = current.getInfo().isAlive()
+                    && current.getInfo().isFollower()
+                    && elections.timer().restartIfExpired();
+            if (due) {
+                LOG.info("no heartbeat from a leader in term {}: starting an election", follower.term());
+                RatisInternals.get().startPreVote(current);
+            }
+            return due;
+        }
+    }
+}

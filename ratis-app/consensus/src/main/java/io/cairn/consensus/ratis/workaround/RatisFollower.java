@@ -1,0 +1,113 @@
+package io.cairn.consensus.ratis.workaround;
+
+import io.cairn.consensus.ratis.storage.TermDurability;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands the {@link LeaderRequests} to Ratis, and holds each reply until its term is durable.
+ *
+ * @param divisions supplies the division, which is not null once a request has been admitted, and is replaced by an
+ *     install
+ */
+public record RatisFollower(
+        Supplier<@Nullable Division> divisions, TermDurability durability, InstallRequests installs, ApplySignal apply)
+        implements LeaderRequests.Follower {
+    /** Far fewer than the queue of Ratis' log writer holds, so that adding them does not wait for the disk. */
+    private static final int ROUTINE_ENTRIES_MAX = 64;
+
+    private Division division() {
+        return Objects.requireNonNull(divisions.get());
+    }
+
+    @Override
+    public long term() {
+        return division().getInfo().getCurrentTerm();
+    }
+
+    @Override
+    public long commitIndex() {
+        return division().getRaftLog().getLastCommittedIndex();
+    }
+
+    @Override
+    public void commit(long index) {
+        if (division().getRaftLog().updateCommitIndex(index, term(), false)) {
+            apply.signal();
+        }
+    }
+
+    /** A routine request changes neither term, role, leader nor configuration. */
+    @Override
+    public boolean isRoutine(AppendEntriesRequestProto request) {
+        DivisionInfo info = division().getInfo();
+        return request.getEntriesCount() <= ROUTINE_ENTRIES_MAX
+                && info.isFollower()
+                && durability.isDurable(request.getLeaderTerm())
+                && info.getLeaderId() != null
+                && info.getCurrentTerm() == request.getLeaderTerm()
+                && hasOnlyCommands(request);
+    }
+
+    private static boolean hasOnlyCommands(AppendEntriesRequestProto request) {
+        for (LogEntryProto entry : request.getEntriesList()) {
+            if (!entry.hasStateMachineLogEntry()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+        Division current = division();
+        endCampaign(current, request.getLeaderTerm());
+        if (request.getEntriesCount() > 0) {
+            installs.entriesReceived(request.getLeaderTerm());
+        }
+        CompletableFuture<AppendEntriesReplyProto> reply = request.getEntriesCount() == 0
+                ? current.getRaftServer().appendEntriesAsync(request)
+                : VoterRole.append(current, request);
+        return reply.thenApply(sent -> {
+            // Ratis replies to the first request of a term with the term before it.
+            durability.ensure(Math.max(request.getLeaderTerm(), sent.getTerm()));
+            return sent;
+        });
+    }
+
+    /** Ratis' election thread raises and writes the term without a lock, so it must have ended before a leader does. */
+    private static void endCampaign(Division division, long leaderTerm) {
+        long term = division.getInfo().getCurrentTerm();
+        if (division.getInfo().isCandidate() && leaderTerm >= term) {
+            RatisInternals.get().follow(division, term).join();
+        }
+    }
+
+    @Override
+    public InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
+        // A heartbeat in the sender's name makes Ratis follow it.
+        AppendEntriesRequestProto heartbeat = AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(request.getServerRequest())
+                .setLeaderTerm(request.getLeaderTerm())
+                .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
+                .build();
+        AppendEntriesReplyProto reply = append(heartbeat).join();
+        if (reply.getResult() == AppendResult.NOT_LEADER) {
+            throw new IOException(
+                    "install by a leader of term " + request.getLeaderTerm() + " in term " + reply.getTerm());
+        }
+        return installs.handle(request);
+    }
+}

@@ -1,0 +1,80 @@
+package io.cairn.consensus.ratis.workaround;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.util.LifeCycle;
+
+/**
+ * Keeps Ratis' role in line with the latest configuration in the log: a follower if this peer is among its new voters,
+ * and otherwise a listener. Ratis 3.3.0 promotes a listener only after the joint configuration, so the peer with the
+ * longest log may be unable to campaign, and it can deadlock when it does. It shuts down a follower that campaigns
+ * without being a voter, although the others may still need its vote. Thread-safe.
+ */
+public final class VoterRole {
+    private VoterRole() {}
+
+    /** Call once the division has started. */
+    public static void start(Division division) {
+        synchronized (division) {
+            if (division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
+                RatisInternals.get().startAs(division, configured(division));
+            }
+            align(division);
+        }
+    }
+
+    /** Passes an append to Ratis, which may add or remove configurations. One append at a time. */
+    static CompletableFuture<AppendEntriesReplyProto> append(Division division, AppendEntriesRequestProto request)
+            throws IOException {
+        if (division.getInfo().isListener()
+                && request.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry)) {
+            return appendAsFollower(division, request);
+        }
+        RaftConfiguration before = division.getRaftConf();
+        try {
+            return LatestConfiguration.append(division, request);
+        } finally {
+            if (!division.getRaftConf().equals(before)) {
+                align(division);
+            }
+        }
+    }
+
+    /** Ratis' own promotion waits for the election thread under the monitor that this thread may need. */
+    private static CompletableFuture<AppendEntriesReplyProto> appendAsFollower(
+            Division listener, AppendEntriesRequestProto request) throws IOException {
+        synchronized (listener) {
+            RatisInternals.get().setRole(listener, RaftPeerRole.FOLLOWER);
+            try {
+                return LatestConfiguration.append(listener, request);
+            } finally {
+                align(listener);
+            }
+        }
+    }
+
+    private static void align(Division division) {
+        synchronized (division) {
+            if (division.getInfo().isFollower() || division.getInfo().isListener()) {
+                RatisInternals.get().setRole(division, configured(division));
+            }
+        }
+    }
+
+    private static RaftPeerRole configured(Division division) {
+        return isVoter(division.getRaftConf(), division.getId()) ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER;
+    }
+
+    /** Whether the peer is among the new voters of a configuration. */
+    public static boolean isVoter(RaftConfiguration configuration, RaftPeerId peer) {
+        return configuration.getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
+                .anyMatch(voter -> voter.getId().equals(peer));
+    }
+}

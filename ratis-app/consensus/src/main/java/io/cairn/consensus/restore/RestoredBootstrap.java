@@ -1,0 +1,299 @@
+package io.cairn.consensus.restore;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.cairn.common.DurableFiles;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.bootstrap.BackupBootstrap;
+import io.cairn.consensus.bootstrap.InitialCluster;
+import io.cairn.consensus.bootstrap.MemberDiscovery;
+import io.cairn.consensus.bootstrap.MemberDiscovery.Round;
+import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.directory.Identity;
+import io.cairn.consensus.directory.Identity.Phase;
+import io.cairn.consensus.directory.RecoveryAdvice;
+import io.cairn.consensus.restore.RestoredInitialMembers.Candidate;
+import io.cairn.protocol.HelloResponse;
+import io.cairn.protocol.InitialMember;
+import io.cairn.protocol.RestoredCluster;
+import io.cairn.store.model.CrashPoint;
+import io.cairn.store.snapshot.Snapshot;
+import io.cairn.store.snapshot.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Founds a cluster from restored directories. Its ids and its first revision are decided here rather than by the
+ * restore: members that are restored on separate machines must agree on them, yet no two restores may share them.
+ */
+public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RestoredBootstrap.class);
+
+    /** A founding links files and flushes a few rows; only a stalled disk takes longer. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+
+    private final DataDirectory directory;
+    private final RestoredStore restored;
+    private final SnapshotStore snapshots;
+    private final Start start;
+    private final Clock clock;
+    private final Lock initialCluster = new ReentrantLock();
+
+    /** Null unless the directory was waiting for its cluster when this peer started. */
+    private final @Nullable RestoredData data;
+
+    /** Null unless this directory has founded a cluster from restored data. */
+    private volatile @Nullable RestoredCluster adopted;
+
+    private volatile boolean closed;
+
+    /** Makes a snapshot the state of this peer, before its Raft log exists. */
+    @FunctionalInterface
+    public interface Start {
+        void from(Snapshot snapshot) throws IOException;
+    }
+
+    public RestoredBootstrap(DataDirectory directory, SnapshotStore snapshots, Start start, Clock clock)
+            throws IOException {
+        this.directory = directory;
+        this.restored = new RestoredStore(directory.path());
+        this.snapshots = snapshots;
+        this.start = start;
+        this.clock = clock;
+        boolean seeded = directory.identity().phase() == Phase.SEEDED;
+        this.data = seeded ? description() : null;
+        this.adopted = seeded ? null : readAdopted();
+    }
+
+    private RestoredData description() throws IOException {
+        try {
+            return restored.description();
+        } catch (IOException e) {
+            throw new IOException(
+                    "the restored data in " + restored.path() + " is damaged (" + e.getMessage()
+                            + "); repeat the restore into an empty directory",
+                    e);
+        }
+    }
+
+    /**
+     * Reads the stored agreement of the founders. Only founders that start late need it, so a damaged file must not
+     * keep this peer from starting.
+     */
+    private @Nullable RestoredCluster readAdopted() throws IOException {
+        if (!Files.exists(directory.initialCluster())) {
+            return null;
+        }
+        try {
+            return RestoredCluster.parseFrom(Files.readAllBytes(directory.initialCluster()));
+        } catch (InvalidProtocolBufferException e) {
+            LOG.warn("ignoring {}, which is damaged", directory.initialCluster());
+            return null;
+        }
+    }
+
+    @Override
+    public void describe(HelloResponse.Builder hello) {
+        hello.setClockMillis(clock.currentTimeMillis());
+        RestoredCluster cluster = adopted;
+        if (cluster != null) {
+            hello.setRestoredCluster(cluster);
+        }
+        if (data != null) {
+            hello.setRestoredData(ByteString.copyFrom(data.encode()));
+        }
+    }
+
+    @Override
+    public void run(InitialMember self, MemberDiscovery discovery, Consumer<String> waitingFor)
+            throws IOException, StartRefusedException, InterruptedException {
+        RestoredData local = Objects.requireNonNull(data, "only a restored directory founds this way");
+        while (true) {
+            Round round = discovery.query(local.options().members());
+            Optional<RestoredCluster> proposed = proposalWith(self, round);
+            if (proposed.isPresent()) {
+                adopt(proposed.get());
+                return;
+            }
+            requireNoRunningCluster(self, local, round);
+            String reason = absence(round).orElse(null);
+            if (reason == null) {
+                RestoredInitialMembers initialMembers =
+                        new RestoredInitialMembers(local, candidates(self, local, round));
+                if (initialMembers.coordinator().equals(Optional.of(self.getName()))) {
+                    adopt(propose(initialMembers));
+                    return;
+                }
+                reason = initialMembers
+                        .coordinator()
+                        .map(coordinator -> coordinator + " to found the cluster")
+                        .orElse("a majority with this peer's data: " + initialMembers.differences()
+                                + ". Stop all members, then restore one backup, by its name and with the same"
+                                + " flags, on each");
+            }
+            waitingFor.accept(reason);
+            discovery.pause(reason);
+        }
+    }
+
+    private Optional<RestoredCluster> proposalWith(InitialMember self, Round round) {
+        return round.responses().values().stream()
+                .filter(response -> response.getClusterId() == clusterId(response.getRestoredCluster()))
+                .map(HelloResponse::getRestoredCluster)
+                .filter(cluster -> InitialCluster.includes(cluster.getFoundersList(), self))
+                .findFirst();
+    }
+
+    private long clusterId(RestoredCluster cluster) {
+        return InitialCluster.clusterId(cluster, directory.identity().token());
+    }
+
+    /** Describes the members that are not available to found a cluster; empty if all are available. */
+    private static Optional<String> absence(Round round) {
+        if (!round.silent().isEmpty()) {
+            return Optional.of(round.waitingForSilent() + ". To do without a member, repeat the restore without it");
+        }
+        return round.responses().values().stream()
+                .filter(response -> response.getClusterId() != 0)
+                .findFirst()
+                .map(response -> response.getMe().getName() + ", which belongs to cluster "
+                        + Long.toHexString(response.getClusterId()));
+    }
+
+    /**
+     * Refuses to start if a cluster is already running without this directory. Joining it would silently undo a restore
+     * whose members are replaced one at a time.
+     */
+    private void requireNoRunningCluster(InitialMember self, RestoredData local, Round round)
+            throws IOException, StartRefusedException {
+        // Only a founder can say which data its cluster began with.
+        Optional<HelloResponse> running = round.responses().values().stream()
+                .filter(HelloResponse::getStarted)
+                .filter(response -> response.getMembersList().stream().noneMatch(m -> m.getId() == self.getId()))
+                .max(Comparator.comparing(HelloResponse::hasRestoredCluster));
+        if (running.isPresent()) {
+            HelloResponse response = running.get();
+            throw new StartRefusedException("this directory was restored and can only found a new cluster, but "
+                    + response.getMe().getName() + " already runs cluster " + Long.toHexString(response.getClusterId())
+                    + difference(local, response)
+                    + ". To join that cluster, run `" + RecoveryAdvice.resetCommand(directory.path())
+                    + "` with its --endpoints, and start this peer with its --initial-cluster and token. To replace"
+                    + " it, stop all its members, then start each on a directory that was restored like this one and"
+                    + " has not run yet");
+        }
+    }
+
+    private String difference(RestoredData local, HelloResponse response) throws IOException {
+        if (response.getClusterId() != clusterId(response.getRestoredCluster())) {
+            return "";
+        }
+        RestoredData theirs =
+                RestoredData.decode(response.getRestoredCluster().getData().toByteArray());
+        return theirs.matches(local)
+                ? ", from an earlier restore of the same data"
+                : ", which began with " + theirs.contrast(local) + "; this directory has " + local.contrast(theirs);
+    }
+
+    private List<Candidate> candidates(InitialMember self, RestoredData local, Round round) throws IOException {
+        List<Candidate> all = new ArrayList<>();
+        for (String name : local.options().members().keySet()) {
+            all.add(
+                    name.equals(self.getName())
+                            ? new Candidate(name, self.getId(), local, clock.currentTimeMillis())
+                            : candidate(round.from(name)));
+        }
+        return all;
+    }
+
+    private static Candidate candidate(HelloResponse response) throws IOException {
+        ByteString data = response.getRestoredData();
+        return new Candidate(
+                response.getMe().getName(),
+                response.getMe().getId(),
+                data.isEmpty() ? null : RestoredData.decode(data.toByteArray()),
+                response.getClockMillis());
+    }
+
+    private static RestoredCluster propose(RestoredInitialMembers initialMembers) {
+        if (initialMembers.clockIsBehind()) {
+            LOG.warn(
+                    "the members' clocks are behind the revisions in the backups. If another restore was made since the"
+                            + " newest backup, its revisions may be used again");
+        }
+        return initialMembers.propose(Identity::randomId);
+    }
+
+    private void adopt(RestoredCluster cluster) throws IOException, InterruptedException {
+        initialCluster.lock();
+        try {
+            found(cluster);
+        } finally {
+            initialCluster.unlock();
+        }
+    }
+
+    private void requireOpen() throws InterruptedException {
+        if (closed) {
+            throw new InterruptedException();
+        }
+    }
+
+    /**
+     * Founds the cluster. Writing the identity is the commit point; after a crash before it, the next start discards
+     * the partial results.
+     */
+    private void found(RestoredCluster cluster) throws IOException, InterruptedException {
+        requireOpen();
+        long clusterId = clusterId(cluster);
+        Snapshot snapshot = restored.snapshot(cluster, clusterId, snapshots);
+        requireOpen();
+        DurableFiles.writeNew(directory.initialCluster(), cluster.toByteArray());
+        directory.adopt(clusterId, InitialCluster.participants(cluster.getFoundersList()));
+        CrashPoint.FOUNDERS_ADOPTED.reached();
+        adopted = cluster;
+        requireOpen();
+        start.from(snapshot);
+        restored.delete();
+        LOG.info(
+                "founding cluster {} at revision {}, from {}",
+                Long.toHexString(clusterId),
+                cluster.getFirstRevision(),
+                RestoredData.decode(cluster.getData().toByteArray()).contents());
+    }
+
+    /**
+     * Waits, with a timeout, for a founding in progress, which uses the store and the directory. Interrupt its thread
+     * first. An abandoned founding stops before its next step, and the next start repeats or completes it.
+     */
+    @Override
+    public void close() {
+        close(CLOSE_TIMEOUT);
+    }
+
+    void close(Duration timeout) {
+        closed = true;
+        try {
+            if (initialCluster.tryLock() || initialCluster.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+                initialCluster.unlock();
+                return;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        LOG.warn("closing while the restored cluster is still being created");
+    }
+}

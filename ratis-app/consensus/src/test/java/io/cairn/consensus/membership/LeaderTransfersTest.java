@@ -1,0 +1,139 @@
+package io.cairn.consensus.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.consensus.LeaderTransfer.Result;
+import io.cairn.consensus.MemberControl.MemberChangeException;
+import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.raft.ReplicationState;
+import io.cairn.consensus.raft.ScriptedRaft;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.protocol.TermResponse;
+import io.cairn.store.engine.StoreMetadata;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
+
+class LeaderTransfersTest {
+    private final SimulatedTime time = new SimulatedTime();
+    private final ScriptedRaft raft = new ScriptedRaft();
+    private final PeerCalls calls =
+            new PeerCalls((address, request, timeout, quick) -> respond(), 1, () -> 0, id -> null);
+    private final LeaderTransfers moves =
+            new LeaderTransfers(1, raft, calls, () -> StoreMetadata.EMPTY, time, time.newScheduler(), Runnable::run);
+    private boolean stopped;
+    private boolean applyStalled;
+
+    private CompletableFuture<byte[]> respond() {
+        return stopped
+                ? CompletableFuture.failedFuture(new IOException("connection refused"))
+                : CompletableFuture.completedFuture(PeerResponse.newBuilder()
+                        .setResponder(2)
+                        .setTerm(TermResponse.newBuilder().setApplyStalled(applyStalled))
+                        .build()
+                        .toByteArray());
+    }
+
+    @BeforeEach
+    void lead() {
+        raft.leader = 1;
+        raft.replication.put(2L, ReplicationState.IN_SYNC);
+        raft.configuration = new Configuration(
+                List.of(
+                        new Participant(1, "h:1", true),
+                        new Participant(2, "h:2", true),
+                        new Participant(3, "h:3", false)),
+                List.of());
+    }
+
+    @Test
+    void shouldRejectATransferWhenNotTheLeader() {
+        raft.leader = 2;
+        assertEquals(Result.NOT_LEADER, moves.transfer(2).join());
+        assertEquals(Result.NOT_LEADER, moves.transfer(99).join());
+        assertEquals(List.of(), raft.transferred);
+    }
+
+    /** It would be elected, serve nobody, and step down again. */
+    @Test
+    void shouldNotTransferToAVoterThatHasStoppedApplyingEntries() {
+        applyStalled = true;
+        assertEquals("2 has stopped applying entries", refusal());
+    }
+
+    @Test
+    void shouldTransferToVotersOnly() {
+        assertEquals(Result.BAD_TRANSFEREE, moves.transfer(3).join());
+        assertEquals(Result.BAD_TRANSFEREE, moves.transfer(99).join());
+        assertEquals(Result.DONE, moves.transfer(1).join());
+        assertEquals(List.of(), raft.transferred);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = Mode.EXCLUDE, names = "IN_SYNC")
+    void shouldNotTransferToAVoterThatCannotTakeTheNextEntry(ReplicationState state) {
+        raft.replication.put(2L, state);
+        assertEquals("2 " + MemberProbe.cause(state).orElseThrow(), refusal());
+    }
+
+    @Test
+    void shouldNotTransferToAVoterThatHasJustStopped() {
+        stopped = true;
+        assertEquals("2 does not respond", refusal());
+    }
+
+    private String refusal() {
+        CompletableFuture<Result> moved = moves.transfer(2);
+        time.advance(Duration.ofSeconds(3));
+        assertEquals(List.of(), raft.transferred);
+        Throwable failure = assertThrows(CompletionException.class, () -> moved.getNow(null))
+                .getCause();
+        return ((MemberChangeException) failure).detail();
+    }
+
+    @Test
+    void shouldWaitBrieflyForAVoterThatIsCatchingUp() {
+        raft.replication.put(2L, ReplicationState.UNKNOWN);
+        moves.transfer(2);
+        time.advance(Duration.ofSeconds(1));
+        assertEquals(List.of(), raft.transferred);
+        raft.replication.put(2L, ReplicationState.IN_SYNC);
+        time.advance(Duration.ofMillis(100));
+        assertEquals(List.of(2L), raft.transferred);
+    }
+
+    @Test
+    void shouldWaitUntilTheTargetIsKnownToLead() throws Exception {
+        CompletableFuture<Result> moved = moves.transfer(2);
+        time.advance(Duration.ofSeconds(1));
+        assertEquals(List.of(2L), raft.transferred);
+        assertEquals(false, moved.isDone());
+        raft.leader = 2;
+        time.advance(Duration.ofSeconds(1));
+        assertEquals(Result.DONE, moved.getNow(null));
+    }
+
+    @Test
+    void shouldTimeOutWhenTheTargetNeverLeads() {
+        CompletableFuture<Result> moved = moves.transfer(2);
+        time.advance(Duration.ofSeconds(8));
+        assertEquals(Result.TIMED_OUT, moved.getNow(null));
+    }
+
+    @Test
+    void shouldReportATimeoutWhenTheTransferFails() {
+        raft.transfer = CompletableFuture.failedFuture(new IllegalStateException("no"));
+        assertEquals(Result.TIMED_OUT, moves.transfer(2).join());
+    }
+}

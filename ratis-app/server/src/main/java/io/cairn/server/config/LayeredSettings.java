@@ -1,0 +1,91 @@
+package io.cairn.server.config;
+
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The raw values of all settings, merged by precedence: flags, environment, file, defaults. */
+final class LayeredSettings {
+    private static final String DATA_VARIABLE = "CAIRN_DATA";
+    private static final String DATA_DEFAULT = "data";
+
+    private final Map<Setting, SettingValue> given = new EnumMap<>(Setting.class);
+    private final Map<Setting, SettingValue> replaced = new EnumMap<>(Setting.class);
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private final String dataDirectory;
+    private final @Nullable String cgroupMemory;
+
+    LayeredSettings(Map<String, String> env) {
+        this.dataDirectory = env.getOrDefault(DATA_VARIABLE, DATA_DEFAULT);
+        this.cgroupMemory = env.get(MemoryLimit.CGROUP_VARIABLE);
+    }
+
+    /** The memory limit of the cgroup, as text; null if there is none. */
+    @Nullable
+    String cgroupMemory() {
+        return cgroupMemory;
+    }
+
+    /** Overrides any earlier value; call in order of increasing precedence. */
+    void put(Setting setting, String text, String origin) {
+        given.put(setting, new SettingValue(setting, text.strip(), origin));
+    }
+
+    /** The values that were given so far. */
+    Map<Setting, SettingValue> given() {
+        return new EnumMap<>(given);
+    }
+
+    /** Warns about each earlier value that has since been overridden, and records the overridden value. */
+    void warnOfReplaced(Map<Setting, SettingValue> earlier) {
+        earlier.forEach((setting, value) -> {
+            if (!value.text().equals(get(setting).text())) {
+                replaced.put(setting, value);
+                warn(setting.flag() + " " + value.origin() + " is ignored: the value "
+                        + get(setting).origin() + " wins");
+            }
+        });
+    }
+
+    Optional<SettingValue> replaced(Setting setting) {
+        return Optional.ofNullable(replaced.get(setting));
+    }
+
+    void putIfAbsent(Setting setting, String text, String origin) {
+        given.putIfAbsent(setting, new SettingValue(setting, text, origin));
+    }
+
+    /** Replaces a value, but keeps its origin for error messages. */
+    void replace(Setting setting, String text) {
+        given.put(setting, get(setting).with(text));
+    }
+
+    /** Records a warning about a setting that is not honored. */
+    void warn(String text) {
+        warnings.add(text);
+    }
+
+    Set<String> warnings() {
+        return warnings;
+    }
+
+    SettingValue get(Setting setting) {
+        SettingValue found = given.get(setting);
+        return found != null ? found : new SettingValue(setting, expanded(setting.defaultText()), SettingValue.DEFAULT);
+    }
+
+    /** The recursion terminates because references between defaults are acyclic. */
+    private String expanded(String text) {
+        String result = text.replace("${" + DATA_VARIABLE + "}", dataDirectory);
+        for (Setting other : Setting.values()) {
+            String reference = "${" + other.key() + "}";
+            if (result.contains(reference)) {
+                result = result.replace(reference, get(other).text());
+            }
+        }
+        return result;
+    }
+}

@@ -1,0 +1,140 @@
+package io.cairn.server.integrity;
+
+import io.cairn.api.admin.DescribeCheckResponse;
+import io.cairn.api.admin.MemberCheck;
+import io.cairn.api.admin.MemberCheck.Result;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.peer.PeerNetwork;
+import io.cairn.protocol.CheckProgressRequest;
+import io.cairn.protocol.CheckProgressResponse;
+import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerRequest.CallCase;
+import io.cairn.protocol.PeerResponse;
+import io.cairn.store.View;
+import io.cairn.store.model.CheckStatus;
+import io.cairn.store.model.CheckStatus.Report;
+import io.cairn.store.model.Member;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+
+/**
+ * Describes the newest check: the reports in the Raft log, and what the members that have not reported are doing.
+ * Thread-safe.
+ */
+final class CheckStatusReport {
+    /**
+     * The time that a member gets to apply the check's entry, or to respond again, before the check counts as ended
+     * without it.
+     */
+    static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final CheckProgressResponse SILENT = CheckProgressResponse.newBuilder()
+            .setActivity("it does not respond on its peer port")
+            .build();
+
+    private final Supplier<View> views;
+    private final PeerNetwork network;
+    private final IndependentMajority independentMajority;
+    private final LongFunction<CheckProgressResponse> own;
+    private final Clock clock;
+
+    /** The index of the check on which no member has been seen working since {@link #idleSince}; 0 if there is none. */
+    private long idleIndex;
+
+    private long idleSince;
+
+    /** Starts serving the other members' requests. */
+    CheckStatusReport(
+            Supplier<View> views,
+            PeerNetwork network,
+            IndependentMajority independentMajority,
+            LongFunction<CheckProgressResponse> own,
+            Clock clock) {
+        this.views = views;
+        this.network = network;
+        this.independentMajority = independentMajority;
+        this.own = own;
+        this.clock = clock;
+        network.service()
+                .serve(
+                        CallCase.CHECK_PROGRESS,
+                        request -> CompletableFuture.completedFuture(PeerResponse.newBuilder()
+                                .setCheckProgress(
+                                        own.apply(request.getCheckProgress().getIndex()))));
+    }
+
+    /** Never blocks; completes within the timeout of one call to another member. */
+    CompletableFuture<DescribeCheckResponse> describe() {
+        CheckVerdicts tally;
+        List<Member> members;
+        try (View view = views.get()) {
+            tally = CheckVerdicts.of(view);
+            members = view.members();
+        }
+        CompletableFuture<Boolean> independent = tally.outvotingMajority()
+                .map(independentMajority::areMajority)
+                .orElseGet(() -> CompletableFuture.completedFuture(true));
+        List<CompletableFuture<MemberCheck>> parts = members.stream()
+                .filter(member -> tally.status().index() > 0
+                        && tally.configuration().memberIds().contains(member.id()))
+                .map(member -> describe(tally, member.id(), independent)
+                        .thenApply(part ->
+                                part.setId(member.id()).setName(member.name()).build()))
+                .toList();
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
+                .thenApply(all ->
+                        join(tally, parts.stream().map(CompletableFuture::join).toList()));
+    }
+
+    private CompletableFuture<MemberCheck.Builder> describe(
+            CheckVerdicts tally, long member, CompletableFuture<Boolean> independent) {
+        Optional<Report> report = tally.status().report(member);
+        if (report.isPresent()) {
+            return independent.thenApply(counts -> tally.describe(report.get(), counts));
+        }
+        return progress(member, tally.status().index())
+                .thenApply(progress -> MemberCheck.newBuilder()
+                        .setResult(progress.getWorking() ? Result.WORKING : Result.ABSENT)
+                        .setReadBytes(progress.getReadBytes())
+                        .setNote(progress.getActivity()));
+    }
+
+    private CompletableFuture<CheckProgressResponse> progress(long member, long index) {
+        if (member == network.ownId()) {
+            return CompletableFuture.completedFuture(own.apply(index));
+        }
+        PeerRequest.Builder request = PeerRequest.newBuilder()
+                .setCheckProgress(CheckProgressRequest.newBuilder().setIndex(index));
+        return network.calls()
+                .quickCall(member, request, CALL_TIMEOUT)
+                .handle((response, failure) -> failure == null ? response.getCheckProgress() : SILENT);
+    }
+
+    private DescribeCheckResponse join(CheckVerdicts tally, List<MemberCheck> members) {
+        CheckStatus status = tally.status();
+        boolean working = members.stream().anyMatch(member -> member.getResult() == Result.WORKING);
+        return DescribeCheckResponse.newBuilder()
+                .setIndex(status.index())
+                .setComplete(status.isComplete())
+                .setEnded(status.index() == 0
+                        || status.isComplete()
+                        || tally.allHaveReported()
+                        || isAbandoned(status.index(), working))
+                .addAllMembers(members)
+                .build();
+    }
+
+    private synchronized boolean isAbandoned(long index, boolean working) {
+        if (working || idleIndex != index) {
+            idleIndex = working ? 0 : index;
+            idleSince = clock.nanoTime();
+        }
+        return clock.nanoTime() - idleSince >= PATIENCE.toNanos();
+    }
+}

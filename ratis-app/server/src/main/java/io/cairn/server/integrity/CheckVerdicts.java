@@ -1,0 +1,72 @@
+package io.cairn.server.integrity;
+
+import io.cairn.api.admin.MemberCheck;
+import io.cairn.api.admin.MemberCheck.Result;
+import io.cairn.store.View;
+import io.cairn.store.model.CheckStatus;
+import io.cairn.store.model.CheckStatus.Report;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Configuration.Participant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the reports of the newest check mean for each member.
+ *
+ * @param disputed whether the alarm of an earlier dispute is active
+ */
+record CheckVerdicts(CheckStatus status, Configuration configuration, boolean disputed) {
+    static CheckVerdicts of(View view) {
+        return new CheckVerdicts(
+                view.checks(), view.configuration(), view.alarms().contains(CheckStatus.DISPUTE));
+    }
+
+    boolean allHaveReported() {
+        return configuration.memberIds().stream()
+                .allMatch(member -> status.report(member).isPresent());
+    }
+
+    /** @param member the ID of a member that has reported a hash */
+    HashVerdict verdict(long member) {
+        Set<Long> voters = configuration.current().stream()
+                .filter(Participant::voter)
+                .map(Participant::id)
+                .collect(Collectors.toSet());
+        return HashVerdict.of(member, status.hashes(), voters);
+    }
+
+    /** The majority of voters that outvotes some member, if there is one. */
+    Optional<Set<Long>> outvotingMajority() {
+        return status.hashes().keySet().stream()
+                .map(this::verdict)
+                .flatMap(verdict -> verdict instanceof HashVerdict.Outvoted outvoted
+                        ? Stream.of(outvoted.majority())
+                        : Stream.empty())
+                .findAny();
+    }
+
+    /**
+     * @param independent false if the {@link #outvotingMajority} may consist of members that copied each other's data
+     */
+    MemberCheck.Builder describe(Report report, boolean independent) {
+        MemberCheck.Builder member = MemberCheck.newBuilder().setNote(report.note());
+        if (report.damaged()) {
+            return member.setResult(Result.DAMAGED);
+        }
+        member.setHash(report.hash());
+        if (!independent) {
+            return member.setResult(Result.DISPUTED).setNote("the members that agree may be copies of each other");
+        }
+        HashVerdict verdict = verdict(report.member());
+        if (verdict instanceof HashVerdict.Outvoted) {
+            return member.setResult(Result.OUTVOTED)
+                    .setNote(disputed ? "not repaired while the CORRUPT alarm is raised" : report.note());
+        }
+        if (verdict instanceof HashVerdict.Confirmed) {
+            return member.setResult(Result.CONFIRMED);
+        }
+        return member.setResult(verdict instanceof HashVerdict.Disputed ? Result.DISPUTED : Result.UNCONFIRMED);
+    }
+}

@@ -1,0 +1,112 @@
+package io.cairn.server.logs;
+
+import io.cairn.api.log.FollowRequest;
+import io.cairn.api.log.FollowResponse;
+import io.cairn.server.rpc.Caller;
+import io.cairn.server.rpc.ResponseWriter;
+import io.cairn.server.rpc.ServiceContext;
+import io.cairn.store.View;
+import io.cairn.store.logs.LogReader;
+import io.cairn.store.model.Bookmark;
+import io.cairn.store.model.CursorId;
+import io.cairn.store.model.LogSelector;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One follower of a {@link FollowCall}, which calls its methods one at a time.
+ *
+ * <p>It begins from a linearizable view, so a lagging peer never denies a place that another peer has returned. After
+ * that, local views suffice, since records never change.
+ */
+final class SubscriberState {
+    /** The follower that acknowledges nothing, and whose failure ends its call. */
+    static final long SOLE = 0;
+
+    /** So much may follow an acknowledgement without another. One for each small page would cost as much as the page. */
+    static final int WINDOW_BYTES = 16 << 10;
+
+    private final FollowRequest created;
+    private final long id;
+    private final LogSelector logs;
+    private final Subscriptions.Subscription subscription;
+
+    /** Null until the follower has begun. */
+    private @Nullable Bookmark bookmark;
+
+    private boolean announced;
+    private boolean atEnd;
+    private boolean unacknowledged;
+    private long bytesInWindow;
+
+    SubscriberState(FollowRequest created, LogSelector logs, Subscriptions.Subscription subscription) {
+        this.created = created;
+        this.id = created.getId();
+        this.logs = logs;
+        this.subscription = subscription;
+    }
+
+    long id() {
+        return id;
+    }
+
+    void begin(Bookmark start) {
+        bookmark = start;
+    }
+
+    void acknowledge() {
+        bytesInWindow = 0;
+        unacknowledged = false;
+    }
+
+    /** Whether it has been sent all its records, as far as its subscription knows. */
+    boolean isIdle() {
+        return atEnd && subscription.isQuiet();
+    }
+
+    /** Whether it follows for a cursor that its consumer has lost. The view must be no older than the one that the follower began in. */
+    boolean isFenced(View view) {
+        return bookmark != null
+                && !created.getCursor().isEmpty()
+                && !view.logs().hasEpoch(new CursorId(logs, created.getCursor()), created.getEpoch());
+    }
+
+    /** Whether {@link #next} has work to do. */
+    boolean isDue() {
+        return bookmark != null && !unacknowledged && !isIdle();
+    }
+
+    /** Writes the next response, and returns whether it is worth sending. Throws if the follower has failed. */
+    boolean next(ServiceContext context, Caller caller, ResponseWriter out) {
+        long quiet = subscription.rearm();
+        Bookmark from = Objects.requireNonNull(bookmark);
+        RecordPage page = new RecordPage(logs, 0, bytes -> {}, out)
+                .notBefore(Math.max(
+                        created.getCreate().getSinceMs(), created.getCreate().getNotBeforeMs()));
+        Bookmark reached;
+        try (View view = context.reads().local()) {
+            caller.check(view, LogRequests.toRead(logs));
+            LogReader reader = view.logs().reader(logs);
+            reached = reader.read(atEnd ? from.advancedTo(quiet) : from, page);
+            atEnd = reached.after() >= reader.end();
+        }
+        bookmark = reached;
+        bytesInWindow += out.finish().size();
+        boolean continues = created.getWindowed() && bytesInWindow < WINDOW_BYTES;
+        out.merge(FollowResponse.newBuilder()
+                .setId(id)
+                .setContinues(continues)
+                .setAfter(reached.after())
+                .setChecked(reached.checked())
+                .setClusterId(context.peer().clusterId())
+                .build());
+        boolean isNews = !announced || !page.isEmpty();
+        announced = true;
+        unacknowledged = id != SOLE && !page.isEmpty() && !continues;
+        return isNews;
+    }
+
+    void close() {
+        subscription.close();
+    }
+}

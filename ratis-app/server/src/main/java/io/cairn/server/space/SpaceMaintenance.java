@@ -1,0 +1,139 @@
+package io.cairn.server.space;
+
+import io.cairn.common.CloseStack;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.PooledScheduler;
+import io.cairn.consensus.FailStop;
+import io.cairn.consensus.Proposals;
+import io.cairn.consensus.Replica;
+import io.cairn.consensus.Requester;
+import io.cairn.server.rpc.ReplicatedStore;
+import io.cairn.store.Store;
+import io.cairn.store.View;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the store small: the quota, automatic compaction, garbage collection and defragmentation. */
+public final class SpaceMaintenance implements AutoCloseable {
+    /**
+     * A member that is silent for this long counts as down. This is longer than a restart takes, even with a
+     * supervisor's restart delay.
+     */
+    private static final Duration DOWN_AFTER = Duration.ofMinutes(1);
+
+    private final ReplicatedStore replicated;
+    private final LiveSize size;
+    private final GarbageCollector garbage;
+    private final Defragmenter defragmenter;
+    private final Reclaimer reclaimer;
+    private final Quota quota;
+    private final @Nullable AutoCompactor autoCompactor;
+
+    /** @param watched the last revision that was delivered to watches; later ones are not collected */
+    public SpaceMaintenance(
+            ReplicatedStore replicated,
+            Proposals proposals,
+            long quotaBytes,
+            AutoCompaction compaction,
+            LongSupplier watched,
+            FailStop failStop) {
+        this.replicated = replicated;
+        Store store = replicated.store();
+        Replica replica = replicated.consensus().replica();
+        size = new LiveSize(store);
+        garbage = new GarbageCollector(
+                store, watched, failStop, replicated.consensus().backgroundScheduler("garbage-collector"));
+        defragmenter = new Defragmenter(store, proposals, failStop);
+        reclaimer = new Reclaimer(replicated, defragmenter);
+        Quota.Inputs inputs = new Quota.Inputs(
+                size,
+                () -> read(View::compactedRevision),
+                store::alarms,
+                replica.disk(),
+                this::isDown,
+                () -> replica.raft().configuration().hasVoter(replica.memberId()),
+                () -> store.versions().hasV11(),
+                this::reclaim);
+        quota = new Quota(
+                replica.memberId(),
+                quotaBytes,
+                inputs,
+                proposals,
+                Clock.SYSTEM,
+                failStop,
+                replicated.consensus().backgroundScheduler("quota"));
+        autoCompactor = compaction.mode() == AutoCompaction.Mode.OFF
+                ? null
+                : new AutoCompactor(
+                        compaction,
+                        Clock.SYSTEM,
+                        new PooledScheduler("auto-compactor"),
+                        () -> read(View::revision),
+                        replica.raft()::leadsReady,
+                        proposals);
+        // A peer that is still joining applies compactions too.
+        garbage.start();
+    }
+
+    /** Rewriting the files before the compacted rows are deleted would keep those rows. */
+    private CompletableFuture<Void> reclaim() {
+        return garbage.done(read(View::compactedRevision), Requester.CLUSTER)
+                .thenCompose(deleted -> defragmenter.defragment());
+    }
+
+    private long read(ToLongFunction<View> field) {
+        try (View view = replicated.local()) {
+            return field.applyAsLong(view);
+        }
+    }
+
+    /** Whether a member is down. Only the leader knows this, so the result is always false on followers. */
+    private boolean isDown(long member) {
+        Replica replica = replicated.consensus().replica();
+        return replica.raft().leadsReady() && replica.silentMillis(member) >= DOWN_AFTER.toMillis();
+    }
+
+    public StoreSize size() {
+        return size;
+    }
+
+    public PhysicalCompaction compaction() {
+        return garbage;
+    }
+
+    public Defragmentation defragmentation() {
+        return defragmenter;
+    }
+
+    /** Returns the entry point for proposals to the Raft log, which rejects commands that would exceed the quota. */
+    public Proposals proposals() {
+        return quota;
+    }
+
+    /** Call once the peer has joined its cluster. */
+    public void start() {
+        quota.start();
+        reclaimer.start();
+        if (autoCompactor != null) {
+            autoCompactor.start();
+        }
+    }
+
+    /** Stops proposing commands. */
+    public void stop() {
+        if (autoCompactor != null) {
+            autoCompactor.close();
+        }
+        reclaimer.close();
+        quota.close();
+    }
+
+    /** Must be called before the store is closed. */
+    @Override
+    public void close() {
+        CloseStack.inOrder(this::stop, defragmenter, garbage);
+    }
+}

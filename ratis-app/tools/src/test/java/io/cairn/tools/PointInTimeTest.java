@@ -1,0 +1,63 @@
+package io.cairn.tools;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PointInTimeTest {
+    private static final Clock CLOCK =
+            Clock.fixed(Instant.parse("2026-12-24T14:00:00.700Z"), ZoneId.of("Europe/Berlin"));
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        14:05                     | 2026-12-24T14:05:00+01:00 (assuming the zone Europe/Berlin)
+        9:05:30                   | 2026-12-24T09:05:30+01:00 (assuming the zone Europe/Berlin)
+        2026-07-01 14:05          | 2026-07-01T14:05:00+02:00 (assuming the zone Europe/Berlin)
+        13:05Z                    | 2026-12-24T13:05:00Z
+        01:00+12:00               | 2026-12-24T13:00:00Z
+        2026-10-25T02:30:00+01:00 | 2026-10-25T01:30:00Z
+        2026-12-24t13:00:01.123z  | 2026-12-24T13:00:01.123Z
+        -1h30m                    | 2026-12-24T12:30:00Z
+        10m ago                   | 2026-12-24T13:50:00Z
+        """)
+    void shouldReadATimeAndNameTheZoneThatItAssumes(String text, String described) {
+        PointInTime.Time time = (PointInTime.Time) PointInTime.parse(text, CLOCK);
+
+        assertEquals(described, time.describe());
+        PointInTime again = PointInTime.parse(time.toString(), CLOCK.withZone(ZoneId.of("Asia/Tokyo")));
+        assertEquals(new PointInTime.Time(time.instant(), Optional.empty()), again);
+    }
+
+    @Test
+    void shouldReadANumberAsARevision() {
+        assertEquals(new PointInTime.Revision(3_100_000_004_711L), PointInTime.parse("3100000004711", CLOCK));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        15:01                | 2026-12-24T15:01:00+01:00 (assuming the zone Europe/Berlin) is in the future
+        2027-01-01T00:00:00Z | is in the future
+        2026-03-29T02:30     | does not exist in Europe/Berlin
+        2026-10-25T02:30     | occurs twice in Europe/Berlin; use 2026-10-25T02:30+02:00 or 2026-10-25T02:30+01:00
+        25:00                | is not a valid time
+        2026-02-30 10:00     | is not a valid time
+        yesterday            | is not a moment; use a revision
+        0                    | is not a moment
+        99999999999999999999 | is not a moment
+        -5                   | duration
+        """)
+    void shouldRefuse(String text, String reason) {
+        String message = assertThrows(IllegalArgumentException.class, () -> PointInTime.parse(text, CLOCK))
+                .getMessage();
+
+        assertTrue(message.contains(reason), message);
+    }
+}

@@ -1,0 +1,28 @@
+package io.cairn.store;
+
+import io.cairn.store.engine.State;
+import io.cairn.store.logs.LogView;
+
+/** A point in a store's history at which a replay stops. */
+public sealed interface ReplayTarget {
+    /** Is never reached. */
+    ReplayTarget NONE = new Revision(Long.MAX_VALUE);
+
+    boolean isReachedBy(State state);
+
+    /** Right after the command or timer that creates this revision. */
+    record Revision(long revision) implements ReplayTarget {
+        @Override
+        public boolean isReachedBy(State state) {
+            return state.revision() >= revision;
+        }
+    }
+
+    /** Right after the command or timer that appends the record at this position. */
+    record Position(String log, long position) implements ReplayTarget {
+        @Override
+        public boolean isReachedBy(State state) {
+            return new LogView(state::userData).info(log).next() > position;
+        }
+    }
+}

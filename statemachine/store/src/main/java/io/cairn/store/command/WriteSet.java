@@ -1,0 +1,132 @@
+package io.cairn.store.command;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
+import io.cairn.store.model.ByteReader;
+import io.cairn.store.model.ByteWriter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * Covers the shared keys and the logs that the state machine has written. As in permissions, a log counts as the key
+ * with the same name. The set may cover more than was added, since it merges neighbors to stay small. Immutable.
+ *
+ * @param ranges sorted and disjoint
+ */
+public record WriteSet(List<KeyRange> ranges) {
+    public static final WriteSet NONE = new WriteSet(List.of());
+    public static final WriteSet ALL = new WriteSet(List.of(KeyRange.all()));
+
+    /** Enough for the prefixes of an application, and few enough to search for each write. */
+    static final int RANGES_MAX = 32;
+
+    /** A longer key is represented by its prefix, which bounds the size of the set. */
+    private static final int KEY_BYTES_MAX = 256;
+
+    public WriteSet {
+        ranges = List.copyOf(ranges);
+    }
+
+    /** Returns this object if it already covers the key. */
+    public WriteSet with(Bytes key) {
+        return with(key.length() > KEY_BYTES_MAX ? prefix(key, KEY_BYTES_MAX) : KeyRange.single(key));
+    }
+
+    /** Returns this object if it already covers the other. */
+    public WriteSet with(WriteSet other) {
+        WriteSet union = this;
+        for (KeyRange range : other.ranges) {
+            union = union.with(range);
+        }
+        return union;
+    }
+
+    /** Each range is a key or a prefix, so of two ranges that overlap, one covers the other. */
+    private WriteSet with(KeyRange added) {
+        if (ranges.stream().anyMatch(range -> covers(range, added))) {
+            return this;
+        }
+        List<KeyRange> all = new ArrayList<>(ranges);
+        all.removeIf(range -> covers(added, range));
+        all.add(added);
+        all.sort(Comparator.comparing(KeyRange::start));
+        WriteSet union = new WriteSet(all);
+        return all.size() > RANGES_MAX ? union.with(union.longestSharedPrefix()) : union;
+    }
+
+    private KeyRange longestSharedPrefix() {
+        int longest = -1;
+        Bytes key = Bytes.EMPTY;
+        for (int i = 1; i < ranges.size(); i++) {
+            Bytes start = ranges.get(i).start();
+            int shared = Arrays.mismatch(ranges.get(i - 1).start().unsafeArray(), start.unsafeArray());
+            if (shared > longest) {
+                longest = shared;
+                key = start;
+            }
+        }
+        return prefix(key, longest);
+    }
+
+    private static KeyRange prefix(Bytes key, int length) {
+        return KeyRange.prefix(Bytes.unsafeWrap(Arrays.copyOf(key.unsafeArray(), length)));
+    }
+
+    private static boolean covers(KeyRange outer, KeyRange inner) {
+        return outer.contains(inner.start())
+                && (outer.end() == null || inner.end() != null && inner.end().compareTo(outer.end()) <= 0);
+    }
+
+    /** Whether the operation could read or write anything in this set, in any branch. */
+    public boolean isTouchedBy(Operation operation) {
+        return !ranges.isEmpty() && operation.contains(inner -> rangesOf(inner).anyMatch(this::overlaps));
+    }
+
+    private boolean overlaps(KeyRange other) {
+        return ranges.stream().anyMatch(range -> range.contains(other.start()) || other.contains(range.start()));
+    }
+
+    private static Stream<KeyRange> rangesOf(Operation operation) {
+        if (operation instanceof Operation.Range range) {
+            return Stream.of(range.range());
+        }
+        if (operation instanceof Operation.Put put) {
+            return Stream.of(KeyRange.single(put.key()));
+        }
+        if (operation instanceof Operation.DeleteRange delete) {
+            return Stream.of(delete.range());
+        }
+        if (operation instanceof Operation.LogWrite write) {
+            return Stream.of(KeyRange.single(Bytes.utf8(write.log())));
+        }
+        if (operation instanceof Operation.CursorWrite write) {
+            return Stream.of(write.cursor().logs().range());
+        }
+        return operation instanceof Operation.Txn txn
+                ? txn.compares().stream().map(Operation.Compare::range)
+                : Stream.empty();
+    }
+
+    /** Writes the count, and then each range as etcd's {@code key} and {@code range_end}. */
+    public ByteWriter write(ByteWriter out) {
+        out.writeVarint(ranges.size());
+        ranges.forEach(range ->
+                out.writeBytes(range.start()).writeBytes(Objects.requireNonNullElse(range.end(), Bytes.EMPTY.next())));
+        return out;
+    }
+
+    public static WriteSet read(ByteReader in) {
+        return new WriteSet(in.readList(() -> KeyRange.of(in.readBytes(), in.readBytes())));
+    }
+
+    /** Describes each range for an operator: a key as it is, and a prefix with an asterisk. */
+    public List<String> describe() {
+        return ranges.stream()
+                .map(range -> range.start() + (range.isSingle() ? "" : "*"))
+                .toList();
+    }
+}

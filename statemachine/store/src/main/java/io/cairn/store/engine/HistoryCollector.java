@@ -1,0 +1,165 @@
+package io.cairn.store.engine;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.rocksdb.RocksFailures;
+import io.cairn.store.row.Family;
+import io.cairn.store.row.KeyValueRow;
+import io.cairn.store.row.RowKeys;
+import io.cairn.store.row.RowKeys.IndexValue;
+import java.util.Objects;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * Deletes history that a compaction made unreachable. A pass scans the rows between the previous and the current
+ * compacted revision, and deletes all but each key's newest row in that range. At the newest row, it deletes the key's
+ * rows from before the range, and the row itself if it is a tombstone below the compacted revision. Keys unchanged in
+ * the range are not visited, so the cost depends on the changes since the last pass, not on the store's size.
+ *
+ * <p>The collector takes its own RocksDB snapshot, since a published snapshot would not show the last call's progress.
+ * Only rows that no new reader can reach are deleted. Each scan of the index covers one key up to the target revision,
+ * where no row is ever added, so the gaps that the scan finds remain valid for all later calls.
+ */
+public final class HistoryCollector implements AutoCloseable {
+    private final Database database;
+    private final ReadSnapshot snapshot;
+    private final Rows rows;
+
+    /**
+     * @param revision the revision of the newest published state
+     * @param compactedRevision the compacted revision of the newest published state
+     */
+    public HistoryCollector(Database database, long revision, long compactedRevision) {
+        this.database = database;
+        this.snapshot = new ReadSnapshot(database);
+        this.rows = snapshot.rows(StoreMetadata.EMPTY.withRevisions(revision, compactedRevision));
+        snapshot.learn(Objects.requireNonNull(database.collected().get()));
+    }
+
+    /** Returns the number of rows examined; 0 if there was nothing to do. */
+    public int collect(int maxRows) {
+        CollectorRow from = CollectorRow.read(rows).towards(rows.compactedRevision());
+        if (from.isDone()) {
+            return 0;
+        }
+        try (WriteBatch batch = new WriteBatch();
+                WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
+            int examined = scan(from, maxRows, batch);
+            database.rocks().write(unlogged, batch);
+            return examined;
+        } catch (RocksDBException e) {
+            throw RocksFailures.writing(e);
+        }
+    }
+
+    private int scan(CollectorRow from, int maxRows, WriteBatch batch) throws RocksDBException {
+        int examined = 0;
+        CollectorRow reached = new CollectorRow(from.target(), from.target() + 1, 0);
+        try (Scan history = rows.scan(Family.HISTORY, RowKeys.history(from.target() + 1, 0, false))) {
+            boolean more = history.seek(RowKeys.history(from.main(), from.sub(), false));
+            while (more && examined < maxRows) {
+                Bytes key = KeyValueRow.decode(history.value()).key();
+                try (Scan index = rows.scan(Family.INDEX, RowKeys.indexAfter(key))) {
+                    examined += 1 + collectKey(history.key(), key, index, from.target(), batch);
+                }
+                more = history.next();
+            }
+            if (more) {
+                byte[] next = history.key();
+                reached = new CollectorRow(from.target(), RowKeys.historyMain(next), RowKeys.historySub(next));
+            }
+        }
+        batch.put(database.handle(Family.META), MetaRows.COLLECTED, reached.encode());
+        return Math.max(examined, 1);
+    }
+
+    /** Keeps or deletes a history row of the key; returns the number of older rows deleted. */
+    private int collectKey(byte[] row, Bytes key, Scan index, long target, WriteBatch batch) throws RocksDBException {
+        long main = RowKeys.historyMain(row);
+        boolean newest = index.seek(RowKeys.indexAt(key, target))
+                && RowKeys.indexMain(index.key()) == main
+                && RowKeys.indexSub(index.key()) == RowKeys.historySub(row);
+        if (!newest) {
+            byte[] indexRow = RowKeys.index(key, main, RowKeys.historySub(row));
+            batch.delete(database.handle(Family.INDEX), indexRow);
+            batch.delete(database.handle(Family.HISTORY), row);
+            // The versions before a tombstone are deleted with it; otherwise a later put would appear to continue them.
+            return RowKeys.isTombstone(row) && index.seek(indexRow) ? deleteOlder(index, batch) : 0;
+        }
+        if (RowKeys.isTombstone(row) && isPast(main, target)) {
+            delete(index, batch);
+        }
+        return deleteOlder(index, batch);
+    }
+
+    /** Deletes the key's rows that are older than the scan's current row, and returns their count. */
+    private int deleteOlder(Scan index, WriteBatch batch) throws RocksDBException {
+        int older = 0;
+        while (index.next()) {
+            delete(index, batch);
+            older++;
+        }
+        return older;
+    }
+
+    /** Whether the revision can no longer be watched; a watch may still start at the compacted revision itself. */
+    private static boolean isPast(long revision, long target) {
+        return revision < target;
+    }
+
+    private void delete(Scan index, WriteBatch batch) throws RocksDBException {
+        byte[] row = index.key();
+        boolean deleted = index.value()[0] == IndexValue.DELETE;
+        batch.delete(database.handle(Family.INDEX), row);
+        batch.delete(
+                database.handle(Family.HISTORY),
+                RowKeys.history(RowKeys.indexMain(row), RowKeys.indexSub(row), deleted));
+    }
+
+    @Override
+    public void close() {
+        database.collected().set(snapshot.hints());
+        snapshot.release();
+    }
+
+    /**
+     * Garbage collection progress.
+     *
+     * @param target the compacted revision being collected, or -1; the states at and after this revision, and the
+     *     events after it, are intact
+     * @param main main revision of the next history row to examine; above the target when done
+     * @param sub sub revision of that row
+     */
+    record CollectorRow(long target, long main, long sub) {
+        static final CollectorRow NONE = new CollectorRow(-1, 0, 0);
+
+        /**
+         * Moves the target to a later compaction. Keeps the progress, but revisits the old target revision, whose
+         * tombstones were kept.
+         */
+        CollectorRow towards(long next) {
+            return next == target ? this : new CollectorRow(next, Math.max(0, Math.min(main, target)), 0);
+        }
+
+        boolean isDone() {
+            return main > target;
+        }
+
+        byte[] encode() {
+            return new ByteWriter()
+                    .writeFixed64(target)
+                    .writeFixed64(main)
+                    .writeFixed64(sub)
+                    .toArray();
+        }
+
+        static CollectorRow read(Rows rows) {
+            byte[] row = rows.read(Family.META, MetaRows.COLLECTED);
+            return row == null
+                    ? NONE
+                    : MetaRows.parse(row, in -> new CollectorRow(in.readFixed64(), in.readFixed64(), in.readFixed64()));
+        }
+    }
+}

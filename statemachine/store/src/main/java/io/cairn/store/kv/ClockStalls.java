@@ -1,0 +1,78 @@
+package io.cairn.store.kv;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.engine.MetaRows;
+import io.cairn.store.engine.StoreMetadata;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.ClockStall;
+import io.cairn.store.row.RowTable;
+import io.cairn.store.row.TableOverlay;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Keeps the most recent {@link ClockStall}s in a row of the meta family, oldest first: a count, and their fields as varints. */
+public final class ClockStalls {
+    private static final Bytes KEY = Bytes.utf8("standstills");
+
+    /** Each file of the archive has them all. Beyond this number, the oldest two become one. */
+    private static final int COUNT_MAX = 16;
+
+    private ClockStalls() {}
+
+    public static List<ClockStall> read(RowTable meta) {
+        byte[] row = meta.row(KEY);
+        return row == null
+                ? List.of()
+                : MetaRows.parse(
+                        row,
+                        in -> in.readList(() -> new ClockStall(
+                                in.readVarint(), in.readVarint(), in.readVarint(), in.readVarint(), in.readVarint())));
+    }
+
+    /** Whether the last entry was part of a standstill. */
+    public static boolean isOngoing(RowTable meta) {
+        return read(meta).stream().anyMatch(clockStall -> !clockStall.isOver());
+    }
+
+    /** Whether an entry with this time from the clocks begins or continues a standstill. */
+    public static boolean isBehind(long clockMillis, StoreMetadata before) {
+        return clockMillis != 0 && clockMillis < before.timeMillis() - ClockStall.TOLERANCE.toMillis();
+    }
+
+    /** Call for an entry that {@link #isBehind}, or while a standstill {@link #isOngoing}. Returns whether it still is. */
+    public static boolean record(TableOverlay meta, long clockMillis, StoreMetadata before, StoreMetadata after) {
+        List<ClockStall> all = new ArrayList<>(read(meta));
+        ClockStall last = all.isEmpty() || all.get(all.size() - 1).isOver()
+                ? new ClockStall(before.timeMillis(), clockMillis, Long.MAX_VALUE, before.revision(), before.revision())
+                : all.remove(all.size() - 1);
+        boolean ends = clockMillis > last.stoppedMillis();
+        all.add(new ClockStall(
+                last.stoppedMillis(),
+                Math.min(last.earliestMillis(), clockMillis),
+                ends ? clockMillis : Long.MAX_VALUE,
+                last.firstRevision(),
+                ends ? before.revision() : after.revision()));
+        if (all.size() > COUNT_MAX) {
+            all.add(0, span(all.remove(0), all.remove(0)));
+        }
+        meta.put(KEY, encode(all));
+        return !ends;
+    }
+
+    private static ClockStall span(ClockStall first, ClockStall second) {
+        long earliest = Math.min(first.earliestMillis(), second.earliestMillis());
+        return new ClockStall(
+                first.stoppedMillis(), earliest, second.latestMillis(), first.firstRevision(), second.lastRevision());
+    }
+
+    private static byte[] encode(List<ClockStall> all) {
+        ByteWriter out = new ByteWriter().writeVarint(all.size());
+        for (ClockStall one : all) {
+            out.writeVarint(one.stoppedMillis())
+                    .writeVarint(one.earliestMillis())
+                    .writeVarint(one.latestMillis());
+            out.writeVarint(one.firstRevision()).writeVarint(one.lastRevision());
+        }
+        return out.toArray();
+    }
+}

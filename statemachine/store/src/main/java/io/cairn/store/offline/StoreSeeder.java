@@ -1,0 +1,182 @@
+package io.cairn.store.offline;
+
+import io.cairn.store.Store;
+import io.cairn.store.cluster.ClusterMetadata;
+import io.cairn.store.cluster.DedupTable;
+import io.cairn.store.engine.BatchWriter;
+import io.cairn.store.engine.Database;
+import io.cairn.store.engine.LineageRow;
+import io.cairn.store.engine.MetaRows;
+import io.cairn.store.engine.Overlay;
+import io.cairn.store.engine.Rows;
+import io.cairn.store.engine.StoreMetadata;
+import io.cairn.store.logs.Overdue;
+import io.cairn.store.logs.Sequences;
+import io.cairn.store.machine.MachineRows;
+import io.cairn.store.machine.MachineState;
+import io.cairn.store.model.BackupStatus;
+import io.cairn.store.model.CheckStatus;
+import io.cairn.store.model.Configuration;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Member;
+import io.cairn.store.model.Restore;
+import io.cairn.store.model.SpareTable;
+import io.cairn.store.model.StoredState;
+import io.cairn.store.rocksdb.Generations;
+import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.snapshot.FileCopy;
+import io.cairn.store.snapshot.Manifest.FileSum;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+
+/** Creates a store from another store's files, to inspect a copy or to seed a new cluster. Not thread-safe. */
+public final class StoreSeeder {
+    /** Ratis treats a peer whose last entry has term 0 as empty and disregards it in elections. */
+    private static final long FIRST_TERM = 1;
+
+    private StoreSeeder() {}
+
+    /**
+     * Cheaply creates a store from database files on the same file system, hard-linking where safe. Changes to the new
+     * store never affect the originals.
+     *
+     * @param directory the new store's directory; must not exist, but its parent must
+     */
+    public static void link(Path files, Path directory) throws IOException {
+        Generations.copyFiles(files, empty(directory));
+    }
+
+    /**
+     * Creates stores by copying a database's files, which are read only once. Syncs nothing.
+     *
+     * @param directories the new stores' directories; they must not exist, but their parents must
+     * @return the size and the checksum of each copied file
+     */
+    public static List<FileSum> copy(Path files, List<Path> directories, FileCopy.Listener listener)
+            throws IOException {
+        List<Path> databases = new ArrayList<>();
+        for (Path directory : directories) {
+            databases.add(empty(directory));
+        }
+        return FileCopy.copy(files, databases, listener);
+    }
+
+    /** Creates one temporary store in this way. */
+    public static List<FileSum> copy(Path files, Path directory) throws IOException {
+        return copy(files, List.of(directory), FileCopy.Listener.NONE);
+    }
+
+    private static Path empty(Path directory) throws IOException {
+        Files.createDirectory(directory);
+        return Generations.open(directory).live();
+    }
+
+    /**
+     * Parameters for starting a new cluster from existing data.
+     *
+     * @param members all voters, named, with their peer URLs
+     * @param restore the restore, which determines the first revision and is added to the lineage
+     * @param compact whether to mark all earlier revisions as compacted, so that watches on them are notified
+     */
+    public record NewCluster(List<Member> members, Configuration configuration, Restore restore, boolean compact) {
+        public NewCluster {
+            members = List.copyOf(members);
+        }
+    }
+
+    /**
+     * Converts the store for a new cluster: keeps keys, leases, logs and users, skips sequence numbers, holds what is overdue, and resets members, invitations, alarms and
+     * batch deduplication state. The index is kept and the term is reset to 1, so the new Raft log must start after
+     * that index: a peer without this state cannot rebuild it from the Raft log and needs a snapshot.
+     *
+     * @return the new last entry ID and revisions
+     */
+    public static StoredState initialize(Path directory, NewCluster cluster) throws IOException {
+        Path live = Generations.open(directory).live();
+        Database database = Database.open(live, StoreOptions.DEFAULTS, false);
+        try {
+            return initialize(database, live, cluster);
+        } finally {
+            database.release();
+        }
+    }
+
+    /**
+     * Prepares the state machine of a copied store for a new cluster; see {@link MachineState#restored}.
+     *
+     * @return the state afterwards
+     */
+    public static MachineState restoreMachine(Path directory, boolean runsCode) throws IOException {
+        Path live = Generations.open(directory).live();
+        Database database = Database.open(live, StoreOptions.DEFAULTS, false);
+        try (BatchWriter writer = new BatchWriter();
+                ReadOptions lookups = new ReadOptions()) {
+            Rows rows = new Rows(database, lookups, null, 0, 0);
+            MachineState before = new MachineRows(rows.userData()).state();
+            MachineState after = before.restored(runsCode);
+            if (!after.equals(before)) {
+                Overlay changes = new Overlay(rows);
+                MachineRows.put(changes.userData(), after);
+                StoreMetadata metadata = MetaRows.read(rows);
+                writer.write(database, changes, metadata, metadata);
+                database.flush();
+            }
+            return after;
+        } catch (RocksDBException e) {
+            throw new IOException("cannot write the store in " + live + ": " + e.getMessage(), e);
+        } finally {
+            database.release();
+        }
+    }
+
+    /** Writes the files of a store that is not open into a new directory, as {@link Store#writeCheckpoint} does. */
+    public static void writeCheckpoint(Path directory, Path files) throws IOException {
+        try (Store store = Store.open(directory, StoreOptions.DEFAULTS)) {
+            store.writeCheckpoint(files);
+        }
+    }
+
+    /** The changes are flushed before this returns. */
+    static StoredState initialize(Database database, Path live, NewCluster cluster) throws IOException {
+        try (BatchWriter writer = new BatchWriter();
+                ReadOptions lookups = new ReadOptions()) {
+            Rows rows = new Rows(database, lookups, null, 0, 0);
+            MetaRows.checkFormat(rows, live.toString());
+            StoreMetadata before = MetaRows.read(rows);
+            StoreMetadata after = after(before, cluster);
+            Overlay changes = new Overlay(rows);
+            long nowMillis = cluster.restore().millis();
+            Sequences.restore(changes.userData(), nowMillis);
+            Overdue.hold(changes.userData(), Math.max(nowMillis, before.timeMillis()));
+            writer.write(database, changes, before, after);
+            writer.writeMeta(database, LineageRow.KEY, LineageRow.encode(cluster.restore(), LineageRow.read(rows)));
+            database.flush();
+            return new StoredState(after.lastEntry(), after.revision(), after.compactedRevision());
+        } catch (RocksDBException e) {
+            throw new IOException("cannot write the store in " + live + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static StoreMetadata after(StoreMetadata before, NewCluster cluster) {
+        // Keep the schedules, so that missing backups of the new cluster get reported.
+        List<BackupStatus> backups = before.clusterMetadata().backups();
+        ClusterMetadata clusterMetadata = new ClusterMetadata(
+                cluster.configuration(),
+                cluster.members(),
+                List.of(),
+                List.of(),
+                backups,
+                CheckStatus.NONE,
+                SpareTable.NONE);
+        long revision = cluster.restore().firstRevision();
+        return before.at(new EntryId(FIRST_TERM, Math.max(1, before.lastEntry().index())))
+                .withRevisions(revision, cluster.compact() ? revision : before.compactedRevision())
+                .with(clusterMetadata, DedupTable.NONE.with(clusterMetadata))
+                .withChecksum(0);
+    }
+}

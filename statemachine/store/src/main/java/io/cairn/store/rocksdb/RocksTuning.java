@@ -1,0 +1,179 @@
+package io.cairn.store.rocksdb;
+
+import io.cairn.store.row.Family;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.Set;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.ConfigOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.Filter;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+
+/** RocksDB options for one database. Closed once the database is open, since RocksDB keeps its own references. */
+public final class RocksTuning implements AutoCloseable {
+    /**
+     * One flush at a time, and one compaction, leaving resources for the Raft log and for clients. RocksDB begins a second
+     * compaction only when writes would otherwise stall, as they would behind a long rewrite of blob files.
+     */
+    private static final int BACKGROUND_JOBS = 3;
+
+    /**
+     * Ten million keys can take 700 tables, and records one blob file for each flush. The JVM raises its file descriptor limit to the hard limit, usually 4096 or
+     * more.
+     */
+    public static final int MAX_OPEN_FILES = 1024;
+
+    /**
+     * Each shard of the table cache has its own share of the open files. With RocksDB's default of 64 shards, tables
+     * are reopened long before the limit is reached.
+     */
+    private static final int OPEN_FILES_SHARD_BITS = 2;
+
+    /**
+     * Manifests are copied into every checkpoint and RocksDB's info log files are rarely read, so both are kept small.
+     */
+    private static final long MAX_MANIFEST_BYTES = 4L << 20;
+
+    private static final long MAX_INFO_LOG_BYTES = 1L << 20;
+    private static final int INFO_LOGS_KEPT = 2;
+
+    /** Gives a false positive rate of about 1%, each costing a needless block read. */
+    private static final double BLOOM_BITS_PER_KEY = 10;
+
+    /**
+     * The families that get Bloom filters, because their lookups can miss. The index is only scanned, and lookups in
+     * the history are always for rows that exist.
+     */
+    private static final Set<Family> FILTERED = EnumSet.of(Family.USER_DATA, Family.LATEST, Family.META, Family.LEASE);
+
+    /**
+     * The share of a memtable used for its Bloom filter, which saves a search for new keys. It gives 20 bits to each of
+     * 50,000 rows.
+     */
+    private static final double MEMTABLE_FILTER_SHARE = 0.004;
+
+    /** Memtables grow, and count against the quota, in these steps. With RocksDB's default, one key counts as 3 MiB. */
+    private static final long ARENA_BLOCK_BYTES = 8L << 10;
+
+    /**
+     * A checkpoint flushes even while another flush runs. With RocksDB's default of two memtables, writes would stop
+     * until the running flush ends.
+     */
+    private static final int MEMTABLES = 3;
+
+    /**
+     * History tables do not overlap, so they move to the last level without being rewritten. There RocksDB would
+     * rewrite each table immediately, only to clear its sequence numbers. Within this delay, most tables are compacted
+     * or deleted anyway.
+     */
+    private static final Duration LAST_LEVEL_REWRITE_DELAY = Duration.ofDays(1);
+
+    /**
+     * Chunks of records from this size on go to blob files, which compactions do not rewrite. Smaller ones stay in the
+     * tables, where they are compressed together and read without a system call each.
+     */
+    private static final long BLOB_BYTES_MIN = 1 << 10;
+
+    /** Part of the format: {@link BlobFileFormat} takes a file with any other compression for damaged. */
+    static final CompressionType BLOB_COMPRESSION = CompressionType.LZ4_COMPRESSION;
+
+    /** Trimming frees a blob file once all its records are gone. Only a rewrite makes files larger than a memtable. */
+    private static final long BLOB_FILE_BYTES = 64L << 20;
+
+    /** The tables of records hold mostly references, and pile up while blob files are rewritten: one for each flush of several minutes. */
+    private static final int RECORD_TABLES_BEFORE_STALL = 512;
+
+    private final Cache cache;
+    private final Filter filter = new BloomFilter(BLOOM_BITS_PER_KEY);
+    private final DBOptions database = new DBOptions();
+    private final Map<Family, ColumnFamilyOptions> families = new EnumMap<>(Family.class);
+
+    public RocksTuning(StoreOptions options, boolean create) {
+        cache = new LRUCache(options.blockCacheBytes());
+        database.setCreateIfMissing(create)
+                .setCreateMissingColumnFamilies(true)
+                .setAtomicFlush(true)
+                .setDbWriteBufferSize(options.memtableBytes())
+                .setMaxBackgroundJobs(BACKGROUND_JOBS)
+                .setMaxOpenFiles(MAX_OPEN_FILES)
+                .setTableCacheNumshardbits(OPEN_FILES_SHARD_BITS)
+                .setMaxManifestFileSize(MAX_MANIFEST_BYTES)
+                .setMaxLogFileSize(MAX_INFO_LOG_BYTES)
+                .setKeepLogFileNum(INFO_LOGS_KEPT)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setStatsDumpPeriodSec(0)
+                .setStatsPersistPeriodSec(0)
+                .setAvoidUnnecessaryBlockingIO(true);
+        for (Family family : Family.values()) {
+            families.put(family, tune(family, options));
+        }
+    }
+
+    private ColumnFamilyOptions tune(Family family, StoreOptions options) {
+        ColumnFamilyOptions tuned = (family == Family.HISTORY ? appendOnly() : new ColumnFamilyOptions())
+                .setWriteBufferSize(options.memtableBytes())
+                .setMaxWriteBufferNumber(MEMTABLES)
+                .setArenaBlockSize(ARENA_BLOCK_BYTES)
+                .setCompressionType(CompressionType.LZ4_COMPRESSION);
+        // Indexes and filters stay with their open tables, because scans would evict them from the block cache.
+        BlockBasedTableConfig table = new BlockBasedTableConfig()
+                .setBlockCache(cache)
+                .setFormatVersion(RocksVersion.loaded().tableFormat());
+        if (options.partitionsIndexes()) {
+            table.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true);
+        }
+        if (FILTERED.contains(family)) {
+            table.setFilterPolicy(filter);
+        }
+        if (family == Family.LATEST) {
+            tuned.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE);
+        }
+        if (family == Family.RECORDS) {
+            tuned.setLevel0SlowdownWritesTrigger(RECORD_TABLES_BEFORE_STALL)
+                    .setLevel0StopWritesTrigger(2 * RECORD_TABLES_BEFORE_STALL)
+                    .setEnableBlobFiles(true)
+                    .setMinBlobSize(BLOB_BYTES_MIN)
+                    .setBlobFileSize(BLOB_FILE_BYTES)
+                    .setBlobCompressionType(BLOB_COMPRESSION);
+        }
+        return tuned.setTableFormatConfig(table);
+    }
+
+    /**
+     * Sets the rewrite delay by name, because the option has no setter in Java and older versions of RocksDB lack it.
+     */
+    private static ColumnFamilyOptions appendOnly() {
+        Properties named = new Properties();
+        named.setProperty("bottommost_file_compaction_delay", String.valueOf(LAST_LEVEL_REWRITE_DELAY.toSeconds()));
+        try (ConfigOptions parser = new ConfigOptions().setIgnoreUnknownOptions(true)) {
+            return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(parser, named));
+        }
+    }
+
+    public DBOptions database() {
+        return database;
+    }
+
+    public ColumnFamilyOptions of(Family family) {
+        return Objects.requireNonNull(families.get(family));
+    }
+
+    @Override
+    public void close() {
+        families.values().forEach(ColumnFamilyOptions::close);
+        database.close();
+        filter.close();
+        cache.close();
+    }
+}

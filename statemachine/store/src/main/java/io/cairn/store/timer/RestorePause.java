@@ -1,0 +1,40 @@
+package io.cairn.store.timer;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.engine.MetaRows;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.row.RowTable;
+import io.cairn.store.row.TableOverlay;
+import io.cairn.store.row.UserDataRows;
+
+/**
+ * What a restored cluster does not do until an operator agrees. A backup is older than the moment at which it is needed,
+ * so its records would otherwise expire before anyone can read them, and its timers would act on a past that was undone.
+ * All timers wait, not only the overdue ones, so that they keep their order.
+ *
+ * @param expiry whether records are kept beyond the age of their log's retention
+ * @param timers whether the state machine's timers wait
+ */
+public record RestorePause(boolean expiry, boolean timers) {
+    public static final RestorePause NONE = new RestorePause(false, false);
+
+    private static final Bytes KEY = UserDataRows.HOLD.key();
+
+    public static RestorePause of(RowTable table) {
+        byte[] row = table.row(KEY);
+        return row == null ? NONE : MetaRows.parse(row, in -> new RestorePause(in.readByte() != 0, in.readByte() != 0));
+    }
+
+    public void save(TableOverlay table) {
+        if (!equals(NONE)) {
+            table.put(
+                    KEY,
+                    new ByteWriter()
+                            .writeByte(expiry ? 1 : 0)
+                            .writeByte(timers ? 1 : 0)
+                            .toArray());
+        } else if (table.row(KEY) != null) {
+            table.delete(KEY);
+        }
+    }
+}
