@@ -18,7 +18,7 @@ public final class Version {
     private Version() {}
 
     /**
-     * The release, with the commit as SemVer build metadata: {@code 1.0.0+1a2b3c4d5e}, followed by {@code .dirty} if
+     * The release, with the commit as SemVer build metadata: {@code 1.1.0+1a2b3c4d5e}, followed by {@code .dirty} if
      * the tree had uncommitted changes. Returns only the release if the build did not know its commit.
      */
     public static String current() {
