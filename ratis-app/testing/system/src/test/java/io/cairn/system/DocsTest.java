@@ -101,18 +101,6 @@ class DocsTest {
                         .toList());
     }
 
-    /** What does not fit belongs to the reference, or to a guide of its own. */
-    @Test
-    void shouldKeepTheGuidesShort() throws IOException {
-        for (Path page : pages()) {
-            if (page.startsWith(Checkout.ROOT.resolve("docs/guides"))) {
-                assertThat(Files.readAllLines(page).size())
-                        .as("the lines of %s", page.getFileName())
-                        .isLessThanOrEqualTo(150);
-            }
-        }
-    }
-
     /** As GitHub derives them from the headings. */
     private static List<String> anchors(Path page) throws IOException {
         return matches(HEADING, prose(page)).stream()

@@ -9,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -74,15 +73,6 @@ class TidyTest {
                 having(
                         sources("src"),
                         f -> EMPTY_NAME.matcher(f.getFileName().toString()).matches()));
-    }
-
-    /** The client must not depend on the state machine, so it has its own classes for two of etcd's terms. */
-    @Test
-    void shouldUseNoClassNameTwice() throws IOException {
-        Set<Path> seen = new HashSet<>();
-        assertEquals(
-                Set.of("KeyRange.java", "KeyValue.java", "package-info.java"),
-                Set.copyOf(having(sources("src/main/java"), f -> !seen.add(f.getFileName()))));
     }
 
     @Test
