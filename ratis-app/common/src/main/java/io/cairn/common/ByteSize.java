@@ -1,5 +1,6 @@
 package io.cairn.common;
 
+import java.math.BigInteger;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -7,27 +8,25 @@ import java.util.regex.Pattern;
 /** Parses and formats sizes. Formats them as etcdctl does, with powers of 1000 and two digits: {@code 25 kB}. */
 public final class ByteSize {
     private static final String[] UNITS = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
-    private static final Pattern SIZE = Pattern.compile("(\\d{1,18})(?:([kmgt])ib|b)?");
+    private static final Pattern SIZE = Pattern.compile("(\\d+)\\s*(?:([kmgt])ib|b)?");
     private static final int BASE = 1000;
     private static final int FIRST_TWO_DIGITS = 10;
 
     private ByteSize() {}
 
     /**
-     * Parses a size in the format of a peer's settings: {@code 1048576}, {@code 64MiB} or {@code 8GiB}.
+     * Parses a size such as {@code 1048576}, {@code 64MiB} or {@code 8GiB}.
      *
-     * @throws IllegalArgumentException if the text is not a valid size
+     * @throws IllegalArgumentException if the text is not a size
+     * @throws ArithmeticException if the number of bytes does not fit in a long
      */
     public static long parse(String text) {
         Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
-        if (size.matches()) {
-            int shift = size.group(2) == null ? 0 : 10 * ("kmgt".indexOf(size.group(2)) + 1);
-            long count = Long.parseLong(size.group(1));
-            if (count <= Long.MAX_VALUE >> shift) {
-                return count << shift;
-            }
+        if (!size.matches()) {
+            throw new IllegalArgumentException("not a size; write for example 1048576, 64MiB or 8GiB");
         }
-        throw new IllegalArgumentException(text + " is not a size; write for example 1048576, 64MiB or 8GiB");
+        int shift = size.group(2) == null ? 0 : 10 * ("kmgt".indexOf(size.group(2)) + 1);
+        return new BigInteger(size.group(1)).shiftLeft(shift).longValueExact();
     }
 
     public static String format(long bytes) {

@@ -177,7 +177,9 @@ public final class LogCommand extends CommandGroup {
         try {
             return ByteSize.parse(text);
         } catch (IllegalArgumentException e) {
-            throw CliException.badArguments(e);
+            throw CliException.badArguments(new IllegalArgumentException(text + " is " + e.getMessage(), e));
+        } catch (ArithmeticException e) {
+            throw CliException.badArguments(new IllegalArgumentException(text + " is too large", e));
         }
     }
 }

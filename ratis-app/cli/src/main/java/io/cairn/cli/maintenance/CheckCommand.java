@@ -12,6 +12,7 @@ import io.cairn.client.admin.FullCheck.MemberResult;
 import io.cairn.client.admin.FullCheck.Result;
 import io.cairn.common.ByteSize;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.LogInterval;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -51,7 +52,7 @@ public final class CheckCommand extends ClientCommand {
     /** Waits for the check to end. If a later check supersedes it, waits for the later check instead. */
     private FullCheck await(CairnClient client, long index) throws InterruptedException {
         long heardAt = clock.nanoTime();
-        long shownAt = heardAt;
+        LogInterval progressInterval = new LogInterval(clock, PROGRESS_INTERVAL, PROGRESS_INTERVAL);
         String silence = "the peer has not applied the entry that began it";
         while (clock.nanoTime() - heardAt < SILENCE_MAX.toNanos()) {
             try {
@@ -61,8 +62,7 @@ public final class CheckCommand extends ClientCommand {
                     if (check.ended()) {
                         return check;
                     }
-                    if (heardAt - shownAt >= PROGRESS_INTERVAL.toNanos()) {
-                        shownAt = heardAt;
+                    if (progressInterval.tryAcquire()) {
                         console().error(progress(check));
                     }
                 }

@@ -1,6 +1,7 @@
 package io.cairn.client.admin;
 
 import io.cairn.api.admin.PlanMemberChangeResponse;
+import io.cairn.common.Majority;
 import java.util.List;
 
 /**
@@ -25,7 +26,7 @@ public record MemberPlan(List<String> steps, List<Quorum> quorums, String error,
     public record Quorum(int voters, int inSync) {
         /** How many more voters may fail before writes stop; 0 if none may, or writes would have stopped already. */
         public int toleratedFailures() {
-            return Math.max(0, inSync - (voters / 2 + 1));
+            return Majority.toleratedFailures(inSync, voters);
         }
     }
 

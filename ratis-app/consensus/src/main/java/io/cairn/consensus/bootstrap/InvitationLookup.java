@@ -3,6 +3,7 @@ package io.cairn.consensus.bootstrap;
 import io.cairn.common.HostPort;
 import io.cairn.common.concurrent.Backoff;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.LogInterval;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.DataDirectory;
@@ -24,7 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class InvitationLookup {
     private static final Logger LOG = LoggerFactory.getLogger(InvitationLookup.class);
     private static final Duration RETRY_DELAY_MAX = Duration.ofMillis(200);
-    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** How long to wait for the invitation. Members that just started may not have applied the invitation yet. */
     private static final Duration INVITATION_TIMEOUT = Duration.ofSeconds(10);
@@ -65,7 +65,7 @@ public final class InvitationLookup {
 
     private void awaitInvitation() throws StartRefusedException, IOException, InterruptedException {
         long start = clock.nanoTime();
-        long nextLog = start + LOG_INTERVAL.toNanos();
+        LogInterval logInterval = LogInterval.delayed(clock);
         Backoff backoff = new Backoff(RETRY_DELAY_MAX);
         long firstResponse = 0;
         while (true) {
@@ -93,11 +93,10 @@ public final class InvitationLookup {
                                         .map(HostPort::url)
                                         .toList());
             }
-            if (now - nextLog > 0) {
+            if (logInterval.tryAcquire()) {
                 LOG.info(
                         "waiting for an invitation by {}",
                         options.cluster().members().keySet());
-                nextLog += LOG_INTERVAL.toNanos();
             }
             clock.sleep(backoff.next());
         }

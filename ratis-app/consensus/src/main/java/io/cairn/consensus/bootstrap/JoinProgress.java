@@ -1,6 +1,7 @@
 package io.cairn.consensus.bootstrap;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.LogInterval;
 import io.cairn.consensus.raft.AppliedIndex;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,7 +14,6 @@ import org.slf4j.LoggerFactory;
 public final class JoinProgress {
     private static final Logger LOG = LoggerFactory.getLogger(JoinProgress.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /**
      * How long catch-up may stall. Well above the combined time of a slow disk, an election and a restarted transfer.
@@ -40,7 +40,7 @@ public final class JoinProgress {
     void await(long index) throws IOException, InterruptedException {
         long progress = -1;
         long lastProgress = clock.nanoTime();
-        long nextLog = lastProgress + LOG_INTERVAL.toNanos();
+        LogInterval logInterval = LogInterval.delayed(clock);
         while (applied.get() < index) {
             long now = clock.nanoTime();
             long total = applied.get() + bytesFetched.getAsLong();
@@ -53,13 +53,12 @@ public final class JoinProgress {
                         "catching up made no progress for " + PROGRESS_TIMEOUT.toSeconds() + " s: applied "
                                 + applied.get() + " of " + index + ", fetched " + bytesFetched.getAsLong() + " bytes");
             }
-            if (now - nextLog >= 0) {
+            if (logInterval.tryAcquire()) {
                 LOG.info(
                         "catching up: applied {} of {}, fetched {} bytes of snapshots",
                         applied.get(),
                         index,
                         bytesFetched.getAsLong());
-                nextLog = now + LOG_INTERVAL.toNanos();
             }
             clock.sleep(POLL_INTERVAL);
         }

@@ -2,6 +2,7 @@ package io.cairn.consensus.bootstrap;
 
 import io.cairn.common.concurrent.Backoff;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.LogInterval;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.Identity;
@@ -51,7 +52,6 @@ record Joiner(
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration RETRY_DELAY_MAX = Duration.ofMillis(500);
-    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /** Rejections that are not retryable. */
     private static final Set<Refusal.Reason> PERMANENT = Set.of(Refusal.Reason.TAKEN, Refusal.Reason.NOT_FOUND);
@@ -108,7 +108,7 @@ record Joiner(
                 .setReplacesVoter(directory.identity().replacesVoter())
                 .build();
         Backoff backoff = new Backoff(RETRY_DELAY_MAX);
-        long nextLog = clock.nanoTime();
+        LogInterval logInterval = LogInterval.immediate(clock);
         while (true) {
             if (server.raft().leadsReady()) {
                 // This peer was elected after it became a voter, so nothing is left to do and no other member would
@@ -138,9 +138,8 @@ record Joiner(
                     failures.add(member.address() + ": no response within " + STEP_TIMEOUT.toSeconds() + " s");
                 }
             }
-            if (clock.nanoTime() - nextLog >= 0) {
+            if (logInterval.tryAcquire()) {
                 LOG.info("join step {} is pending: {}", step, failures);
-                nextLog = clock.nanoTime() + LOG_INTERVAL.toNanos();
             }
             clock.sleep(backoff.next());
         }

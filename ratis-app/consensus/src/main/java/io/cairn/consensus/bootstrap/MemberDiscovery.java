@@ -2,6 +2,7 @@ package io.cairn.consensus.bootstrap;
 
 import io.cairn.common.concurrent.Backoff;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.LogInterval;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.peer.HelloClient;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
@@ -22,12 +23,11 @@ public final class MemberDiscovery {
 
     private static final Duration RETRY_DELAY_MAX = Duration.ofMillis(200);
     private static final Duration LOG_FIRST_AFTER = Duration.ofSeconds(3);
-    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     private final HelloClient hello;
     private final Clock clock;
     private final Backoff backoff = new Backoff(RETRY_DELAY_MAX);
-    private long nextLog;
+    private final LogInterval logInterval;
 
     /**
      * @param responses the responses by member name, in the order queried
@@ -47,7 +47,7 @@ public final class MemberDiscovery {
     public MemberDiscovery(HelloClient hello, Clock clock) {
         this.hello = hello;
         this.clock = clock;
-        this.nextLog = clock.nanoTime() + LOG_FIRST_AFTER.toNanos();
+        this.logInterval = new LogInterval(clock, LOG_FIRST_AFTER, LogInterval.DEFAULT);
     }
 
     /** @param members the host:port of each peer port, by name; this peer is skipped */
@@ -79,9 +79,8 @@ public final class MemberDiscovery {
 
     /** Waits for the next round, and logs the reason periodically. */
     public void pause(String waitingFor) throws InterruptedException {
-        if (clock.nanoTime() - nextLog > 0) {
+        if (logInterval.tryAcquire()) {
             LOG.info("waiting for {}", waitingFor);
-            nextLog = clock.nanoTime() + LOG_INTERVAL.toNanos();
         }
         clock.sleep(backoff.next());
     }

@@ -1,5 +1,6 @@
 package io.cairn.consensus.disk;
 
+import io.cairn.common.Majority;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.DiskHeadroom;
 import io.cairn.consensus.DiskSpace;
@@ -240,7 +241,7 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
                 .toList();
         long withSpace = voters.stream().filter(this::hasSpace).count();
         long accepting = voters.stream().filter(v -> !isFull(v) && isInSync(v)).count();
-        return 2 * Math.min(withSpace, accepting) > voters.size();
+        return Majority.isReached(Math.min(withSpace, accepting), voters.size());
     }
 
     /** Whether a peer's disk is not nearly full, as far as is known here. Thread-safe. */

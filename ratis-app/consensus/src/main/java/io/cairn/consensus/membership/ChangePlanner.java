@@ -1,5 +1,6 @@
 package io.cairn.consensus.membership;
 
+import io.cairn.common.Majority;
 import io.cairn.consensus.MemberControl.MemberChange;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.MemberControl.MemberChangeException.Reason;
@@ -256,7 +257,7 @@ final class ChangePlanner {
                 .map(member -> table.label(member.id()))
                 .toList();
         int started = listed.size() - unstarted.size();
-        if (started < VoterSet.majority(plannedVoters)) {
+        if (!Majority.isReached(started, plannedVoters)) {
             refuse(
                     Reason.NOT_ENOUGH_STARTED,
                     "only " + started + " of " + plannedVoters + " voters would have started; first start or remove "

@@ -1,5 +1,6 @@
 package io.cairn.consensus.membership;
 
+import io.cairn.common.Majority;
 import io.cairn.consensus.MemberControl.Quorum;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
@@ -53,16 +54,12 @@ record VoterSet(List<Long> ids, Map<Long, String> unavailable) {
     }
 
     boolean hasQuorum() {
-        return quorum().inSync() >= majority(size());
-    }
-
-    static int majority(int voters) {
-        return voters / 2 + 1;
+        return Majority.isReached(quorum().inSync(), size());
     }
 
     /** Explains to an operator why these voters have no quorum. */
     String shortfall() {
-        return "writes would need " + majority(size()) + " of " + size() + " voters, but " + causes();
+        return "writes would need " + Majority.of(size()) + " of " + size() + " voters, but " + causes();
     }
 
     String causes() {

@@ -1,5 +1,6 @@
 package io.cairn.consensus.node;
 
+import io.cairn.common.Majority;
 import io.cairn.consensus.AppliedRaftLog;
 import io.cairn.consensus.DiskHeadroom;
 import io.cairn.consensus.DiskSpace.Level;
@@ -241,7 +242,7 @@ record LocalReplica(
                 inSync += leader.replication(p.id()).isInSync() ? 1 : 0;
             }
         }
-        return Math.max(0, inSync - (voters / 2 + 1));
+        return Majority.toleratedFailures(inSync, voters);
     }
 
     private List<FollowerStatus> followers() {

@@ -1,5 +1,6 @@
 package io.cairn.consensus.peer;
 
+import io.cairn.common.Majority;
 import io.cairn.consensus.LocalMachine;
 import io.cairn.protocol.FeaturesRequest;
 import io.cairn.protocol.FeaturesResponse;
@@ -82,11 +83,10 @@ public final class MemberFeatures implements PeerService.Call {
         public boolean hasMajority() {
             List<Participant> voters =
                     members.stream().filter(Participant::voter).toList();
-            return 2
-                            * voters.stream()
-                                    .filter(voter -> received.containsKey(voter.id()))
-                                    .count()
-                    > voters.size();
+            long responded = voters.stream()
+                    .filter(voter -> received.containsKey(voter.id()))
+                    .count();
+            return Majority.isReached(responded, voters.size());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.cairn.consensus.recovery;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.LogInterval;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,6 @@ public final class StartBarrier {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     private final Supplier<CompletableFuture<Long>> committed;
     private final Supplier<CompletableFuture<Boolean>> reachesMajority;
@@ -77,7 +77,7 @@ public final class StartBarrier {
         long began = now;
         long reached = now;
         long nextProbe = now + PROBE_INTERVAL.toNanos();
-        long nextLog = now + LOG_INTERVAL.toNanos();
+        LogInterval logInterval = LogInterval.delayed(clock);
         while (true) {
             target = target == null ? resultOrNull(committed.get()) : target;
             if (target != null && applied.getAsLong() >= Math.max(target, storedCommit)) {
@@ -98,9 +98,8 @@ public final class StartBarrier {
                 }
                 nextProbe = clock.nanoTime() + PROBE_INTERVAL.toNanos();
             }
-            if (now - nextLog >= 0) {
+            if (logInterval.tryAcquire()) {
                 LOG.info("catching up: applied {} of {}", applied.getAsLong(), target == null ? "unknown" : target);
-                nextLog = now + LOG_INTERVAL.toNanos();
             }
             clock.sleep(POLL_INTERVAL);
         }

@@ -1,6 +1,7 @@
 package io.cairn.consensus.restore;
 
 import com.google.protobuf.ByteString;
+import io.cairn.common.Majority;
 import io.cairn.protocol.InitialMember;
 import io.cairn.protocol.RestoredCluster;
 import java.util.List;
@@ -37,7 +38,9 @@ final class RestoredInitialMembers {
 
     /** The member that proposes the cluster; empty if no majority has this member's data. */
     Optional<String> coordinator() {
-        return matching.size() > all.size() / 2 ? Optional.of(matching.get(0).name()) : Optional.empty();
+        return Majority.isReached(matching.size(), all.size())
+                ? Optional.of(matching.get(0).name())
+                : Optional.empty();
     }
 
     /**

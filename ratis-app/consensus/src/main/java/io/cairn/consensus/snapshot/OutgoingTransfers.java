@@ -1,6 +1,7 @@
 package io.cairn.consensus.snapshot;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.LogInterval;
 import io.cairn.consensus.TransferStatus;
 import io.cairn.consensus.snapshot.OutgoingTransfer.TransferredSnapshot;
 import io.cairn.protocol.ChunkRequest;
@@ -29,7 +30,7 @@ public final class OutgoingTransfers implements RaftLogHolds {
     private final Clock clock;
     private final Map<Long, OutgoingTransfer> byPeer = new ConcurrentHashMap<>();
     private final AtomicLong sentBytes = new AtomicLong();
-    private volatile long reportAt;
+    private final LogInterval logInterval;
 
     /**
      * @param newestSnapshot the index of this peer's newest snapshot, or 0
@@ -43,7 +44,7 @@ public final class OutgoingTransfers implements RaftLogHolds {
         this.commits = commits;
         this.throttlesFor = throttlesFor;
         this.clock = clock;
-        this.reportAt = clock.nanoTime();
+        this.logInterval = LogInterval.delayed(clock);
     }
 
     /**
@@ -109,8 +110,7 @@ public final class OutgoingTransfers implements RaftLogHolds {
             byPeer.put(peer, transfer);
         }
         transfer.progressed(now, request.getReceived(), request.getReceived() + length, request.getReused());
-        if (now - reportAt >= TransferLimits.PROGRESS_INTERVAL.toNanos()) {
-            reportAt = now;
+        if (logInterval.tryAcquire()) {
             transfers()
                     .forEach(t ->
                             LOG.info("sending the snapshot at {} to {}: {}", t.index(), t.peerName(), t.progress()));

@@ -2,6 +2,7 @@ package io.cairn.consensus.snapshot;
 
 import io.cairn.common.concurrent.Backoff;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.LogInterval;
 import io.cairn.consensus.directory.CopySources;
 import io.cairn.consensus.peer.HelloClient;
 import io.cairn.consensus.snapshot.SpaceCheck.NoSpaceException;
@@ -24,7 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotDownload {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
     private static final Duration RETRY_DELAY_MAX = Duration.ofMillis(500);
-    private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
     /**
      * How long to look for a snapshot. The other peers may be starting too, and take a snapshot only when one is due.
@@ -77,7 +77,7 @@ public final class SnapshotDownload {
         SnapshotReceiver receiver =
                 new SnapshotReceiver(directory, hello.self().getName(), local, copySources, blocks, () -> 0, clock);
         long start = clock.nanoTime();
-        long nextLog = start;
+        LogInterval logInterval = LogInterval.immediate(clock);
         Backoff backoff = new Backoff(RETRY_DELAY_MAX);
 
         while (clock.nanoTime() - start < SEARCH_TIMEOUT.toNanos()) {
@@ -86,9 +86,8 @@ public final class SnapshotDownload {
                     return;
                 }
             }
-            if (clock.nanoTime() - nextLog >= 0) {
+            if (logInterval.tryAcquire()) {
                 LOG.info("waiting for a peer that has a snapshot at {} or later, at {}", minIndex, addresses);
-                nextLog = clock.nanoTime() + LOG_INTERVAL.toNanos();
             }
             Blocking.sleep(clock, backoff.next());
         }

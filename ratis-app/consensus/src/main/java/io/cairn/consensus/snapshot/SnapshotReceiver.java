@@ -3,6 +3,7 @@ package io.cairn.consensus.snapshot;
 import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.common.concurrent.LogInterval;
 import io.cairn.common.concurrent.TaskGroup;
 import io.cairn.consensus.TransferStatus;
 import io.cairn.consensus.directory.CopySources;
@@ -263,7 +264,7 @@ final class SnapshotReceiver {
         private final IncomingSnapshot incoming;
         private final Guard guard;
         private long nextCheck = clock.nanoTime() + TransferLimits.HOLD_RENEW_INTERVAL.toNanos();
-        private long nextLog = clock.nanoTime() + TransferLimits.PROGRESS_INTERVAL.toNanos();
+        private final LogInterval logInterval = LogInterval.delayed(clock);
 
         Reporter(IncomingTransfer transfer, IncomingSnapshot incoming, Guard guard) {
             this.transfer = transfer;
@@ -278,12 +279,11 @@ final class SnapshotReceiver {
                 guard.progressed(transfer);
                 nextCheck = now + TransferLimits.HOLD_RENEW_INTERVAL.toNanos();
             }
-            if (now - nextLog >= 0) {
+            if (logInterval.tryAcquire()) {
                 LOG.info(
                         "fetching the snapshot {}: {}",
                         transfer.lastIncluded(),
                         transfer.status(now).progress());
-                nextLog = now + TransferLimits.PROGRESS_INTERVAL.toNanos();
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.cairn.consensus.snapshot;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.LogInterval;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.ApplyGaps;
 import io.cairn.consensus.FailStop;
@@ -39,9 +40,6 @@ final class Snapshotter implements SnapshotService.Listener {
     /** Time to finish a snapshot in progress and take a final snapshot. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-    /** A failure can recur ten times a second, and its stack trace is long. */
-    private static final Duration FAILURE_LOG_INTERVAL = Duration.ofSeconds(10);
-
     /** About the time that a new snapshot takes, so a receiver is better off replaying anything less. */
     private static final Duration REPLAY_AFTER_TRANSFER_MAX = Duration.ofMillis(50);
 
@@ -56,7 +54,9 @@ final class Snapshotter implements SnapshotService.Listener {
     private final Clock clock;
     private final Scheduler scheduler;
     private final AtomicInteger abandoned = new AtomicInteger();
-    private long nextFailureLogNanos;
+
+    /** A failure can recur ten times per second, and its stack trace is long. */
+    private final LogInterval failureLogInterval;
 
     /** The result of the final task; null until shutdown begins. */
     private @Nullable CompletableFuture<Boolean> stopped;
@@ -80,7 +80,7 @@ final class Snapshotter implements SnapshotService.Listener {
         this.failStop = failStop;
         this.clock = clock;
         this.scheduler = scheduler;
-        this.nextFailureLogNanos = clock.nanoTime();
+        this.failureLogInterval = LogInterval.immediate(clock);
     }
 
     /** Call once the Raft log exists. */
@@ -103,8 +103,7 @@ final class Snapshotter implements SnapshotService.Listener {
             }
         } catch (IOException | RuntimeException | Error e) {
             // The next poll retries; if it keeps failing, the Raft log fills up and writes are rejected.
-            if (clock.nanoTime() - nextFailureLogNanos >= 0) {
-                nextFailureLogNanos = clock.nanoTime() + FAILURE_LOG_INTERVAL.toNanos();
+            if (failureLogInterval.tryAcquire()) {
                 LOG.error("snapshot or Raft log purge failed: {}", e.toString(), e);
             }
         }

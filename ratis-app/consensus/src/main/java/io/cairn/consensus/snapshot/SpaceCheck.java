@@ -1,7 +1,9 @@
 package io.cairn.consensus.snapshot;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.LogInterval;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,13 +24,13 @@ final class SpaceCheck {
     private volatile long lacking;
 
     private long lackingSince;
-    private long nextLog;
+    private final LogInterval logInterval;
 
     /** @param freeBytes disk bytes currently available for a transfer */
     SpaceCheck(LongSupplier freeBytes, Clock clock) {
         this.freeBytes = freeBytes;
         this.clock = clock;
-        this.nextLog = clock.nanoTime();
+        this.logInterval = new LogInterval(clock, Duration.ZERO, TransferLimits.SPACE_LOG_INTERVAL);
     }
 
     /** @param missing snapshot bytes still to be fetched */
@@ -65,9 +67,8 @@ final class SpaceCheck {
 
     private NoSpaceException noSpace() {
         NoSpaceException failure = new NoSpaceException("this peer " + reason());
-        if (clock.nanoTime() - nextLog >= 0) {
+        if (logInterval.tryAcquire()) {
             LOG.error("{}; the transfer resumes when space is freed", failure.getMessage());
-            nextLog = clock.nanoTime() + TransferLimits.SPACE_LOG_INTERVAL.toNanos();
         }
         return failure;
     }

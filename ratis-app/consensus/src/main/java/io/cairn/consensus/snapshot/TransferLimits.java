@@ -61,9 +61,6 @@ final class TransferLimits {
      */
     static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(10);
 
-    /** How often progress is logged. */
-    static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
-
     /** A receiver's hold on the Raft log expires after this long without contact. */
     static final Duration HOLD_IDLE_MAX = Duration.ofSeconds(30);
 

@@ -1,5 +1,6 @@
 package io.cairn.consensus.time;
 
+import io.cairn.common.Majority;
 import io.cairn.common.WarningThrottle;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.Scheduler;
@@ -133,7 +134,7 @@ public final class ClusterClock implements PeerService.Call, AutoCloseable {
                 .map(samples::get)
                 .sorted(Comparator.comparingLong((Sample one) -> one.millisAt(now))
                         .reversed())
-                .skip(voters.size() / 2)
+                .skip(Majority.of(voters.size()) - 1L)
                 .findFirst()
                 .orElse(null);
     }

@@ -1,17 +1,11 @@
 package io.cairn.server.config;
 
+import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
 import java.time.Duration;
-import java.util.Locale;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Parses sizes, durations and counts. */
 final class Quantities {
-    private static final Pattern SIZE = Pattern.compile("(\\d+)\\s*([a-z]*)");
-    private static final Map<String, Long> BYTES_BY_UNIT =
-            Map.of("", 1L, "b", 1L, "kib", 1L << 10, "mib", 1L << 20, "gib", 1L << 30, "tib", 1L << 40);
 
     private static final String TOO_LARGE = "too large";
 
@@ -19,12 +13,13 @@ final class Quantities {
 
     /** Parses a size in bytes, such as {@code 1048576}, {@code 64MiB} or {@code 8GiB}. */
     static long size(SettingValue given) throws ConfigException {
-        Matcher matcher = SIZE.matcher(given.text().toLowerCase(Locale.ROOT));
-        Long unit = matcher.matches() ? BYTES_BY_UNIT.get(matcher.group(2)) : null;
-        if (unit == null) {
-            throw given.invalid("not a size; write for example 1048576, 64MiB or 8GiB");
+        try {
+            return ByteSize.parse(given.text());
+        } catch (ArithmeticException e) {
+            throw given.invalid(TOO_LARGE);
+        } catch (IllegalArgumentException e) {
+            throw given.invalid(String.valueOf(e.getMessage()));
         }
-        return product(given, matcher.group(1), unit);
     }
 
     /** Parses a duration in the format of {@link GoDuration}. */
@@ -53,13 +48,9 @@ final class Quantities {
         if (!given.text().matches("\\d+")) {
             throw given.invalid("not a whole number");
         }
-        return product(given, given.text(), 1);
-    }
-
-    private static long product(SettingValue given, String digits, long unit) throws ConfigException {
         try {
-            return Math.multiplyExact(Long.parseLong(digits), unit);
-        } catch (NumberFormatException | ArithmeticException e) {
+            return Long.parseLong(given.text());
+        } catch (NumberFormatException e) {
             throw given.invalid(TOO_LARGE);
         }
     }

@@ -1,5 +1,6 @@
 package io.cairn.server.integrity;
 
+import io.cairn.common.Majority;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.FailStop;
@@ -273,7 +274,7 @@ public final class DivergenceCheck implements AutoCloseable {
             return lastIndices.stream()
                     .filter(last -> last > confirmedIndex)
                     .sorted(Collections.reverseOrder())
-                    .limit(voters.size() / 2 + 1)
+                    .limit(Majority.of(voters.size()))
                     .reduce(Long.MAX_VALUE, Math::min);
         }
     }

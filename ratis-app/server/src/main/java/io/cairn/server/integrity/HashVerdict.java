@@ -1,5 +1,6 @@
 package io.cairn.server.integrity;
 
+import io.cairn.common.Majority;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +33,7 @@ public sealed interface HashVerdict {
             }
         });
         for (Map.Entry<Object, Set<Long>> agreeing : votes.entrySet()) {
-            if (agreeing.getValue().size() > voters.size() / 2) {
+            if (Majority.isReached(agreeing.getValue().size(), voters.size())) {
                 return agreeing.getKey().equals(own) ? new Confirmed() : new Outvoted(agreeing.getValue());
             }
         }

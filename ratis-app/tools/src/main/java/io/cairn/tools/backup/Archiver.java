@@ -4,6 +4,7 @@ import io.cairn.api.admin.CommittedEntries;
 import io.cairn.api.admin.CommittedEntry;
 import io.cairn.client.CairnException;
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.LogInterval;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.storage.Archive;
 import io.cairn.tools.storage.BackupInventory;
@@ -97,7 +98,8 @@ final class Archiver implements BackupLoop.Archiving {
     /** Every write that was acknowledged before this time can be restored. */
     private OptionalLong archivedNanos = OptionalLong.empty();
 
-    private OptionalLong failureLoggedNanos = OptionalLong.empty();
+    /** Null unless archiving is failing. */
+    private @Nullable LogInterval failureLogInterval;
 
     /** @param store a store that only this archiver uses */
     Archiver(Source source, BackupStore store, Clock clock, Consumer<String> steps) {
@@ -326,17 +328,18 @@ final class Archiver implements BackupLoop.Archiving {
     }
 
     private void failed(@Nullable String reason) {
-        if (failureLoggedNanos.isEmpty()
-                || since(failureLoggedNanos.getAsLong()).compareTo(REMINDER_INTERVAL) >= 0) {
+        if (failureLogInterval == null) {
+            failureLogInterval = new LogInterval(clock, Duration.ZERO, REMINDER_INTERVAL);
+        }
+        if (failureLogInterval.tryAcquire()) {
             steps.accept("cannot archive the Raft log: " + reason + "; retrying");
-            failureLoggedNanos = OptionalLong.of(clock.nanoTime());
         }
     }
 
     private void recovered() {
-        if (failureLoggedNanos.isPresent()) {
+        if (failureLogInterval != null) {
             steps.accept("archiving the Raft log again");
-            failureLoggedNanos = OptionalLong.empty();
+            failureLogInterval = null;
         }
     }
 

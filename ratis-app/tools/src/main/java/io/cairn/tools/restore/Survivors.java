@@ -1,5 +1,6 @@
 package io.cairn.tools.restore;
 
+import io.cairn.common.Majority;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.directory.SurvivingDirectory;
@@ -140,13 +141,13 @@ final class Survivors implements AutoCloseable {
 
     /** Whether the intact directories form a quorum, so that restarting their peers is enough. */
     boolean isMajority() {
-        return voters().size() - lostVoters().size() > voters().size() / 2;
+        return Majority.isReached(voters().size() - lostVoters().size(), voters().size());
     }
 
     /** Whether the lost voters could have acknowledged a write on their own. */
     boolean mayLackAcknowledged() {
         boolean joint = mostAdvanced().map(b -> !b.configuration().isStable()).orElse(false);
-        return joint ? !lostVoters().isEmpty() : lostVoters().size() > voters().size() / 2;
+        return joint ? !lostVoters().isEmpty() : Majority.isReached(lostVoters().size(), voters().size());
     }
 
     @Override

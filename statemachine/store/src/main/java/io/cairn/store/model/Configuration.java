@@ -1,5 +1,6 @@
 package io.cairn.store.model;
 
+import io.cairn.common.Majority;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -67,12 +68,14 @@ public record Configuration(List<Participant> current, List<Participant> previou
     }
 
     private static boolean isMajority(List<Participant> participants, Set<Long> peers) {
-        int lead = 0;
+        int voters = 0;
+        int included = 0;
         for (Participant participant : participants) {
             if (participant.voter()) {
-                lead += peers.contains(participant.id()) ? 1 : -1;
+                voters++;
+                included += peers.contains(participant.id()) ? 1 : 0;
             }
         }
-        return lead > 0;
+        return Majority.isReached(included, voters);
     }
 }

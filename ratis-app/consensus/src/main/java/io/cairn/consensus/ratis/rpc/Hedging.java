@@ -1,5 +1,6 @@
 package io.cairn.consensus.ratis.rpc;
 
+import io.cairn.common.Majority;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.function.ToLongFunction;
@@ -43,6 +44,6 @@ record Hedging(ToLongFunction<RaftPeerId> matchIndex) {
                 acknowledged++;
             }
         }
-        return acknowledged > voters.size() / 2;
+        return Majority.isReached(acknowledged, voters.size());
     }
 }

@@ -1,5 +1,6 @@
 package io.cairn.consensus.ratis.rpc;
 
+import io.cairn.common.Majority;
 import io.cairn.consensus.ratis.workaround.VoterRole;
 import java.util.Collection;
 import java.util.function.ToLongFunction;
@@ -35,7 +36,7 @@ record LeavingVoters(ToLongFunction<RaftPeerId> matchIndex) {
                 .mapToLong(voter -> voter.equals(leader) ? end : matchIndex.applyAsLong(voter) + 1)
                 .sorted()
                 .toArray();
-        return Math.min(end, ends[(ends.length - 1) / 2]);
+        return Math.min(end, ends[ends.length - Majority.of(ends.length)]);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.cairn.consensus.ratis.rpc;
 
+import io.cairn.common.Majority;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.raft.ReplicationState;
@@ -61,7 +62,7 @@ public final class Replicators {
                 .filter(id -> id.equals(leader.getId())
                         || (!id.equals(follower) && state(RaftIds.id(id)).isInSync()))
                 .count();
-        return 2 * inSync > voters.size();
+        return Majority.isReached(inSync, voters.size());
     }
 
     private long matchIndex(RaftPeerId follower) {
@@ -133,7 +134,7 @@ public final class Replicators {
         }
         Arrays.sort(others, 0, responding);
         // The leader is part of the majority.
-        int needed = Math.min(responding, voters / 2);
+        int needed = Math.min(responding, Majority.of(voters) - 1);
         return needed == 0 ? 0 : others[needed - 1];
     }
 
