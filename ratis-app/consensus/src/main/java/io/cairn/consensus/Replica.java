@@ -1,7 +1,5 @@
 package io.cairn.consensus;
 
-import io.cairn.consensus.directory.CopySources;
-import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.consensus.raft.AppliedIndex;
 import io.cairn.consensus.raft.RaftState;
 import io.cairn.store.snapshot.SnapshotStore;
@@ -41,11 +39,6 @@ public interface Replica {
 
     /** The cluster's time, in epoch milliseconds; this peer's clock while the cluster's time is unknown. */
     long timeMillis();
-
-    PeerNetwork network();
-
-    /** The members that this peer has copied its state from. */
-    CopySources copySources();
 
     DiskHeadroom disk();
 

@@ -73,7 +73,7 @@ public final class ApiServer implements AutoCloseable {
         backend = Backend.open(replicated, options, host, resources);
         frontend = resources.push(new CloseStack());
         Services services = new Services(backend, info, options, host, frontend);
-        ports = new ServerPorts(services, replicated.consensus().replica().network(), options, host, frontend);
+        ports = new ServerPorts(services, replicated.network(), options, host, frontend);
     }
 
     /** Starts the background work that needs a cluster. */

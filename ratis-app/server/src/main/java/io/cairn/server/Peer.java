@@ -161,17 +161,16 @@ public final class Peer implements AutoCloseable {
                 new RaftNode.Host(timer, directory, store, loops, tls.peerTls(), metrics, machine::offer, failStop);
         CloseStack afterNode = resources.push(new CloseStack());
         node = resources.push(RaftNode.open(options, nodeHost));
-        replicated = new ReplicatedStore(node, store.get());
+        replicated = new ReplicatedStore(node, node.network(), store.get());
         var machineOptions = new MachineHost.Options(
                 options.name(), options.dataDir(), config.api().limits().bytes(), restartsItself);
         machineHost = afterNode.push(new MachineHost(machineOptions, machine, replicated, node.features(), failStop));
         resources.push(machineHost::stop);
-        IndependentMajority independentMajority = new IndependentMajority(
-                node.replica().copySources(), node.replica().network());
+        IndependentMajority independentMajority = new IndependentMajority(node.copySources(), node.network());
         resources
                 .push(new DivergenceCheck(
                         replicated.store(),
-                        node.replica().network(),
+                        node.network(),
                         independentMajority,
                         node,
                         machineHost.results(),

@@ -118,8 +118,7 @@ final class Services {
                 replicated.consensus().snapshots(),
                 replicated::local);
         EntrySender entries = new EntrySender(replicated.consensus().replica().committed(), peer::clusterId);
-        ArchiveProgress archives =
-                ArchiveProgress.sharedWith(replicated.consensus().replica().network());
+        ArchiveProgress archives = ArchiveProgress.sharedWith(replicated.network());
         PeerGauges.registerArchive(host.metrics(), peer, replicated, archives::worstAgeMillis);
         HealthRules health = new HealthRules(host.metrics());
         admin = new AdminService(
@@ -184,8 +183,8 @@ final class Services {
 
     private Reachability reachability(ConsensusOptions options, CloseStack resources) {
         Replica replica = backend.replicated().consensus().replica();
-        Reachability reachability =
-                new Reachability(replica.network(), options.address().expected().url());
+        Reachability reachability = new Reachability(
+                backend.replicated().network(), options.address().expected().url());
         resources.push(new ConnectivityWarnings(
                 options.name(), reachability, () -> replica.raft().leader() != 0));
         return reachability;

@@ -82,7 +82,7 @@ class ApiServerCloseIT {
                         metrics,
                         () -> null,
                         failStop)));
-        ReplicatedStore replicated = new ReplicatedStore(node, store.get());
+        ReplicatedStore replicated = new ReplicatedStore(node, node.network(), store.get());
         return ApiServer.open(
                 replicated,
                 config.api(),
@@ -94,8 +94,7 @@ class ApiServerCloseIT {
                                 replicated,
                                 node.features(),
                                 failStop)),
-                        new IndependentMajority(
-                                node.replica().copySources(), node.replica().network()),
+                        new IndependentMajority(node.copySources(), node.network()),
                         loops,
                         null,
                         config.tlsProtocols(),

@@ -1,15 +1,12 @@
 package io.cairn.store;
 
-import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.auth.Access;
-import io.cairn.store.cluster.AlarmRules;
 import io.cairn.store.cluster.ClusterMetadata;
 import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.cluster.DedupTable;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
-import io.cairn.store.command.Versions;
 import io.cairn.store.engine.BatchWriter;
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.MetaRows;
@@ -28,30 +25,18 @@ import io.cairn.store.machine.EntryAttempt;
 import io.cairn.store.machine.MachineDriver;
 import io.cairn.store.machine.MachineRows;
 import io.cairn.store.machine.MachineState;
-import io.cairn.store.model.Alarm;
-import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.CrashPoint;
-import io.cairn.store.model.DedupEntry;
 import io.cairn.store.model.EntryId;
-import io.cairn.store.model.TokenKey;
 import io.cairn.store.offline.Inspection;
-import io.cairn.store.rocksdb.Generations;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.StoreOptions;
-import io.cairn.store.row.RowTable;
-import io.cairn.store.row.UserDataRows;
-import io.cairn.store.session.IdempotencyKeys;
-import io.cairn.store.timer.MachineTimers;
-import io.cairn.store.timer.RestorePause;
 import io.cairn.store.timer.Timers;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -69,18 +54,14 @@ import org.slf4j.LoggerFactory;
 public final class Store implements ReplicatedState {
     private static final Logger LOG = LoggerFactory.getLogger(Store.class);
 
-    private final StoreOptions options;
+    private final LiveDatabase database;
     private final long entryBytesMax;
-    private final Generations generations;
-
-    /** The number of databases that a snapshot install has replaced and that are not deleted yet. */
-    private final AtomicInteger retiring = new AtomicInteger();
-
+    private final StatePublisher publisher = new StatePublisher();
     private final BatchWriter writer = new BatchWriter();
     private final RecentChecksums checksums = new RecentChecksums();
     private final RecentChecksums machineChecksums = new RecentChecksums();
     private final ReadOptions lookups = new ReadOptions();
-    private Database database;
+
     /** The metadata in the database; differs from the published metadata only in the ID of the last entry. */
     private StoreMetadata metadata;
 
@@ -90,27 +71,16 @@ public final class Store implements ReplicatedState {
     private volatile long nextDueMillis;
     private MachineState machine;
     private int machineChecksum;
-    private boolean standsStill;
+    private boolean clockStalled;
 
     private volatile MachineDriver driver = MachineDriver.of(null);
-    private volatile @Nullable PublishedState published;
-    private volatile @Nullable PublishListener listener;
     private volatile LogListener logListener = LogListener.NONE;
 
-    private Store(StoreOptions options, long entryBytesMax, Generations generations, Database database)
-            throws IOException {
-        this.options = options;
-        this.entryBytesMax = entryBytesMax;
-        this.generations = generations;
+    private Store(LiveDatabase database, long entryBytesMax) throws IOException {
         this.database = database;
-        this.metadata = load(database, generations.live());
-        this.access = access(database, metadata);
-        this.entryLimit = readEntryLimit();
-        this.machine = storedMachine().state();
-        this.machineChecksum = storedMachine().checksum();
-        this.nextDueMillis = readNextDue();
-        this.standsStill = ClockStalls.isOngoing(stored().meta());
-        publish(new PublishedState(new ReadSnapshot(database), metadata, access, machine));
+        this.entryBytesMax = entryBytesMax;
+        reload(load(database.get(), database.directory()));
+        publish(new ReadSnapshot(database.get()), metadata);
     }
 
     /**
@@ -123,20 +93,26 @@ public final class Store implements ReplicatedState {
         return open(directory, options, EntryLimit.BYTES_MIN);
     }
 
-    /**
-     * For tests: assumes {@code entryBytesMax} as the {@link EntryLimit} of members that have not published a limit.
-     */
+    /** For tests: assumes {@code entryBytesMax} as the {@link EntryLimit} of members that have not published a limit. */
     static Store open(Path directory, StoreOptions options, long entryBytesMax) throws IOException {
-        Generations generations = Generations.open(directory);
-        boolean create = !Generations.hasTables(generations.live());
-        Database database = Database.open(generations.live(), options, create);
+        LiveDatabase database = LiveDatabase.open(directory, options);
         try {
-            generations.removeOthers();
-            return new Store(options, entryBytesMax, generations, database);
+            return new Store(database, entryBytesMax);
         } catch (IOException | RuntimeException | Error e) {
-            database.release();
+            database.get().release();
             throw e;
         }
+    }
+
+    /** Reads the values that are kept in memory from the live database, which has this metadata. */
+    private void reload(StoreMetadata loaded) {
+        metadata = loaded;
+        access = Access.of(stored().meta(), metadata.versions());
+        entryLimit = readEntryLimit();
+        machine = storedMachine().state();
+        machineChecksum = storedMachine().checksum();
+        clockStalled = ClockStalls.isOngoing(stored().meta());
+        nextDueMillis = readNextDue();
     }
 
     private StoreMetadata load(Database from, Path where) throws IOException {
@@ -149,34 +125,12 @@ public final class Store implements ReplicatedState {
         return read;
     }
 
-    private Access access(Database from, StoreMetadata stored) {
-        return Access.of(new Rows(from, lookups, null, 0, 0).meta(), stored.versions());
-    }
-
     private EntryLimit readEntryLimit() {
         return EntryLimit.of(stored().meta(), metadata.clusterMetadata().configuration(), entryBytesMax);
     }
 
     private long readNextDue() {
-        if (!AlarmRules.allowsTimers(metadata.clusterMetadata())) {
-            return Timers.NEVER;
-        }
-        RowTable table = stored().userData();
-        if (MachineTimers.isResolving(table)) {
-            return 0;
-        }
-        RestorePause hold = RestorePause.of(table);
-        long expiry = Math.min(
-                hold.expiry() ? Timers.NEVER : Timers.nextDue(table, UserDataRows.LOG_EXPIRY),
-                Math.min(Timers.nextDue(table, UserDataRows.LOG_SWEEP), IdempotencyKeys.nextExpiry(table)));
-        if (hold.timers() || machine.obstacle() != null) {
-            return expiry;
-        }
-        return Math.min(
-                expiry,
-                metadata.clusterMetadata().alarmed(Alarm.Type.NOSPACE)
-                        ? Timers.nextDueWithoutSpace(table, UserDataRows.MACHINE_TIMER)
-                        : Timers.nextDue(table, UserDataRows.MACHINE_TIMER));
+        return TimerExecution.nextDueMillis(stored().userData(), metadata.clusterMetadata(), machine);
     }
 
     private MachineRows storedMachine() {
@@ -184,7 +138,7 @@ public final class Store implements ReplicatedState {
     }
 
     private Rows stored() {
-        return new Rows(database, lookups, null, metadata.revision(), metadata.compactedRevision());
+        return new Rows(database.get(), lookups, null, metadata.revision(), metadata.compactedRevision());
     }
 
     /** Registers an instance of the state machine, to be called on the apply thread. */
@@ -213,16 +167,16 @@ public final class Store implements ReplicatedState {
     }
 
     /**
-     * Applies an entry only until a timer or command has reached the milestone. The rest of the entry is lost, so the store
+     * Applies an entry only until a timer or command has reached the target. The rest of the entry is lost, so the store
      * can then seed a new cluster, but cannot apply further entries of this Raft log. Apply thread.
      */
-    public void applyUpTo(ReplayTarget last, EntryId entryId, long timeMillis, List<Batch> batches) {
-        apply(entryId, timeMillis, batches, last::isReachedBy);
+    public void applyUpTo(ReplayTarget target, EntryId entryId, long timeMillis, List<Batch> batches) {
+        apply(entryId, timeMillis, batches, target::isReachedBy);
     }
 
-    /** Whether the applied entries have reached the milestone. Apply thread. */
-    public boolean hasReached(ReplayTarget milestone) {
-        return milestone.isReachedBy(stored());
+    /** Whether the applied entries have reached the target. Apply thread. */
+    public boolean hasReached(ReplayTarget target) {
+        return target.isReachedBy(stored());
     }
 
     private List<BatchResult> apply(EntryId entryId, long timeMillis, List<Batch> batches, Predicate<State> isLast) {
@@ -235,13 +189,14 @@ public final class Store implements ReplicatedState {
         Overlay overlay = execution.state();
         boolean accessChanged = access != execution.access();
         access = execution.access();
-        UserDataUsage.update(overlay.userData(), current().pin().rows(metadata).userData());
+        UserDataUsage.update(
+                overlay.userData(), publisher.current().pin().rows(metadata).userData());
         StoreMetadata after = entry.withRevisions(overlay.revision(), overlay.compactedRevision())
                 .with(execution.clusterMetadata(), execution.origins())
                 .with(execution.versions());
         RevisionTimes.record(overlay.meta(), metadata, after);
-        if (standsStill || ClockStalls.isBehind(timeMillis, metadata)) {
-            standsStill = ClockStalls.record(overlay.meta(), timeMillis, metadata, after);
+        if (clockStalled || ClockStalls.isBehind(timeMillis, metadata)) {
+            clockStalled = ClockStalls.record(overlay.meta(), timeMillis, metadata, after);
         }
         // The overlay reads from a state that the write releases.
         long lastSequence = execution.changedLogs().isEmpty() ? 0 : Sequences.last(overlay.userData());
@@ -279,7 +234,7 @@ public final class Store implements ReplicatedState {
 
     /** An attempt has its own reference to the state, since its thread may outlive the entry. */
     private EntryAttempt<Execution> attempt(Execution.Context entry, List<Batch> batches, boolean timersDue) {
-        ReadSnapshot pin = current().pin();
+        ReadSnapshot pin = publisher.current().pin();
         pin.retain();
         Rows stored = pin.rows(metadata);
         return new EntryAttempt<>(
@@ -302,12 +257,12 @@ public final class Store implements ReplicatedState {
 
     @SuppressWarnings("ReferenceEquality") // An unchanged membership is the same object.
     private void write(@Nullable Overlay state, StoreMetadata after, MachineState machineAfter) {
-        StoreMetadata written = writer.write(database, state, metadata, after);
+        StoreMetadata written = writer.write(database.get(), state, metadata, after);
         CrashPoint.ENTRY_WRITTEN.reached();
         if (machineAfter.isDiverged() && !machine.isDiverged()) {
             // After a crash, a replay of the nondeterministic commands would not yield the copy that an operator
             // chooses.
-            flush();
+            database.flush();
         }
         boolean membershipChanged = after.clusterMetadata() != metadata.clusterMetadata();
         boolean machineChanged = machineAfter != machine;
@@ -319,51 +274,23 @@ public final class Store implements ReplicatedState {
         if (membershipChanged || machineChanged || (state != null && Timers.isNextDueChangedBy(state.userData()))) {
             nextDueMillis = readNextDue();
         }
-        publish(new PublishedState(current().pin().next(state), metadata, access, machine));
-    }
-
-    private void flush() {
-        try {
-            database.flush();
-        } catch (RocksDBException e) {
-            throw RocksFailures.writing(e);
-        }
+        publish(publisher.current().pin().next(state), metadata);
     }
 
     @Override
     public void advance(EntryId entryId) {
-        PublishedState now = published;
-        if (now != null && entryId.index() > now.metadata().lastEntry().index()) {
-            published = new PublishedState(now.pin(), now.metadata().at(entryId), now.access(), now.machine());
-        }
+        publisher.advance(entryId);
     }
 
-    private void publish(PublishedState next) {
+    private void publish(ReadSnapshot snapshot, StoreMetadata visible) {
         machineChecksums.add(metadata.lastEntry().index(), machineChecksum);
         checksums.add(metadata.lastEntry().index(), metadata.checksum());
-        PublishedState last = published;
-        published = next;
-        if (last != null) {
-            last.pin().release();
-            notifyListener(last, next);
-        }
-    }
-
-    private void notifyListener(PublishedState last, PublishedState next) {
-        StoreMetadata before = last.metadata();
-        StoreMetadata after = next.metadata();
-        PublishListener current = listener;
-        boolean changed = before.revision() != after.revision()
-                || before.compactedRevision() != after.compactedRevision()
-                || last.access() != next.access();
-        if (current != null && changed) {
-            current.published(after.revision(), after.compactedRevision());
-        }
+        publisher.publish(new PublishedState(snapshot, visible, access, machine));
     }
 
     /** Sets the listener for new revisions and compactions, replacing any previous one. */
     public void listen(PublishListener listener) {
-        this.listener = listener;
+        publisher.listen(listener);
     }
 
     /** Sets the listener for changes of logs, replacing any previous one. */
@@ -377,50 +304,17 @@ public final class Store implements ReplicatedState {
     }
 
     PinnedView pinned() {
-        while (true) {
-            PublishedState now = current();
-            if (now.pin().retain()) {
-                return new PinnedView(now);
-            }
-            Thread.onSpinWait();
-        }
+        return publisher.pinned();
     }
 
-    /** The ID of the last entry applied to the newest published state, whether or not it changed anything. */
-    public EntryId published() {
-        return current().metadata().lastEntry();
+    /** Returns the in-memory values of the newest published state. Does not access the disk. */
+    public StoreStatus status() {
+        return publisher.current();
     }
 
     @Override
     public ClusterState cluster() {
-        return current().metadata();
-    }
-
-    /** The active alarms in the newest published state. Cheap. */
-    public List<Alarm> alarms() {
-        return current().metadata().clusterMetadata().alarms();
-    }
-
-    /** The status of the full checks in the newest published state. Cheap. */
-    public CheckStatus checks() {
-        return current().metadata().clusterMetadata().checks();
-    }
-
-    /** The token signing key in the newest published state; null if authentication is off. Cheap. */
-    public @Nullable TokenKey tokenKey() {
-        return current().access().tokenKey();
-    }
-
-    /** The active versions in the newest published state. Cheap. */
-    public Versions versions() {
-        return current().metadata().versions();
-    }
-
-    /**
-     * The time of the newest published state, in milliseconds since the epoch; 0 before the first entry with commands.
-     */
-    public long timeMillis() {
-        return current().metadata().timeMillis();
+        return publisher.current().metadata();
     }
 
     @Override
@@ -445,11 +339,6 @@ public final class Store implements ReplicatedState {
         return machineChecksums;
     }
 
-    /** The code and the suspension of the state machine in the newest published state. Cheap. */
-    public MachineState machine() {
-        return current().machine();
-    }
-
     /** See {@link MachineDriver#isStalled}. Cheap. */
     public boolean isStalled() {
         return driver.isStalled();
@@ -458,24 +347,6 @@ public final class Store implements ReplicatedState {
     /** The limit that applies to the next entry. Cheap. */
     public EntryLimit entryLimit() {
         return entryLimit;
-    }
-
-    /** Revision of the newest published state. */
-    public long revision() {
-        return current().metadata().revision();
-    }
-
-    /** A peer's batch deduplication row in the newest published state; null if it is not a member. */
-    public @Nullable DedupEntry dedupEntry(long id) {
-        return current().metadata().origins().row(id);
-    }
-
-    private PublishedState current() {
-        PublishedState now = published;
-        if (now == null) {
-            throw new IllegalStateException("the store is closed");
-        }
-        return now;
     }
 
     @Override
@@ -510,60 +381,18 @@ public final class Store implements ReplicatedState {
             LOG.info("not installing files at {}: the store is at {}", offered, metadata.lastEntry());
             return false;
         }
-        Path next = generations.next();
-        DurableFiles.delete(next);
-        Generations.copyFiles(files, Files.createDirectory(next));
-        CrashPoint.INSTALL_CLONED.reached();
-        DurableFiles.sync(DurableFiles.parent(next));
-        Database replacement = Database.open(next, options, false);
-        Path retired = generations.live();
-        StoreMetadata read;
-        try {
-            read = load(replacement, next);
-            CrashPoint.INSTALL_OPENED.reached();
-            generations.advance();
-            CrashPoint.INSTALL_IN_CHARGE.reached();
-        } catch (IOException | RuntimeException e) {
-            replacement.release();
-            throw e;
-        }
-        swap(replacement, read, retired);
+        database.replace(files, this::load, this::installed);
         return true;
     }
 
-    private void swap(Database replacement, StoreMetadata read, Path retired) {
-        Database old = database;
-        database = replacement;
-        metadata = read;
-        PublishedState last = current();
-        EntryId entryId = last.metadata().lastEntry().compareTo(read.lastEntry()) > 0
-                ? last.metadata().lastEntry()
-                : read.lastEntry();
-        access = access(replacement, read);
-        entryLimit = readEntryLimit();
-        machine = storedMachine().state();
-        machineChecksum = storedMachine().checksum();
-        standsStill = ClockStalls.isOngoing(stored().meta());
-        nextDueMillis = readNextDue();
-        publish(new PublishedState(new ReadSnapshot(replacement), read.at(entryId), access, machine));
+    private void installed(StoreMetadata loaded) {
+        EntryId visible = status().lastEntry();
+        reload(loaded);
+        // Readers must not see the last entry go back, and entries that changed nothing may have advanced it further.
+        publish(
+                new ReadSnapshot(database.get()),
+                visible.compareTo(loaded.lastEntry()) > 0 ? loaded.at(visible) : loaded);
         logListener.changedAll();
-        try {
-            retiring.incrementAndGet();
-            old.retire(() -> {
-                delete(retired);
-                retiring.decrementAndGet();
-            });
-        } catch (RocksDBException e) {
-            throw RocksFailures.writing(e);
-        }
-    }
-
-    private static void delete(Path directory) {
-        try {
-            DurableFiles.delete(directory);
-        } catch (IOException e) {
-            LOG.warn("cannot delete {}; the next start tries again", directory, e);
-        }
     }
 
     /** Gives access to the store's size on disk and to its maintenance operations. */
@@ -592,23 +421,19 @@ public final class Store implements ReplicatedState {
         }
     }
 
-    /** Flushes and closes the store; open views keep the database open. Apply thread. */
+    /** Flushes and closes the store. Open views keep the database open. Apply thread. */
     @Override
     public void close() {
-        PublishedState last = published;
-        if (last == null) {
-            return;
+        if (publisher.close()) {
+            database.get().release();
+            writer.close();
+            lookups.close();
         }
-        published = null;
-        last.pin().release();
-        database.release();
-        writer.close();
-        lookups.close();
     }
 
     /** Whether the last view is closed too, so that nothing uses the directory any more. Call after {@link #close}. */
     public boolean isReleased() {
-        return database.isClosed() && retiring.get() == 0;
+        return database.isReleased();
     }
 
     /** Notified when a published state changes the revision, the compacted revision, or users and roles. */

@@ -3,6 +3,7 @@ package io.cairn.store;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Keys;
 import io.cairn.store.auth.AuthView;
+import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.Operation.Range;
 import io.cairn.store.command.Operation.Txn;
 import io.cairn.store.command.Outcome;
@@ -104,6 +105,11 @@ public interface View extends AutoCloseable {
      * @param principal null if unauthenticated
      */
     Outcome.@Nullable Reason denial(@Nullable Principal principal, RequiredPermission permission);
+
+    /** Returns the tenant of a caller according to the users and roles in this view. The principal is null if the caller is not authenticated. */
+    default Tenant tenant(@Nullable Principal principal) {
+        return Tenant.of(principal, permission -> denial(principal, permission) == null);
+    }
 
     /** An identity token for this view's users and roles, replaced whenever they may have changed. Cheap. */
     Object usersAndRoles();

@@ -79,7 +79,8 @@ class BatchRulesTest {
         assertInstanceOf(BatchResult.Executed.class, apply(ORIGIN, 2, NONCE, 5));
         assertEquals(skipped(BatchResult.SkipReason.DUPLICATE), apply(ORIGIN, 2, NONCE, 4));
         assertInstanceOf(BatchResult.Executed.class, apply(ORIGIN, 3, NONCE + 1, 1));
-        assertEquals(new DedupEntry(ORIGIN, 3, NONCE + 1, 1), fixture.store.dedupEntry(ORIGIN));
+        assertEquals(
+                new DedupEntry(ORIGIN, 3, NONCE + 1, 1), fixture.store.status().dedupEntry(ORIGIN));
         assertEquals(4, fixture.all().get(0).modRevision(), "three puts");
         assertEquals(new EntryId(1, fixture.index), fixture.store.lastEntry(), "skipped ones count as applied");
     }
@@ -92,7 +93,7 @@ class BatchRulesTest {
         assertEquals(
                 skipped(BatchResult.SkipReason.COVERED), fixture.store.apply(entryId, fixture.batch(put("k", "2"))));
         fixture.store.applyConfiguration(entryId, Fixture.configuration(5));
-        assertNull(fixture.store.dedupEntry(5));
+        assertNull(fixture.store.status().dedupEntry(5));
         fixture.close();
         fixture = new Fixture(directory);
         assertEquals(entryId, fixture.store.lastEntry());
@@ -131,11 +132,11 @@ class BatchRulesTest {
         fixture.store.applyConfiguration(fixture.next(), joint);
         assertEquals(List.of(5L, 6L, ORIGIN), members().stream().map(Member::id).toList());
         assertEquals(List.of("http://host5:2380"), members().get(0).peerUrls());
-        assertEquals(new DedupEntry(6, 0, 0, 0), fixture.store.dedupEntry(6));
+        assertEquals(new DedupEntry(6, 0, 0, 0), fixture.store.status().dedupEntry(6));
         assertInstanceOf(BatchResult.Executed.class, apply(6, 1, 1, 1));
 
         fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(ORIGIN, 5));
-        assertNull(fixture.store.dedupEntry(6));
+        assertNull(fixture.store.status().dedupEntry(6));
         assertEquals(skipped(BatchResult.SkipReason.UNKNOWN_ORIGIN), apply(6, 1, 1, 2));
         assertEquals(member(ORIGIN, "n1", true), members().get(1), "published rows stay");
     }
@@ -156,11 +157,11 @@ class BatchRulesTest {
     void shouldKeepMembersAndOriginsOverARestart() throws Exception {
         fixture.applyOne(publish(ORIGIN, "n1"));
         List<Member> before = members();
-        DedupEntry row = fixture.store.dedupEntry(ORIGIN);
+        DedupEntry row = fixture.store.status().dedupEntry(ORIGIN);
         fixture.close();
         fixture = new Fixture(directory);
         assertEquals(before, members());
-        assertEquals(row, fixture.store.dedupEntry(ORIGIN));
+        assertEquals(row, fixture.store.status().dedupEntry(ORIGIN));
     }
 
     private List<Member> members() {

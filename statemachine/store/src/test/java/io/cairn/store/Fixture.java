@@ -61,7 +61,7 @@ public final class Fixture implements AutoCloseable {
         if (index == 0) {
             store.applyConfiguration(next(), configuration(ORIGIN));
         } else {
-            DedupEntry row = store.dedupEntry(ORIGIN);
+            DedupEntry row = store.status().dedupEntry(ORIGIN);
             sequence = row == null ? 0 : row.sequence();
         }
     }

@@ -71,7 +71,7 @@ class LifecycleTest {
             View old = follower.store.view();
             assertTrue(follower.store.install(checkpoint));
             assertEquals(ahead, follower.store.lastEntry());
-            assertEquals(ahead, follower.store.published());
+            assertEquals(ahead, follower.store.status().lastEntry());
             assertEquals(hash, follower.hash(0));
             assertEquals(List.of("0"), values(old));
             assertTrue(Files.exists(own.resolve("live-1")), "the old view still needs it");
@@ -172,7 +172,7 @@ class LifecycleTest {
             EntryId written = fixture.store.lastEntry();
             fixture.store.advance(new EntryId(2, 50));
             fixture.store.advance(new EntryId(1, 40));
-            assertEquals(new EntryId(2, 50), fixture.store.published());
+            assertEquals(new EntryId(2, 50), fixture.store.status().lastEntry());
             assertEquals(written, fixture.store.lastEntry());
             try (View view = fixture.store.view()) {
                 assertEquals(new EntryId(2, 50), view.lastEntry());

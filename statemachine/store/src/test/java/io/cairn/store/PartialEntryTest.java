@@ -52,7 +52,7 @@ class PartialEntryTest {
 
             fixture.store.applyUpTo(new ReplayTarget.Revision(revision), fixture.next(), 5000, batches);
 
-            assertEquals(revision, fixture.store.revision());
+            assertEquals(revision, fixture.store.status().revision());
             assertEquals(revision - 1, fixture.all().size());
             assertEquals(timers, fixture.store.usage().timers());
             assertEquals(records, fixture.read("log", 1).size());

@@ -49,7 +49,7 @@ class RevisionTimesTest {
     private long apply(long millis, Command... commands) {
         fixture.timeMillis = START.toEpochMilli() + millis;
         fixture.apply(commands);
-        return fixture.store.revision();
+        return fixture.store.status().revision();
     }
 
     private long write(long millis) {

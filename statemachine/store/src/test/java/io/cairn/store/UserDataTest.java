@@ -241,8 +241,8 @@ class UserDataTest {
     private void assertGoesOn(Fixture copy) {
         copy.store.use(MACHINE);
         assertEquals(stored(fixture), stored(copy));
-        assertEquals(fixture.store.versions(), copy.store.versions());
-        assertEquals(1000, copy.store.timeMillis());
+        assertEquals(fixture.store.status().versions(), copy.store.status().versions());
+        assertEquals(1000, copy.store.status().timeMillis());
         assertEquals(2000, copy.store.nextDueMillis());
 
         copy.store.apply(copy.next(), 2000, List.of());

@@ -11,8 +11,6 @@ import io.cairn.consensus.Role;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.Stalls;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.consensus.directory.CopySources;
-import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.consensus.propose.ProposalLimits;
 import io.cairn.consensus.raft.AppliedIndex;
 import io.cairn.consensus.raft.MemberChanges;
@@ -47,8 +45,7 @@ record LocalReplica(
         ClusterClock clock,
         Versions supported,
         Supplier<String> waitingFor,
-        AppliedRaftLog committed,
-        CopySources copySources)
+        AppliedRaftLog committed)
         implements Replica {
     /** Maximum number of committed but unapplied entries for a peer to count as ready. */
     private static final long READY_LAG_MAX = 1000;
@@ -109,11 +106,6 @@ record LocalReplica(
     @Override
     public long silentMillis(long member) {
         return raft().silentMillis(member);
-    }
-
-    @Override
-    public PeerNetwork network() {
-        return core.network();
     }
 
     @Override

@@ -28,6 +28,7 @@ import io.cairn.consensus.apply.ApplyProgress;
 import io.cairn.consensus.bootstrap.Bootstrap;
 import io.cairn.consensus.bootstrap.JoinProgress;
 import io.cairn.consensus.bootstrap.MemberWatch;
+import io.cairn.consensus.directory.CopySources;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.disk.DiskWatch;
@@ -41,6 +42,7 @@ import io.cairn.consensus.membership.RemovalListener;
 import io.cairn.consensus.metrics.SlowRequests;
 import io.cairn.consensus.peer.HelloClient;
 import io.cairn.consensus.peer.MemberFeatures;
+import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.consensus.propose.Forwarder;
 import io.cairn.consensus.propose.GroupCommit;
 import io.cairn.consensus.propose.ProposeService;
@@ -183,8 +185,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 clock,
                 features.supported(),
                 bootstrap::waitingFor,
-                committedRaftLog(core),
-                core.directory().copySources());
+                committedRaftLog(core));
     }
 
     private GroupCommit openGroupCommit() {
@@ -433,6 +434,16 @@ public final class RaftNode implements Consensus, AutoCloseable {
     private static AppliedRaftLog committedRaftLog(NodeContext core) {
         ApplyProgress progress = core.progress();
         return new SegmentReader(core.raft()::files, () -> progress.delivered().index());
+    }
+
+    /** Returns the calls between this peer and the other members. */
+    public PeerNetwork network() {
+        return core.network();
+    }
+
+    /** Returns the members from which this peer has copied its data. */
+    public CopySources copySources() throws IOException {
+        return core.directory().copySources();
     }
 
     @Override

@@ -65,7 +65,7 @@ public final class AppliedEntries implements OwnBatches, Installs, Consensus.Lis
         Applier.Listeners listeners = new Applier.Listeners(this, this, this, () -> committed);
         this.applier = new Applier(store, ME, progress, listeners, (what, cause) -> stops.add(what));
         this.last = from.index();
-        DedupEntry row = store.dedupEntry(2);
+        DedupEntry row = store.status().dedupEntry(2);
         this.sequence = row == null ? 0 : row.sequence();
     }
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Whoever upgrades Ratis strikes off what docs/internals/ratis.md lists, so that must be there. */
-class RepairListTest {
+class WorkaroundListTest {
     private static final Path MODULES = Path.of("..");
     private static final Path PAGE = Path.of("..", "..", "docs", "internals", "ratis.md");
     private static final Pattern NAME = Pattern.compile("`(\\w+)`");

@@ -18,9 +18,7 @@ import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.BarrierResponse;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
-import io.cairn.store.Store;
 import io.cairn.store.model.Configuration.Participant;
-import io.cairn.store.rocksdb.StoreOptions;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -240,19 +238,6 @@ class LinearizableReadsTest {
         assertTrue(transport.sent.isEmpty());
     }
 
-    /** A leaked view would pin a RocksDB snapshot forever and still be open when the store closes. */
-    @Test
-    void shouldCloseTheViewOfAReadThatWasCancelled() throws Exception {
-        CompletableFuture<Long> read = reads.linearizable();
-        Sent request = transport.next();
-        assertTrue(read.cancel(false));
-        answer(request, applied.last());
-        reads.close();
-        applied.close();
-        // The database can be reopened only when no view holds it.
-        Store.open(directory.resolve("store"), StoreOptions.DEFAULTS);
-    }
-
     @Test
     void shouldFailWhatWaitsWhenItStops() throws Exception {
         CompletableFuture<Long> asked = reads.linearizable();
@@ -329,15 +314,5 @@ class LinearizableReadsTest {
         CompletableFuture<Long> behind = reads.fresh(Duration.ofHours(1));
         answer(transport.next(), applied.last() + 1);
         assertTrue(staleness(behind).startsWith("cairn: this peer has not been up to date since it started"));
-    }
-
-    @Test
-    void shouldCloseTheViewThatIsTooOld() throws Exception {
-        CompletableFuture<Long> bounded = reads.fresh(Duration.ZERO);
-        answer(transport.next(), applied.last());
-        bounded.get(60, TimeUnit.SECONDS);
-        reads.close();
-        applied.close();
-        Store.open(directory.resolve("store"), StoreOptions.DEFAULTS);
     }
 }

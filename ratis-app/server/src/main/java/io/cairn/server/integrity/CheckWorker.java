@@ -69,7 +69,7 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
 
     @Override
     public void applied(long index, List<BatchResult> batches) {
-        if (replicated.store().checks().index() == index) {
+        if (replicated.store().status().checks().index() == index) {
             begin(index);
         }
     }
@@ -116,7 +116,7 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
     }
 
     private boolean isReported(LocalCheck check) {
-        CheckStatus status = replicated.store().checks();
+        CheckStatus status = replicated.store().status().checks();
         return status.index() == check.index() && status.report(ownId).isPresent();
     }
 
@@ -185,7 +185,7 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
         CheckProgressResponse.Builder progress = CheckProgressResponse.newBuilder();
         if (current == null || current.check().index() != index) {
             return progress.setActivity(
-                            replicated.store().checks().index() < index
+                            replicated.store().status().checks().index() < index
                                     ? "it has not applied the check's entry yet"
                                     : "it has restarted or installed a snapshot since the check began")
                     .build();

@@ -125,7 +125,7 @@ public final class DivergenceCheck implements AutoCloseable {
 
     /** Thread-safe. */
     private void compareResults(long member, Map<Long, Long> theirs) {
-        results.compare(theirs, store.machine().lastChangeIndex())
+        results.compare(theirs, store.status().machine().lastChangeIndex())
                 .ifPresent(found -> LOG.warn(
                         "the state machine is not deterministic: member {} had another result for {}",
                         Long.toHexString(member),
@@ -140,7 +140,7 @@ public final class DivergenceCheck implements AutoCloseable {
         }
         long due = applied.remove();
         long index = reachedIndex < due && store.checksums().after(reachedIndex).isPresent() ? reachedIndex : due;
-        if (store.machine().explainsDifferenceAfter(index)) {
+        if (store.status().machine().explainsDifferenceAfter(index)) {
             confirmed(index);
         } else if (index > confirmedIndex) {
             store.checksums().after(index).ifPresent(own -> new Comparison(index, own).start());
@@ -152,7 +152,7 @@ public final class DivergenceCheck implements AutoCloseable {
      * entries may still differ on a peer whose store was replaced.
      */
     private void confirmByCompleteCheck() {
-        CheckStatus checks = store.checks();
+        CheckStatus checks = store.status().checks();
         if (checks.isComplete() && checks.index() > confirmedIndex) {
             confirmed(checks.index());
         }
@@ -302,7 +302,7 @@ public final class DivergenceCheck implements AutoCloseable {
 
     /** Whether something has happened during the comparison that makes its result obsolete. */
     private boolean isSettled(long index) {
-        return index <= confirmedIndex || store.machine().explainsDifferenceAfter(index);
+        return index <= confirmedIndex || store.status().machine().explainsDifferenceAfter(index);
     }
 
     /** The next round repeats a failed proposal. */
@@ -310,7 +310,7 @@ public final class DivergenceCheck implements AutoCloseable {
         if (isSettled(index)) {
             return;
         }
-        String where = results.differenceAfter(store.machine().lastChangeIndex())
+        String where = results.differenceAfter(store.status().machine().lastChangeIndex())
                 .map(found -> "at " + found)
                 .orElse("by Raft log entry " + index);
         String reason = "it is not deterministic, and made the members' data differ " + where;
@@ -322,7 +322,7 @@ public final class DivergenceCheck implements AutoCloseable {
     }
 
     private boolean isAlarmed() {
-        return store.alarms().contains(CheckStatus.DISPUTE);
+        return store.status().alarms().contains(CheckStatus.DISPUTE);
     }
 
     /**

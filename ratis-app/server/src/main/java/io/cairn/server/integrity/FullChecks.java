@@ -77,10 +77,10 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         this.settings = settings;
         this.failStop = failStop;
         this.damage = new UnrepairedCorruption(
-                () -> replica.network().configuration().get().memberIds().size() == 1, failStop);
+                () -> replicated.network().configuration().get().memberIds().size() == 1, failStop);
         this.worker = new CheckWorker(replicated, damage, Clock.SYSTEM);
         this.survey = new CheckStatusReport(
-                replicated.store()::view, replica.network(), independentMajority, worker::progress, Clock.SYSTEM);
+                replicated.store()::view, replicated.network(), independentMajority, worker::progress, Clock.SYSTEM);
         this.schedule = new CheckSchedule(settings, Clock.SYSTEM);
         replicated.consensus().register(worker);
     }
@@ -142,7 +142,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
      */
     private boolean hasEnded(CheckVerdicts tally) {
         return survey.describe().join().getEnded()
-                && replicated.store().checks().equals(tally.status());
+                && replicated.store().status().checks().equals(tally.status());
     }
 
     /**
@@ -187,11 +187,11 @@ public final class FullChecks implements CheckControl, AutoCloseable {
      */
     private boolean isCausedByMachine(long index) {
         Store store = replicated.store();
-        return store.versions().machine() != null
-                && (new MachineChecksums(store, replica.network())
+        return store.status().versions().machine() != null
+                && (new MachineChecksums(store, replicated.network())
                                 .differAfter(index)
                                 .join()
-                        || store.machine().explainsDifferenceAfter(index));
+                        || store.status().machine().explainsDifferenceAfter(index));
     }
 
     /**
@@ -199,7 +199,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
      * Records such a confirmation, or begins a check to obtain it.
      */
     private void confirmCopy(CheckVerdicts tally) throws IOException {
-        CopySources copySources = replica.copySources();
+        CopySources copySources = independentMajority.copySources();
         CheckStatus status = tally.status();
         // The check may have been completed before this peer had its present store, or before it was a member.
         if (status.isComplete()
@@ -217,7 +217,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     public CompletableFuture<Long> begin(Requester requester) {
         return replicated
                 .propose(new BeginCheck(), requester)
-                .thenApply(outcome -> replicated.store().checks().index());
+                .thenApply(outcome -> replicated.store().status().checks().index());
     }
 
     @Override

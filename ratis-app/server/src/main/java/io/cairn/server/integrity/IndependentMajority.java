@@ -79,4 +79,9 @@ public final class IndependentMajority {
         }
         return independentMajority;
     }
+
+    /** Returns the members from which this peer has copied its data. */
+    CopySources copySources() {
+        return own;
+    }
 }

@@ -108,7 +108,7 @@ final class LocalCheck {
                 throw new CancellationException("hashing took more than " + PIN_MAX.toHours() + " hours");
             }
             if (age.compareTo(PIN_WITHOUT_SPACE_MAX) > 0
-                    && store.alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.NOSPACE)) {
+                    && store.status().alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.NOSPACE)) {
                 throw new CancellationException("the cluster is out of space");
             }
         }

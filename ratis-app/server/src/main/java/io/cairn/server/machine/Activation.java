@@ -73,7 +73,7 @@ final class Activation {
 
     /** Tries to activate the machine, unless it is already active or an attempt is under way. Never fails. */
     synchronized CompletableFuture<?> attempt() {
-        boolean offersCode = own.file() != null && store.machine().active() == null;
+        boolean offersCode = own.file() != null && store.status().machine().active() == null;
         if (attempt.isDone() && (offersCode || (own.isEmbedded() && !isActive()))) {
             attempt = features.get()
                     .thenApply(Responses::withoutSilentLearners)
@@ -98,11 +98,13 @@ final class Activation {
         }
         return isActive()
                 ? CompletableFuture.completedFuture(null)
-                : proposals.propose(new Command.Upgrade(store.versions().cluster(), offer.id()), Requester.CLUSTER);
+                : proposals.propose(
+                        new Command.Upgrade(store.status().versions().cluster(), offer.id()), Requester.CLUSTER);
     }
 
     boolean isActive() {
-        return store.versions().machine() != null && store.machine().source() != MachineState.Source.RESTORED;
+        return store.status().versions().machine() != null
+                && store.status().machine().source() != MachineState.Source.RESTORED;
     }
 
     /** Returns null if commands may enter the Raft log. */
@@ -125,7 +127,7 @@ final class Activation {
     /** Code from a backup runs by itself only if the peers were started with the same file. */
     private @Nullable Obstacle localObstacle() {
         MachineFile file = own.file();
-        MachineState state = store.machine();
+        MachineState state = store.status().machine();
         if (state.source() == MachineState.Source.RESTORED && !own.isEmbedded()) {
             MachineCode restored = state.kept().get(0).code();
             if (file == null || !restored.claimsToBeFrom(file.code().checksum())) {

@@ -20,7 +20,7 @@ record CodeUpload(Store store, Proposals proposals) {
     /** Why some member could not run this code; null if all can. */
     @Nullable
     String obstacle(MachineFile file) {
-        if (file.needsV11() && !store.versions().hasV11()) {
+        if (file.needsV11() && !store.status().versions().hasV11()) {
             return file.code() + " uses the API of Cairn 1.1; upgrade all members, then run `cairn upgrade finalize`";
         }
         // While one jar replaces another, a peer has both on its heap.

@@ -59,7 +59,7 @@ final class Deployment {
         this.reports = reports;
         this.own = own;
         this.replicated = replicated;
-        this.network = replicated.consensus().replica().network();
+        this.network = replicated.network();
         this.blocking = blocking;
         network.service()
                 .serve(
@@ -121,7 +121,8 @@ final class Deployment {
     private void requireNotEmbedded() {
         Store store = replicated.store();
         if (own.isEmbedded()
-                || (store.versions().machine() != null && store.machine().source() == MachineState.Source.PEERS)) {
+                || (store.status().versions().machine() != null
+                        && store.status().machine().source() == MachineState.Source.PEERS)) {
             throw new MachineStateException(
                     "the state machine is embedded, so its code changes with the program; see `cairn upgrade"
                             + " finalize`");
@@ -130,7 +131,7 @@ final class Deployment {
 
     private MachineFile load() {
         requireNotEmbedded();
-        Versions.Machine active = replicated.store().versions().machine();
+        Versions.Machine active = replicated.store().status().versions().machine();
         Path path = own.path();
         if (path == null) {
             throw new MachineStateException(name(network.ownId())
@@ -178,7 +179,7 @@ final class Deployment {
     /** Activates the kept code whose checksum begins with these digits. */
     CompletableFuture<Change> activate(String checksum) {
         requireNotEmbedded();
-        List<MachineCode> matching = replicated.store().machine().kept().stream()
+        List<MachineCode> matching = replicated.store().status().machine().kept().stream()
                 .map(MachineState.Kept::code)
                 .filter(code -> !checksum.isEmpty() && code.checksum().startsWith(checksum))
                 .collect(Collectors.toMap(MachineCode::checksum, code -> code, (newer, older) -> newer))
@@ -212,7 +213,7 @@ final class Deployment {
 
     /** Leaves active code alone, since activating it again would end a suspension that it has caused. */
     private CompletableFuture<Change> change(MachineCode code, Supplier<CompletableFuture<Outcome>> activation) {
-        Change change = new Change(code, replicated.store().machine().active());
+        Change change = new Change(code, replicated.store().status().machine().active());
         if (change.previous() != null && change.previous().checksum().equals(code.checksum())) {
             return CompletableFuture.completedFuture(change);
         }

@@ -114,7 +114,7 @@ public final class MachineHost implements AutoCloseable {
         this.own = own;
         this.store = replicated.store();
         this.failStop = failStop;
-        if (store.machine().active() == null) {
+        if (store.status().machine().active() == null) {
             own.load();
         }
         requireMatch();
@@ -151,7 +151,7 @@ public final class MachineHost implements AutoCloseable {
         if (syncing.isDone() && journal.needsSync()) {
             syncing = CompletableFuture.runAsync(journal::sync, blocking);
         }
-        MachineCode active = store.machine().active();
+        MachineCode active = store.status().machine().active();
         if (active != null && !active.equals(preloaded)) {
             own.unload(active);
             blocking.execute(this::preload);
@@ -159,7 +159,7 @@ public final class MachineHost implements AutoCloseable {
         }
         if (started) {
             activation.attempt().thenRunAsync(submissions::release, scheduler);
-            if (adopting.isDone() && store.machine().isDiverged()) {
+            if (adopting.isDone() && store.status().machine().isDiverged()) {
                 adopting = recovery.reports().thenComposeAsync(this::adopt, scheduler);
             }
         }
@@ -212,7 +212,7 @@ public final class MachineHost implements AutoCloseable {
     }
 
     private void warnOfUnusedFile() {
-        MachineCode active = store.machine().active();
+        MachineCode active = store.status().machine().active();
         Path path = own.path();
         try {
             if (active != null && path != null && !active.claimsToBeFrom(MachineFile.checksum(path))) {
@@ -271,7 +271,7 @@ public final class MachineHost implements AutoCloseable {
 
     private void requireMatch() throws StartRefusedException {
         // The versions are read first, since one entry raises them and makes the cluster keep the code.
-        String mismatch = own.mismatch(store.versions(), store.machine());
+        String mismatch = own.mismatch(store.status().versions(), store.status().machine());
         if (mismatch != null) {
             throw new StartRefusedException(mismatch);
         }

@@ -40,7 +40,7 @@ final class MachineRecovery {
     MachineRecovery(ReplicatedStore replicated, MachineJournal journal, ResultHashes results, Executor blocking) {
         this.replicated = replicated;
         this.store = replicated.store();
-        this.network = replicated.consensus().replica().network();
+        this.network = replicated.network();
         this.journal = journal;
         this.results = results;
         this.blocking = blocking;
@@ -173,7 +173,7 @@ final class MachineRecovery {
      * @param from the name or the hexadecimal id of a member; may be empty after a stall
      */
     CompletableFuture<Outcome> resume(String from) {
-        Suspension suspension = store.machine().suspension();
+        Suspension suspension = store.status().machine().suspension();
         if (suspension == null) {
             throw new MachineStateException("the state machine is not suspended");
         }

@@ -113,7 +113,7 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
             return key == null ? Tenant.ADMIN : Tenant.ANONYMOUS;
         }
         try (View view = reads.local()) {
-            return Tenant.of(view, tokens.identify(token, key, view.auth()));
+            return view.tenant(tokens.identify(token, key, view.auth()));
         }
     }
 
@@ -121,7 +121,7 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
     private Caller identify(ServerCall<?, ?> call, Metadata headers, TokenKey key, View view) {
         String token = token(headers);
         Principal principal = token == null ? certified(call) : tokens.identify(token, key, view.auth());
-        Tenant tenant = Tenant.of(view, principal);
+        Tenant tenant = view.tenant(principal);
         InetSocketAddress address = Origin.address(call, headers);
         ClientId client = principal == null || tenant.equals(Tenant.ANONYMOUS)
                 ? connection(address)

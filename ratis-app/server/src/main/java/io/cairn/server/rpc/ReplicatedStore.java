@@ -3,6 +3,7 @@ package io.cairn.server.rpc;
 import io.cairn.consensus.Consensus;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
+import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.command.Command;
@@ -17,9 +18,10 @@ import org.jspecify.annotations.Nullable;
  * A peer's store, and the consensus module that keeps it identical to the stores of the other peers. Services write by
  * proposing a command, and read from a view that they take after a read barrier. Thread-safe; never blocks.
  *
+ * @param network the calls between peers, for services that query the other members
  * @param store the local store, to which only the consensus module applies entries
  */
-public record ReplicatedStore(Consensus consensus, Store store) implements Proposals, Reads {
+public record ReplicatedStore(Consensus consensus, PeerNetwork network, Store store) implements Proposals, Reads {
     @Override
     public CompletableFuture<Outcome> propose(Command command, Requester requester) {
         return consensus.propose(command, requester);
@@ -56,7 +58,7 @@ public record ReplicatedStore(Consensus consensus, Store store) implements Propo
 
     @Override
     public @Nullable TokenKey tokenKey() {
-        return store.tokenKey();
+        return store.status().tokenKey();
     }
 
     @Override

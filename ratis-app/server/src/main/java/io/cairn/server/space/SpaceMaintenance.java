@@ -51,11 +51,11 @@ public final class SpaceMaintenance implements AutoCloseable {
         Quota.Inputs inputs = new Quota.Inputs(
                 size,
                 () -> read(View::compactedRevision),
-                store::alarms,
+                () -> store.status().alarms(),
                 replica.disk(),
                 this::isDown,
                 () -> replica.raft().configuration().hasVoter(replica.memberId()),
-                () -> store.versions().hasV11(),
+                () -> store.status().versions().hasV11(),
                 this::reclaim);
         quota = new Quota(
                 replica.memberId(),

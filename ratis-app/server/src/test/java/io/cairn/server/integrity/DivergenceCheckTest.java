@@ -180,7 +180,7 @@ class DivergenceCheckTest {
     }
 
     private List<Alarm> alarms() {
-        return node(1).store.alarms();
+        return node(1).store.status().alarms();
     }
 
     private void assertRunning(int... ids) {
@@ -312,7 +312,7 @@ class DivergenceCheckTest {
         time.advance(LONG);
 
         propose(node -> new ClusterCommand.BeginCheck());
-        long check = node(1).store.checks().index();
+        long check = node(1).store.status().checks().index();
         for (Node member : nodes) {
             propose(node -> new ClusterCommand.ReportCheck(check, new CheckStatus.Report(member.id, false, 7, "")));
         }
@@ -385,9 +385,10 @@ class DivergenceCheckTest {
     }
 
     private void assertSuspended() {
-        assertTrue(node(1).store.machine().isDiverged());
+        assertTrue(node(1).store.status().machine().isDiverged());
         assertEquals(
-                List.of("balance"), node(1).store.machine().suspension().fence().describe());
+                List.of("balance"),
+                node(1).store.status().machine().suspension().fence().describe());
         assertEquals(List.of(), alarms());
         assertRunning(1, 2, 3);
     }
@@ -402,7 +403,7 @@ class DivergenceCheckTest {
 
         nodes.forEach(node -> assertEquals(
                 first, node.results.differenceAfter(0).orElseThrow().index()));
-        assertNull(node(1).store.machine().suspension());
+        assertNull(node(1).store.status().machine().suspension());
         assertRunning(1, 2, 3);
     }
 
@@ -438,7 +439,7 @@ class DivergenceCheckTest {
         divergeByMachine(2L);
         time.advance(PROMISED);
         assertEquals(Set.of(1L, 3L), node(2).divergedFrom());
-        assertNull(node(1).store.machine().suspension());
+        assertNull(node(1).store.status().machine().suspension());
     }
 
     @Test

@@ -69,7 +69,7 @@ class ActivationTest {
         String message = String.valueOf(
                 Objects.requireNonNull(activation.obstacle()).failure().getMessage());
         assertTrue(message.contains(reason), message);
-        assertNull(member.store.versions().machine());
+        assertNull(member.store.status().versions().machine());
     }
 
     @Test
@@ -85,7 +85,7 @@ class ActivationTest {
         received.put(3L, same);
         activation.attempt().join();
 
-        assertEquals(own.file().code(), member.store.machine().active());
+        assertEquals(own.file().code(), member.store.status().machine().active());
         assertNull(activation.obstacle());
     }
 
@@ -103,7 +103,8 @@ class ActivationTest {
 
         activation.attempt().join();
 
-        assertEquals(new Versions.Machine("A", 1), member.store.versions().machine());
-        assertNull(member.store.machine().active());
+        assertEquals(
+                new Versions.Machine("A", 1), member.store.status().versions().machine());
+        assertNull(member.store.status().machine().active());
     }
 }

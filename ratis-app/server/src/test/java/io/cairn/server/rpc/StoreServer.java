@@ -40,7 +40,7 @@ public final class StoreServer implements AutoCloseable {
         store.applyConfiguration(new EntryId(1, ++index), new Configuration(List.of(self), List.of()));
         server.peer.onPropose = command -> CompletableFuture.completedFuture(apply(command));
         server.peer.views = store::view;
-        server.peer.tokenKey = store::tokenKey;
+        server.peer.tokenKey = () -> store.status().tokenKey();
     }
 
     public synchronized Outcome apply(Command command) {

@@ -25,7 +25,7 @@ final class ClientRequests {
 
     /** Every other write goes through the state machine, unless this peer has yet to learn of it. */
     CompletableFuture<?> write(String peer, ReplicatedStore replicated) {
-        if (writes % 2 == 0 || replicated.store().machine().active() == null) {
+        if (writes % 2 == 0 || replicated.store().status().machine().active() == null) {
             return put(peer, replicated, "");
         }
         return submit(peer, replicated, "k");

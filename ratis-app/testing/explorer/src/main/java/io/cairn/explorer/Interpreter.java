@@ -55,7 +55,8 @@ final class Interpreter {
         monitor.await(
                 "the state machine is active",
                 () -> cluster.peers().stream()
-                        .allMatch(peer -> peer.replicated().store().machine().active() != null));
+                        .allMatch(peer ->
+                                peer.replicated().store().status().machine().active() != null));
         cluster.peers().forEach(peer -> peer.harm(Harm.NONE));
     }
 

@@ -25,45 +25,55 @@ import io.cairn.store.cluster.ClusterState;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.AccessibleObject;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Dependency rules within and between the modules of a peer; Maven enforces the coarse ones. */
+/** Checks the dependencies between the packages of the peer, the client and the tools. Maven enforces those between modules. */
 @Tag("thorough")
 class ArchitectureTest {
     private static final String[] SERVICES = {
         "io.cairn.server.etcd..", "io.cairn.server.logs..", "io.cairn.server.machine..", "io.cairn.server.admin.."
     };
 
-    private static JavaClasses all;
+    private static final String[] PEER = {
+        "io.cairn.common", "io.cairn.statemachine", "io.cairn.store", "io.cairn.consensus", "io.cairn.server"
+    };
+    private static final String[] TOOLS = {"io.cairn.tools", "io.cairn.cli"};
+    private static final String[] CLIENT = {
+        "io.cairn.client", "io.cairn.api.channel", "io.cairn.api.archive", "io.cairn.tls"
+    };
+
+    private static JavaClasses product;
+    private static JavaClasses peer;
     private static JavaClasses tools;
 
     @BeforeAll
     static void importClasses() {
-        all = new ClassFileImporter()
+        product = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .withImportOption(location -> !location.contains("-tests.jar"))
                 .importPackages(
-                        "io.cairn.common",
-                        "io.cairn.statemachine",
-                        "io.cairn.store",
-                        "io.cairn.consensus",
-                        "io.cairn.server");
-        tools = new ClassFileImporter()
-                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .withImportOption(location -> !location.contains("-tests.jar"))
-                .importPackages("io.cairn.tools", "io.cairn.cli");
+                        Stream.of(PEER, TOOLS, CLIENT).flatMap(Stream::of).toList());
+        peer = within(PEER);
+        tools = within(TOOLS);
+    }
+
+    private static JavaClasses within(String... roots) {
+        return product.that(
+                resideInAnyPackage(Stream.of(roots).map(root -> root + "..").toArray(String[]::new)));
     }
 
     /** A rule that matches no classes would pass vacuously. */
     @Test
     void shouldSeeTheModules() {
-        assertTrue(all.contain("io.cairn.consensus.ratis.RatisLog"));
-        assertTrue(all.contain("io.cairn.store.Store"));
-        assertTrue(all.contain("io.cairn.server.Peer"));
+        assertTrue(peer.contain("io.cairn.consensus.ratis.RatisLog"));
+        assertTrue(peer.contain("io.cairn.store.Store"));
+        assertTrue(peer.contain("io.cairn.server.Peer"));
         assertTrue(tools.contain("io.cairn.tools.restore.Restorer"));
         assertTrue(tools.contain("io.cairn.cli.Cairn"));
+        assertTrue(product.contain("io.cairn.client.internal.Calls"));
     }
 
     @Test
@@ -74,7 +84,7 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage("io.cairn.statemachine", "io.cairn.common", "java..", "org.jspecify..")
-                .check(all);
+                .check(peer);
     }
 
     @Test
@@ -91,24 +101,25 @@ class ArchitectureTest {
                                 "io.cairn.store.offline"))
                         .and(DescribedPredicate.not(belongToAnyOf(ReplicatedState.class, ClusterState.class))))
                 .because("it orders commands and moves the files of snapshots, and reads none of the users' data")
-                .check(all);
+                .check(peer);
     }
 
+    /** Lists what is allowed, so that a new package of the consensus module is internal by default. */
     @Test
     void shouldKeepTheServicesOutOfTheInternalsOfConsensus() {
         noClasses()
                 .that()
                 .resideInAnyPackage(SERVICES)
                 .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
-                        "io.cairn.consensus.apply..",
-                        "io.cairn.consensus.membership..",
-                        "io.cairn.consensus.node..",
-                        "io.cairn.consensus.ratis..",
-                        "io.cairn.consensus.read..",
-                        "io.cairn.consensus.snapshot..")
-                .check(all);
+                .dependOnClassesThat(resideInAPackage("io.cairn.consensus..")
+                        .and(outside(
+                                "io.cairn.consensus",
+                                "io.cairn.consensus.directory",
+                                "io.cairn.consensus.metrics",
+                                "io.cairn.consensus.peer",
+                                "io.cairn.consensus.propose",
+                                "io.cairn.consensus.raft")))
+                .check(peer);
     }
 
     @Test
@@ -119,7 +130,7 @@ class ArchitectureTest {
                 .should()
                 .callMethodWhere(target(owner(assignableTo(ReplicatedState.class)))
                         .and(target(nameMatching("apply.*|advance|install"))))
-                .check(all);
+                .check(peer);
     }
 
     @Test
@@ -158,7 +169,7 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAPackage("org.apache.ratis..")
                 .because("ratis/ is the only importer of Ratis and of what it shades")
-                .check(all);
+                .check(peer);
     }
 
     @Test
@@ -173,7 +184,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.apache.ratis..")
-                .check(all);
+                .check(peer);
     }
 
     @Test
@@ -190,7 +201,7 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAPackage("sun.misc..")
                 .because("private members are resolved and checked when a peer starts")
-                .check(all);
+                .check(peer);
     }
 
     @Test
@@ -202,7 +213,7 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAPackage("io.grpc..")
                 .because("peers have their own protocol")
-                .check(all);
+                .check(peer);
     }
 
     /** Shading leaves these two to the program, and Hadoop brings SLF4J 1.7 and Dropwizard Metrics 3.2. */
@@ -216,7 +227,7 @@ class ArchitectureTest {
                 .callMethod(MetricRegistry.class, "registerGauge", String.class, Gauge.class)
                 .orShould()
                 .callMethod(Timer.class, "update", Duration.class)
-                .check(all);
+                .check(peer);
     }
 
     @Test
@@ -226,7 +237,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.rocksdb..")
-                .check(all);
+                .check(peer);
     }
 
     @Test
@@ -244,7 +255,7 @@ class ArchitectureTest {
                         "io.cairn.api..",
                         "java.net..")
                 .because("what is replicated must compute alike on every peer")
-                .check(all);
+                .check(peer);
     }
 
     @Test
@@ -262,23 +273,22 @@ class ArchitectureTest {
                 .callMethod(System.class, "currentTimeMillis")
                 .orShould()
                 .callMethod(System.class, "nanoTime")
-                .check(all);
+                .check(peer);
     }
 
+    /**
+     * Every package counts on its own, including the root package of a module. The one exception is fixed by the stable API: {@code CairnClient}
+     * returns the types of {@code client.admin} and uses {@code client.internal}, and both of these use {@code Header} or {@code CairnException}.
+     */
     @Test
     void shouldHaveNoCyclesBetweenPackages() {
-        slices().matching("io.cairn.store.(*)..").should().beFreeOfCycles().check(all);
-        slices().matching("io.cairn.server.(*)..").should().beFreeOfCycles().check(all);
-        slices().matching("io.cairn.server.etcd.(*)..")
+        slices().matching("io.cairn.(**)")
                 .should()
                 .beFreeOfCycles()
-                .check(all);
-        slices().matching("io.cairn.consensus.(*)..").should().beFreeOfCycles().check(all);
-        slices().matching("io.cairn.consensus.ratis.(*)")
-                .should()
-                .beFreeOfCycles()
-                .check(all);
-        slices().matching("io.cairn.tools.(*)..").should().beFreeOfCycles().check(tools);
+                .ignoreDependency(
+                        resideInAnyPackage("io.cairn.client.admin", "io.cairn.client.internal"),
+                        resideInAPackage("io.cairn.client"))
+                .check(product);
     }
 
     @Test
@@ -288,23 +298,23 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.cairn.server")
-                .check(all);
+                .check(peer);
         noClasses()
                 .that(outside("io.cairn.consensus.node", "io.cairn.server"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.cairn.consensus.node")
-                .check(all);
+                .check(peer);
     }
 
     @Test
-    void shouldKeepRepairsIndependentOfTheAdapter() {
+    void shouldKeepWorkaroundsIndependentOfTheAdapter() {
         noClasses()
                 .that(inPackagesBelow("io.cairn.consensus.ratis"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.cairn.consensus.ratis")
-                .check(all);
+                .check(peer);
     }
 
     @Test
@@ -315,7 +325,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.util.logging..", "ch.qos.logback..", "org.apache.log4j..")
-                .check(all);
+                .check(peer);
     }
 
     @Test
@@ -333,7 +343,7 @@ class ArchitectureTest {
                 .and(notExtendedHere())
                 .should()
                 .haveModifier(com.tngtech.archunit.core.domain.JavaModifier.FINAL)
-                .check(all);
+                .check(peer);
     }
 
     private static DescribedPredicate<JavaClass> outside(String... packages) {

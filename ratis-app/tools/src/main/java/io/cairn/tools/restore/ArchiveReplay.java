@@ -120,9 +120,9 @@ record ArchiveReplay(
         if (last instanceof ReplayTarget.Position && !reached) {
             throw new MissedException("and its archive do not reach that record");
         }
-        if (store.timeMillis() > lastMillis) {
-            throw new ToolException("this backup has writes of " + Instant.ofEpochMilli(store.timeMillis())
-                    + "; specify an earlier one to begin with");
+        if (store.status().timeMillis() > lastMillis) {
+            throw new ToolException("this backup has writes of "
+                    + Instant.ofEpochMilli(store.status().timeMillis()) + "; specify an earlier one to begin with");
         }
     }
 

@@ -83,12 +83,13 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
 
     /** Snapshots the open store: a failed flush is reported here, but not when RocksDB flushes on close. */
     private static ReplayedState write(Store store, Path scratch, long cluster) throws IOException {
-        SnapshotInfo info = new SnapshotInfo(store.lastEntry(), store.revision(), System.currentTimeMillis(), cluster);
+        SnapshotInfo info =
+                new SnapshotInfo(store.lastEntry(), store.status().revision(), System.currentTimeMillis(), cluster);
         Snapshot made =
                 SnapshotStore.open(scratch.resolve("snapshots"), 1).create(info, store::writeCheckpoint, () -> false);
         ReplayedState recovered = new ReplayedState(
                 Objects.requireNonNull(made, "never aborted"),
-                Instant.ofEpochMilli(store.timeMillis()),
+                Instant.ofEpochMilli(store.status().timeMillis()),
                 store.usage().logs() > 0);
         Inspection.requireIncluded(recovered.files(), info.lastEntry());
         Inspection.verify(recovered.files());

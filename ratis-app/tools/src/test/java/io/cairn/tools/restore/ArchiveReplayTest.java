@@ -132,7 +132,8 @@ class ArchiveReplayTest {
         replay(ArchiveReplay.NO_LIMIT, 2000);
 
         assertEquals(
-                List.of(3L, 3L), List.of(store.revision(), store.lastEntry().index()));
+                List.of(3L, 3L),
+                List.of(store.status().revision(), store.lastEntry().index()));
         assertRefused(ToolException.class, 1999, "specify an earlier one");
     }
 
@@ -148,7 +149,8 @@ class ArchiveReplayTest {
         replay(3, ArchiveReplay.NO_LIMIT);
 
         assertEquals(
-                List.of(3L, 2L), List.of(store.revision(), store.lastEntry().index()));
+                List.of(3L, 2L),
+                List.of(store.status().revision(), store.lastEntry().index()));
     }
 
     @Test
@@ -208,7 +210,7 @@ class ArchiveReplayTest {
         new ArchiveReplay(files.iterator()::next, 1, ReplayTarget.NONE, ArchiveReplay.NO_LIMIT, false, state -> {})
                 .replay(store, null, false, ToolListener.NONE);
 
-        assertEquals(List.of(3L), store.machine().skipped());
+        assertEquals(List.of(3L), store.status().machine().skipped());
     }
 
     @Test

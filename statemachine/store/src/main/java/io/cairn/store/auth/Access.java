@@ -101,7 +101,7 @@ public final class Access {
         return principal == null ? Reason.NO_USER : Reason.PERMISSION_DENIED;
     }
 
-    /** See {@link Tenant#of(io.cairn.store.View, Principal)}. */
+    /** See {@link Tenant#of}. */
     public Tenant tenant(State state, @Nullable Principal principal) {
         return Tenant.of(principal, permission -> denial(state, principal, permission) == null);
     }

@@ -1,6 +1,5 @@
 package io.cairn.store.auth;
 
-import io.cairn.store.View;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.model.Principal;
 import java.util.function.Predicate;
@@ -35,12 +34,13 @@ public record Tenant(Kind kind, String user) {
         return new Tenant(Kind.USER, name);
     }
 
-    /** The tenant of a caller, according to the users and roles in the view. The principal is null if there is none. */
-    public static Tenant of(View view, @Nullable Principal principal) {
-        return of(principal, permission -> view.denial(principal, permission) == null);
-    }
-
-    static Tenant of(@Nullable Principal principal, Predicate<RequiredPermission> has) {
+    /**
+     * Returns the tenant of a caller.
+     *
+     * @param principal the caller, or null if it is not authenticated
+     * @param has tests whether the caller has a permission
+     */
+    public static Tenant of(@Nullable Principal principal, Predicate<RequiredPermission> has) {
         if (has.test(RequiredPermission.ADMIN)) {
             return ADMIN;
         }

@@ -1,6 +1,5 @@
 package io.cairn.store.offline;
 
-import io.cairn.store.Store;
 import io.cairn.store.cluster.ClusterMetadata;
 import io.cairn.store.cluster.DedupTable;
 import io.cairn.store.engine.BatchWriter;
@@ -134,10 +133,15 @@ public final class StoreSeeder {
         }
     }
 
-    /** Writes the files of a store that is not open into a new directory, as {@link Store#writeCheckpoint} does. */
+    /** Writes a checkpoint of a store that is not open into a new directory. */
     public static void writeCheckpoint(Path directory, Path files) throws IOException {
-        try (Store store = Store.open(directory, StoreOptions.DEFAULTS)) {
-            store.writeCheckpoint(files);
+        Database database = Database.open(Generations.open(directory).live(), StoreOptions.DEFAULTS, false);
+        try {
+            database.writeCheckpoint(files);
+        } catch (RocksDBException e) {
+            throw new IOException("cannot write a snapshot to " + files + ": " + e.getMessage(), e);
+        } finally {
+            database.release();
         }
     }
 

@@ -325,12 +325,12 @@ class AccessTest {
 
     @Test
     void shouldDiscardTheTokenKeyWhenAuthIsDisabled() {
-        assertNull(fixture.store.tokenKey());
+        assertNull(fixture.store.status().tokenKey());
         fixture.applyOne(ENABLE);
         by(ROOT, new EnableAuth(new TokenKey(Bytes.utf8("other"))));
-        assertEquals(ENABLE.key(), fixture.store.tokenKey(), "tokens must stay good");
+        assertEquals(ENABLE.key(), fixture.store.status().tokenKey(), "tokens must stay good");
         by(ROOT, new DisableAuth());
-        assertNull(fixture.store.tokenKey());
+        assertNull(fixture.store.status().tokenKey());
     }
 
     /**
@@ -360,8 +360,8 @@ class AccessTest {
         assertEquals(hash(steady), hash(restarting));
         steady.store.writeCheckpoint(directory.resolve("checkpoint"));
         fixture.store.install(directory.resolve("checkpoint"));
-        assertEquals(ENABLE.key(), fixture.store.tokenKey());
-        assertNotNull(steady.store.tokenKey());
+        assertEquals(ENABLE.key(), fixture.store.status().tokenKey());
+        assertNotNull(steady.store.status().tokenKey());
         try (View view = fixture.store.view()) {
             assertNull(view.denial(EVE, RequiredPermission.read(KeyRange.single(E))));
             assertEquals(Reason.PERMISSION_DENIED, view.denial(EVE, RequiredPermission.read(KeyRange.single(W))));

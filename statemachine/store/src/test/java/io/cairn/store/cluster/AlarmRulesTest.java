@@ -120,7 +120,9 @@ class AlarmRulesTest {
         raise(2, Type.NOSPACE, true);
         raise(55, Type.NOSPACE, false);
         fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(Fixture.ORIGIN));
-        assertEquals(List.of(new Alarm(55, Type.NOSPACE, false)), fixture.store.alarms());
+        assertEquals(
+                List.of(new Alarm(55, Type.NOSPACE, false)),
+                fixture.store.status().alarms());
     }
 
     @Test

@@ -47,7 +47,7 @@ class CheckRulesTest {
 
     private boolean completes(long index, long member, int hash) {
         fixture.apply(new ReportCheck(index, new Report(member, false, hash, "note")));
-        return fixture.store.checks().isComplete();
+        return fixture.store.status().checks().isComplete();
     }
 
     @Test
@@ -64,15 +64,15 @@ class CheckRulesTest {
         long third = begin(3000);
         assertFalse(completes(third, A, -7));
         assertFalse(completes(second, B, -7), "superseded");
-        assertEquals(3, fixture.store.checks().incomplete());
+        assertEquals(3, fixture.store.status().checks().incomplete());
         assertTrue(completes(third, B, -7));
 
         completes(begin(4000), A, -7);
-        CheckStatus status = fixture.store.checks();
+        CheckStatus status = fixture.store.status().checks();
         assertEquals(2000, status.ageMillis(5000));
         fixture.close();
         fixture = new Fixture(directory);
-        assertEquals(status, fixture.store.checks());
+        assertEquals(status, fixture.store.status().checks());
     }
 
     @Test
@@ -81,8 +81,8 @@ class CheckRulesTest {
         fixture.apply(new SetAlarm(CheckStatus.DISPUTE, true), new SetAlarm(other, true));
         long index = begin(1000);
         completes(index, A, 7);
-        assertEquals(List.of(CheckStatus.DISPUTE, other), fixture.store.alarms());
+        assertEquals(List.of(CheckStatus.DISPUTE, other), fixture.store.status().alarms());
         completes(index, B, 7);
-        assertEquals(List.of(other), fixture.store.alarms());
+        assertEquals(List.of(other), fixture.store.status().alarms());
     }
 }

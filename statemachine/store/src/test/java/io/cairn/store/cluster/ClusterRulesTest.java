@@ -164,7 +164,7 @@ class ClusterRulesTest {
         fixture.close();
         fixture = new Fixture(directory);
         assertEquals(before, invitations());
-        assertEquals(List.of(alarm), fixture.store.alarms());
+        assertEquals(List.of(alarm), fixture.store.status().alarms());
     }
 
     private BackupStatus backups() {

@@ -130,7 +130,7 @@ class AgedStoreTest {
     void shouldReadARecentRevisionWithoutTheDeletedKeys() {
         putJobs(ROWS + 1);
         each(ROWS, i -> Fixture.delete(job(i)));
-        long revision = fixture.store.revision();
+        long revision = fixture.store.status().revision();
         each(20, i -> Fixture.put("other", ""));
         assertCheap(() -> assertFirst(ROWS, 1, revision));
     }
@@ -140,7 +140,7 @@ class AgedStoreTest {
         int deleted = 10 * ROWS;
         putJobs(deleted + 1);
         fixture.apply(new DeleteRange(new KeyRange(JOBS.start(), Bytes.utf8(job(deleted))), false));
-        long revision = fixture.store.revision();
+        long revision = fixture.store.status().revision();
         each(RecentCursor.CHANGES_MAX + 1, i -> Fixture.put("other", ""));
 
         long steps = steps(() -> assertFirst(deleted, 1, revision));
@@ -151,9 +151,9 @@ class AgedStoreTest {
     @Test
     void shouldReadASmallRangeWithoutTheChangesOfOneLargeRevision() {
         putJobs(1);
-        long revision = fixture.store.revision();
+        long revision = fixture.store.status().revision();
         each(ROWS, i -> Fixture.put("other" + i, ""));
-        long before = fixture.store.revision();
+        long before = fixture.store.status().revision();
         fixture.apply(new DeleteRange(KeyRange.prefix(Bytes.utf8("other")), false));
 
         assertCheap(() -> assertFirst(0, 1, revision));
@@ -165,7 +165,7 @@ class AgedStoreTest {
         putJobs(ROWS + 1);
         each(ROWS, i -> Fixture.delete(job(i)));
         fixture.apply(Fixture.put("other", ""));
-        long revision = fixture.store.revision();
+        long revision = fixture.store.status().revision();
         compactAndCollect();
         each(RecentCursor.CHANGES_MAX + 1, i -> Fixture.put("other", ""));
         assertFirst(ROWS, 1, revision);
@@ -237,7 +237,7 @@ class AgedStoreTest {
     void shouldCountKeysOnlyOnce() {
         putJobs(ROWS);
         assertFirst(0, ROWS, 0);
-        long revision = fixture.store.revision();
+        long revision = fixture.store.status().revision();
         fixture.apply(Fixture.delete(job(7)), Fixture.put(job(ROWS), ""), Fixture.put(job(ROWS + 1), ""));
         assertCheap(() -> assertFirst(0, ROWS + 1, 0));
         assertCheap(() -> assertFirst(0, ROWS, revision));
@@ -268,7 +268,7 @@ class AgedStoreTest {
     @Test
     void shouldCountAListOnceWhileItsRevisionAges() {
         putJobs(ROWS);
-        long revision = fixture.store.revision();
+        long revision = fixture.store.status().revision();
         assertFirst(0, ROWS, 0);
         fixture.apply(Fixture.delete(job(7)));
         assertFirst(0, ROWS, revision);
@@ -336,7 +336,7 @@ class AgedStoreTest {
     }
 
     private void compactAndCollect() {
-        fixture.apply(new Command.Compact(fixture.store.revision()));
+        fixture.apply(new Command.Compact(fixture.store.status().revision()));
         while (fixture.store.tables().collectGarbage(100) > 0) {
             Thread.onSpinWait();
         }

@@ -35,7 +35,7 @@ class HistoryCollectorTest {
                 fixture.apply(put("other", "value " + i));
             }
             fixture.apply(put("k", "second"));
-            fixture.applyOne(new Compact(fixture.store.revision()));
+            fixture.applyOne(new Compact(fixture.store.status().revision()));
             int steps = 0;
             do {
                 assertVersionsFollow(fixture.store);

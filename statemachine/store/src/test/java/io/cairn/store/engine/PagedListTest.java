@@ -39,7 +39,7 @@ class PagedListTest {
         try (Fixture fixture = new Fixture(directory)) {
             for (int list = 0; list < 4; list++) {
                 change(fixture, KEYS);
-                list(fixture, fixture.all(), fixture.store.revision());
+                list(fixture, fixture.all(), fixture.store.status().revision());
             }
         }
     }
@@ -83,7 +83,7 @@ class PagedListTest {
     void shouldCountARevisionWhoseLaterChangesAreTooLargeToWindBack(@TempDir Path directory) throws IOException {
         try (Fixture fixture = new Fixture(directory)) {
             change(fixture, KEYS);
-            long revision = fixture.store.revision();
+            long revision = fixture.store.status().revision();
             long count = ((Outcome.Range) fixture.range(page(Bytes.EMPTY, 1, revision))).count();
             for (int i = 0; i < 6; i++) {
                 fixture.apply(Fixture.put("large" + i, "v".repeat(RecentCursor.CHANGES_BYTES_MAX / 4)));
@@ -99,7 +99,7 @@ class PagedListTest {
             int limit = 1 + random.nextInt(RangeCounter.STRIDE);
             int to = Math.min(all.size(), from + limit);
             Outcome.Range expected = new Outcome.Range(
-                    fixture.store.revision(), all.subList(from, to), to < all.size(), all.size() - from);
+                    fixture.store.status().revision(), all.subList(from, to), to < all.size(), all.size() - from);
             assertEquals(expected, fixture.range(page(start, limit, revision)));
             change(fixture, RecentCursor.CHANGES_MAX / 10);
             start = all.get(to - 1).key().next();

@@ -130,7 +130,7 @@ class ScanHintsModelTest {
     }
 
     private void pin() {
-        past.put(fixture.store.revision(), (BitSet) live.clone());
+        past.put(fixture.store.status().revision(), (BitSet) live.clone());
         views.add(new Pinned((PinnedView) fixture.store.view(), new TreeMap<>(past)));
         if (views.size() > VIEWS) {
             views.remove(random.nextInt(VIEWS)).view().close();

@@ -36,7 +36,7 @@ class StateHashTest {
         peer.apply(Fixture.put("old", "1"), Fixture.put("kept", "x".repeat(100)), Fixture.put("gone", "1"));
         peer.apply(Fixture.delete("gone"), new LeaseGrant(9, 60), Fixture.append("log", 0, "record"));
         peer.apply(Fixture.put("last", "1"));
-        peer.compactedAndCollected(peer.store.revision());
+        peer.compactedAndCollected(peer.store.status().revision());
         peer.apply(Fixture.put("old", "2"), Fixture.delete("last"));
     }
 
@@ -68,7 +68,7 @@ class StateHashTest {
     private static Command command(Random random, Fixture peer) {
         String key = "k" + random.nextInt(5);
         return switch (random.nextInt(8)) {
-            case 0 -> new Compact(peer.store.revision() - random.nextInt(3));
+            case 0 -> new Compact(peer.store.status().revision() - random.nextInt(3));
             case 1, 2, 3 -> Fixture.delete(key);
             default -> Fixture.put(key, "v".repeat(random.nextInt(100)));
         };

@@ -91,7 +91,7 @@ class EntryBoundTest {
     @Test
     void shouldRejectADeletionOfTooManyKeysAndRunTheNextCommand() {
         putKeys("v", 0);
-        long revision = fixture.store.revision();
+        long revision = fixture.store.status().revision();
         List<Outcome> outcomes = fixture.apply(new DeleteRange(ALL, false), put("z", "1"));
         assertEquals(new Outcome.Rejected(revision, Reason.TOO_LARGE), outcomes.get(0));
         assertEquals(new Outcome.Put(revision + 1, null), outcomes.get(1));
@@ -229,7 +229,7 @@ class EntryBoundTest {
     void shouldRevokeALeaseOfManyKeysPieceByPiece() {
         fixture.apply(new LeaseGrant(7, 60));
         putKeys("v", 7);
-        long revision = fixture.store.revision();
+        long revision = fixture.store.status().revision();
         List<Outcome> outcomes = fixture.apply(new LeaseRevoke(7), new LeaseRevoke(7), put("z", "1"));
         assertEquals(new Outcome.Revoking(revision + 1, 7), outcomes.get(0));
         assertEquals(new Outcome.Revoking(revision + 1, 7), outcomes.get(1), "there is no room left");

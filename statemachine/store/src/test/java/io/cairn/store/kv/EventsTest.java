@@ -154,9 +154,9 @@ class EventsTest {
             fixture.apply(put("a", "1"), put("a", "2"));
             fixture.apply(delete("nothing"));
             fixture.apply(new Compact(2));
-            assertEquals(3, fixture.store.revision());
+            assertEquals(3, fixture.store.status().revision());
             assertTrue(fixture.store.install(checkpoint));
-            assertEquals(9, fixture.store.revision());
+            assertEquals(9, fixture.store.status().revision());
         }
         assertEquals(List.of("3/-1", "3/2", "9/-1"), heard);
     }

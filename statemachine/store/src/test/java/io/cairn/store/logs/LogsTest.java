@@ -277,7 +277,7 @@ class LogsTest {
 
     private void open(long timeMillis) throws IOException {
         fixture = new Fixture(directory);
-        assertEquals(timeMillis, fixture.store.timeMillis());
+        assertEquals(timeMillis, fixture.store.status().timeMillis());
         fixture.timeMillis = timeMillis;
     }
 

@@ -83,8 +83,8 @@ class FormatConverterTest {
         try (Fixture converted = new Fixture(directory)) {
             assertEquals(hash, converted.hash(0));
             assertEquals(1, converted.read("orders", 1).size());
-            assertEquals(5000, converted.store.timeMillis());
-            assertEquals(BANK, converted.store.versions());
+            assertEquals(5000, converted.store.status().timeMillis());
+            assertEquals(BANK, converted.store.status().versions());
         }
     }
 
@@ -154,7 +154,7 @@ class FormatConverterTest {
 
         try (Fixture converted = new Fixture(directory)) {
             assertEquals(hash, converted.hash(0));
-            assertEquals(Versions.INITIAL, converted.store.versions());
+            assertEquals(Versions.INITIAL, converted.store.status().versions());
         }
     }
 

@@ -63,7 +63,7 @@ class SessionsTest {
     }
 
     private void assertExpired(Command command) {
-        assertEquals(new Outcome.SessionExpired(fixture.store.revision()), fixture.applyOne(command));
+        assertEquals(new Outcome.SessionExpired(fixture.store.status().revision()), fixture.applyOne(command));
     }
 
     @Test
@@ -81,7 +81,7 @@ class SessionsTest {
         assertInstanceOf(Outcome.Txn.class, outcomes.get(0));
         assertEquals(outcomes.get(0), outcomes.get(2), "in the same entry");
         assertEquals(outcomes.get(0), fixture.applyOne(txn));
-        assertEquals(5, fixture.store.revision());
+        assertEquals(5, fixture.store.status().revision());
     }
 
     @Test

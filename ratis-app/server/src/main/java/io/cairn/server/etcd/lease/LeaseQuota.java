@@ -4,7 +4,6 @@ import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.store.View;
-import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Command.LeaseGrant;
@@ -62,7 +61,7 @@ final class LeaseQuota implements Proposals {
         if (command instanceof Command.UserCommand sent && sent.command() instanceof LeaseGrant) {
             try (View view = views.get()) {
                 long own = view.leasesOf(sent.by().user());
-                return !Tenant.of(view, sent.by()).mayHold(own + 1, leases.get() - own, leasesMax);
+                return !view.tenant(sent.by()).mayHold(own + 1, leases.get() - own, leasesMax);
             }
         }
         return command instanceof LeaseGrant && leases.get() >= leasesMax;

@@ -28,7 +28,7 @@ public final class PeerLeases implements Consensus.Listener, AutoCloseable {
     public PeerLeases(ReplicatedStore replicated, ConsensusOptions options, FailStop failStop) {
         Replica replica = replicated.consensus().replica();
         RaftState raft = replica.raft();
-        PeerCalls calls = replica.network().calls();
+        PeerCalls calls = replicated.network().calls();
         Lessor.Leadership leadership = new Lessor.Leadership(
                 raft,
                 replica::confirmLeadership,
@@ -44,7 +44,7 @@ public final class PeerLeases implements Consensus.Listener, AutoCloseable {
                 replicated.consensus().backgroundScheduler("lessor"));
         Duration minTtl = options.electionTimeout().multipliedBy(3).dividedBy(2);
         router = new LeaseRouter(
-                replica.network(),
+                replicated.network(),
                 raft,
                 replica.appliedIndex(),
                 lessor,
@@ -52,7 +52,7 @@ public final class PeerLeases implements Consensus.Listener, AutoCloseable {
                 Clock.SYSTEM,
                 new PooledScheduler("lease-calls"));
         quota = new LeaseQuota(options.memory().leases(), replicated::local, replicated);
-        replica.network().service().serve(CallCase.LEASE, new LeaseCallService(lessor, raft));
+        replicated.network().service().serve(CallCase.LEASE, new LeaseCallService(lessor, raft));
     }
 
     /** Call once the peer has joined its cluster. */

@@ -4,7 +4,6 @@ import io.cairn.consensus.MemoryPlan;
 import io.cairn.server.etcd.watch.WatchCursor.State;
 import io.cairn.server.etcd.watch.WatchListener.Rejection;
 import io.cairn.store.View;
-import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.RequiredPermission;
 import java.util.Iterator;
@@ -111,7 +110,7 @@ final class WatchDispatcher {
     void create(WatchStream stream, WatchSpec spec) {
         try (View view = views.get()) {
             if (stream.cursors().isEmpty()) {
-                stream.tenant(Tenant.of(view, stream.user()));
+                stream.tenant(view.tenant(stream.user()));
             }
             Rejection denied = check(stream, spec, view);
             Rejection rejection = denied == null ? check(stream, spec) : denied;

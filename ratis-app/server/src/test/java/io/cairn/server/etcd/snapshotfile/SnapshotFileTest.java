@@ -167,7 +167,7 @@ class SnapshotFileTest {
         apply(new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(machine)));
         store.apply(new EntryId(1, ++last), 5000, List.of());
         try (View restored = read(save(), "without data")) {
-            assertEquals(store.versions(), restored.versions());
+            assertEquals(store.status().versions(), restored.versions());
         }
 
         apply(new Operation.Submit(Bytes.utf8("v")));
@@ -182,7 +182,7 @@ class SnapshotFileTest {
             assertEquals(exported(saved), exported(restored));
         }
         try (Store restored = Store.open(directory.resolve("restored"), StoreOptions.DEFAULTS)) {
-            assertEquals(5000, restored.timeMillis());
+            assertEquals(5000, restored.status().timeMillis());
             assertEquals(9000, restored.nextDueMillis());
         }
     }

@@ -40,7 +40,7 @@ public final class LiveStore implements AutoCloseable {
     }
 
     private long sequenceNow() {
-        var row = store.dedupEntry(FakePeer.MEMBER);
+        var row = store.status().dedupEntry(FakePeer.MEMBER);
         sequence = row == null ? 0 : row.sequence();
         return sequence;
     }
@@ -59,7 +59,7 @@ public final class LiveStore implements AutoCloseable {
     }
 
     public long revision() {
-        return store.revision();
+        return store.status().revision();
     }
 
     public View view() {

@@ -19,7 +19,7 @@ public final class WatchForgotten {
             "watches that are open while a snapshot is installed receive no more events",
             true,
             List.of(
-                    MethodChange.around("io.cairn.store.Store", "swap", WatchForgotten.class),
+                    MethodChange.around("io.cairn.store.Store", "installed", WatchForgotten.class),
                     MethodChange.around("io.cairn.server.etcd.watch.WatchCursors", "add", Made.class),
                     MethodChange.around("io.cairn.server.etcd.watch.EventBroadcaster", "collect", Silence.class),
                     MethodChange.around(

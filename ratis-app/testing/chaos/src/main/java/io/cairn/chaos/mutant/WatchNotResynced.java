@@ -12,7 +12,7 @@ public final class WatchNotResynced {
             "watches that are open while a snapshot is installed skip the events that it covers",
             true,
             List.of(
-                    MethodChange.around("io.cairn.store.Store", "swap", WatchNotResynced.class),
+                    MethodChange.around("io.cairn.store.Store", "installed", WatchNotResynced.class),
                     MethodChange.around("io.cairn.store.engine.EventScan", "read", Skip.class)));
 
     private static final AtomicBoolean INSTALLED = new AtomicBoolean();

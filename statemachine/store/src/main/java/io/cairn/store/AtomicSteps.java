@@ -1,0 +1,71 @@
+package io.cairn.store;
+
+import io.cairn.store.auth.Tenant;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Outcome.Reason;
+import io.cairn.store.engine.Overlay;
+import io.cairn.store.entry.AbortException;
+import io.cairn.store.entry.CommandRefusedException;
+import io.cairn.store.entry.EntryBudget;
+import io.cairn.store.model.FaultException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the commands and timers of one entry so that each either takes full effect or changes nothing. */
+final class AtomicSteps {
+    private static final Logger LOG = LoggerFactory.getLogger(AtomicSteps.class);
+
+    private final Overlay state;
+    private final EntryBudget budget;
+
+    /** The state at the start of the current step. */
+    private Overlay.Savepoint savepoint;
+
+    AtomicSteps(Overlay state, EntryBudget budget) {
+        this.state = state;
+        this.budget = budget;
+        this.savepoint = state.begin();
+    }
+
+    /**
+     * Runs a step, and rolls it back if it is rejected or fails.
+     *
+     * @param subject the command or timer, whose type is logged if the step fails because of a bug
+     * @param tenant the tenant whose share of the entry's memory budget the step uses
+     */
+    Outcome run(Object subject, Tenant tenant, Supplier<Outcome> step) {
+        savepoint = state.begin();
+        budget.begin(tenant);
+        try {
+            return orAborted(step);
+        } catch (CommandRefusedException rejection) {
+            undo();
+            return new Outcome.Rejected(state.revision(), rejection.reason());
+        } catch (FaultException fault) {
+            throw fault;
+        } catch (RuntimeException e) {
+            LOG.error(
+                    "a {} failed, as it does on every peer; it was rolled back",
+                    subject.getClass().getSimpleName(),
+                    e);
+            undo();
+            return new Outcome.Rejected(state.revision(), Reason.INTERNAL);
+        }
+    }
+
+    /** Runs a part of the current step. If the part aborts, the step is rolled back and the outcome describes the abort. */
+    Outcome orAborted(Supplier<Outcome> step) {
+        try {
+            return step.get();
+        } catch (AbortException aborted) {
+            undo();
+            return aborted.outcome(state.revision());
+        }
+    }
+
+    private void undo() {
+        state.undoTo(savepoint);
+        budget.undo();
+    }
+}
