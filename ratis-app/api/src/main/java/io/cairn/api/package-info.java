@@ -1,4 +1,7 @@
-/** The wire protocol: messages and gRPC stubs, generated into the packages below this one. */
+/**
+ * The wire protocol between clients and peers. The messages and gRPC stubs are generated from the module's
+ * {@code .proto} files into the subpackages, so start with those files.
+ */
 @NullMarked
 package io.cairn.api;
 

@@ -1,10 +1,18 @@
 /**
- * The Java client of Cairn. Start at {@link io.cairn.client.CairnClient}; every failure is a {@link
- * io.cairn.client.CairnException} that says whether a write was applied. Types are immutable or thread-safe unless
- * they say otherwise.
+ * The Java client of Cairn, with APIs for logs, state machines, keys, leases and watches. Start with
+ * {@link io.cairn.client.CairnClient}.
  *
- * <p>This package has keys, leases and watches; see also {@link io.cairn.client.concurrency} and
- * {@link io.cairn.client.admin}.
+ * <p>A failed call throws a {@link io.cairn.client.CairnException}, which reports whether a write was applied. Types
+ * are immutable or thread-safe unless their documentation states otherwise.
+ *
+ * <p>See {@link io.cairn.client.concurrency} for locks and leader elections, and {@link io.cairn.client.admin} for
+ * cluster administration.
+ *
+ * <h2>A standby consumer watches the cursor</h2>
+ *
+ * <p>A lock would need a lease and a key, and a full quota rejects both at the very time when a consumer is needed to
+ * free space. A standby consumer instead takes over the cursor when records have waited for too long without a commit.
+ * The cursor's epoch makes an unnecessary takeover harmless.
  */
 @NullMarked
 package io.cairn.client;

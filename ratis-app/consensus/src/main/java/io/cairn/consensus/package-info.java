@@ -1,6 +1,7 @@
 /**
- * The consensus log's API. Start with {@link io.cairn.consensus.Consensus}; {@code node.RaftNode} implements it from the
- * other packages. Nothing in this module knows gRPC or etcd's API.
+ * The API of the consensus module, which replicates commands through the Raft log. Start with
+ * {@link io.cairn.consensus.Consensus}. {@code io.cairn.consensus.node.RaftNode} implements that interface from the
+ * other packages. This module depends on neither gRPC nor etcd's API.
  */
 @NullMarked
 package io.cairn.consensus;

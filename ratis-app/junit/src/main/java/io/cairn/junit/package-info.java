@@ -1,4 +1,7 @@
-/** A cluster for tests with JUnit Jupiter: start at {@link io.cairn.junit.CairnTest}. */
+/**
+ * Test support. {@link io.cairn.junit.CairnTest} gives a JUnit Jupiter test class its own cluster, and
+ * {@link io.cairn.junit.MachineTester} tests a state machine without a cluster.
+ */
 @NullMarked
 package io.cairn.junit;
 

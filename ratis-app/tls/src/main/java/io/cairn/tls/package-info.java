@@ -1,4 +1,7 @@
-/** Certificate and key files. Shared by peers, the command line and tests. */
+/**
+ * Reads, writes and issues the certificate and key files that peers, the command line and tests use. Start with
+ * {@link io.cairn.tls.Pem} for the files and {@link io.cairn.tls.Authority} for issuing certificates.
+ */
 @NullMarked
 package io.cairn.tls;
 

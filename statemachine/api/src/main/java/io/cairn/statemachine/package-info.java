@@ -1,4 +1,7 @@
-/** What an application implements and calls to run code of its own in the cluster. Start with {@link io.cairn.statemachine.StateMachine}. */
+/**
+ * The API for running application code in the cluster as a replicated state machine. Start with
+ * {@link io.cairn.statemachine.StateMachine}.
+ */
 @NullMarked
 package io.cairn.statemachine;
 

@@ -1,4 +1,7 @@
-/** Records as the commands, results and values of a state machine, in JSON. */
+/**
+ * JSON support for using Java records as the commands, results and values of a state machine. Start with
+ * {@link io.cairn.json.TypedJsonMachine}, {@link io.cairn.json.JsonMachine} or {@link io.cairn.json.JsonCodec}.
+ */
 @NullMarked
 package io.cairn.json;
 

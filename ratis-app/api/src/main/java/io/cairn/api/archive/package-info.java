@@ -1,4 +1,7 @@
-/** The files of the archive, which the command line writes and a restore reads. */
+/**
+ * The files of the archive, in which a continuous backup stores the entries of the Raft log and from which a restore
+ * reads them. Start with {@link io.cairn.api.archive.ArchiveFile}.
+ */
 @NullMarked
 package io.cairn.api.archive;
 

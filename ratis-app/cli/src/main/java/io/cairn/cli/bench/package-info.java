@@ -1,4 +1,7 @@
-/** Load generator of {@code cairn bench}, for Cairn and etcd alike. */
+/**
+ * The load generator of {@code cairn bench}, which works with both Cairn and etcd. {@code BenchCommand} parses the
+ * options, and {@code Bench} executes one run.
+ */
 @NullMarked
 package io.cairn.cli.bench;
 

@@ -1,4 +1,7 @@
-/** What all commands share: base classes, global options, and access to a cluster. */
+/**
+ * The base classes, global options and cluster access that all commands share. Start with {@code CliCommand}, or with
+ * {@code ClientCommand} for a command that connects to a cluster.
+ */
 @NullMarked
 package io.cairn.cli.command;
 

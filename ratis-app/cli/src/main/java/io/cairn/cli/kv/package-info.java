@@ -1,4 +1,4 @@
-/** Commands for keys, watches, leases, locks and elections. */
+/** The commands for keys, watches, leases, locks and elections. {@code GetCommand} is a typical example. */
 @NullMarked
 package io.cairn.cli.kv;
 

@@ -1,4 +1,4 @@
-/** The commands for logs. */
+/** The commands that append to, read and manage logs and their cursors. Start with {@code LogCommand}. */
 @NullMarked
 package io.cairn.cli.logs;
 

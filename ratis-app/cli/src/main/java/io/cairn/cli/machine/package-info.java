@@ -1,4 +1,7 @@
-/** Commands and queries for the cluster's state machine. */
+/**
+ * The commands that submit commands and queries to the cluster's state machine, and that manage it. Start with
+ * {@code SubmitCommand} for the former and {@code MachineCommand} for the latter.
+ */
 @NullMarked
 package io.cairn.cli.machine;
 

@@ -1,4 +1,7 @@
-/** Commands for snapshots, the Raft log, alarms, defragmentation and hashes. */
+/**
+ * The maintenance commands, such as those for snapshots, alarms, defragmentation, corruption checks and upgrades.
+ * {@code SnapshotCommand} is a typical example.
+ */
 @NullMarked
 package io.cairn.cli.maintenance;
 

@@ -1,4 +1,4 @@
-/** Commands for users, roles and certificates. */
+/** The commands for authentication, users, roles and certificates. {@code UserCommand} is a typical example. */
 @NullMarked
 package io.cairn.cli.security;
 

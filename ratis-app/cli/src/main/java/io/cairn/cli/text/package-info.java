@@ -1,4 +1,7 @@
-/** What commands print: etcdctl's formats, tables, JSON, and errors with their exit codes. */
+/**
+ * The output of the commands, including etcdctl's formats, tables, JSON, and errors with their exit codes. Start with
+ * {@code Console} for output and {@code CliException} for errors.
+ */
 @NullMarked
 package io.cairn.cli.text;
 

@@ -1,4 +1,7 @@
-/** Commands for load statistics, live request listings and key history. */
+/**
+ * The commands that show load statistics ({@code TopCommand}), live requests ({@code RequestsCommand}) and the history
+ * of a key ({@code HistoryCommand}).
+ */
 @NullMarked
 package io.cairn.cli.traffic;
 

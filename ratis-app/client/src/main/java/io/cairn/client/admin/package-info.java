@@ -1,4 +1,7 @@
-/** Operating a cluster: members, users, snapshots, backups and status. Everything here is thread-safe. */
+/**
+ * APIs for administering a cluster, including its members, users, snapshots, backups and status. Obtain them from a
+ * {@link io.cairn.client.CairnClient}. All types in this package are thread-safe.
+ */
 @NullMarked
 package io.cairn.client.admin;
 

@@ -1,4 +1,7 @@
-/** Locks and leader elections that share their queues with etcd's other clients. */
+/**
+ * Distributed locks and leader elections that interoperate with those of other etcd clients. Start with
+ * {@link io.cairn.client.concurrency.Locks} or {@link io.cairn.client.concurrency.LeaderElections}.
+ */
 @NullMarked
 package io.cairn.client.concurrency;
 

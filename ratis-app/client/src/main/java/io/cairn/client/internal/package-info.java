@@ -1,4 +1,24 @@
-/** Connections, failover and sessions. Not part of the API: anything here may change in any release. */
+/**
+ * Connections, failover and sessions. Not part of the API: anything here may change in any release.
+ *
+ * <h2>A client sends few, large batches to the leader</h2>
+ *
+ * <p>An entry of the Raft log costs three peers as much CPU time as about 100 KiB of records. A client's batch
+ * therefore has up to 1 MiB, and a client that keeps a fixed number of appends in flight gets up to 2 ms to refill the
+ * batch ({@code WriteQueues}). A client that keeps appending or submitting looks up the leader every five seconds, in
+ * parallel with its writes ({@code LeaderSearch}). It has only one request in flight per log, which preserves the order
+ * of its appends during a failover.
+ *
+ * <h2>Small writes share a stream</h2>
+ *
+ * <p>Starting and completing a gRPC call took a tenth of the time of a single append. The client therefore sends
+ * appends and commands of up to 1 KiB over a stream, which it keeps open for 100 ms ({@code WriteStreams}). For one
+ * append at a time, this raised throughput by 11% (interquartile range 4% to 26%).
+ *
+ * <p>The peer turns each request into a unary call that passes all interceptors, so tokens, permissions, metrics and
+ * traces work as for any other call. An error closes the stream with the status that the call would have had. A larger
+ * request is still a separate call, because only a call can wait for memory on the peer.
+ */
 @NullMarked
 package io.cairn.client.internal;
 

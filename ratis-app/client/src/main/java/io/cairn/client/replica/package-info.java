@@ -1,4 +1,7 @@
-/** State on the heap that follows a log, with automatic snapshots. Start with {@link io.cairn.client.replica.LogReplica}. */
+/**
+ * In-memory state that is replicated through a log, with automatic snapshots. Start with
+ * {@link io.cairn.client.replica.LogReplica}.
+ */
 @NullMarked
 package io.cairn.client.replica;
 

@@ -1,6 +1,18 @@
 /**
- * Makes a data directory a member of a cluster. It either bootstraps a new cluster with the other initial members, or
- * joins an existing one, as a new member or in place of a member that has lost its data.
+ * Makes a data directory a member of a cluster. The peer either bootstraps a new cluster with the other initial
+ * members, or joins an existing cluster as a new member or as the replacement of a member that has lost its data. Start
+ * with {@link io.cairn.consensus.bootstrap.Bootstrap}.
+ *
+ * <h2>Hazards and their guards</h2>
+ *
+ * <ul>
+ *   <li>A first peer that lost its disk leads a second cluster. Guarded by {@code MemberWatch} and
+ *       {@code ExistingClusterDetector}. Tested by {@code GrownClusterIT}.
+ *   <li>A crash during bootstrap leaves no cluster, or two. Guarded by {@code Bootstrap} and {@code InitialCluster}.
+ *       Tested by {@code InitialClusterTest}, {@code WipedPeerIT} and {@code CrashPointIT}.
+ *   <li>A new peer votes too early, or blocks the cluster when it crashes. Guarded by {@code Bootstrap} and
+ *       {@code Joiner}. Tested by {@code WipedPeerIT} and {@code CrashPointIT}.
+ * </ul>
  */
 @NullMarked
 package io.cairn.consensus.bootstrap;

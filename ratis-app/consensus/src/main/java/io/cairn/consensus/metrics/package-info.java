@@ -1,4 +1,7 @@
-/** Metrics of the consensus module, and logging of slow requests. */
+/**
+ * The metrics of the consensus module, and the logging of slow requests. Start with
+ * {@link io.cairn.consensus.metrics.ConsensusMetrics}.
+ */
 @NullMarked
 package io.cairn.consensus.metrics;
 

@@ -1,4 +1,7 @@
-/** Non-Raft calls between peers: access checks, requests and responses. */
+/**
+ * The calls between peers that are not part of Raft, with their access checks. Start with
+ * {@link io.cairn.consensus.peer.PeerNetwork}. {@code PeerCalls} sends requests, and {@code PeerService} receives them.
+ */
 @NullMarked
 package io.cairn.consensus.peer;
 

@@ -1,7 +1,63 @@
 /**
- * Snapshots, which bound the size of the Raft log. {@code SnapshotSchedule} decides when to take a snapshot and how far
- * to purge; {@code Snapshotter} does it. {@code SnapshotService} sends snapshots to peers, {@code SnapshotFetcher}
- * receives them.
+ * Takes and transfers the snapshots that bound the size of the Raft log. Start with {@code SnapshotSchedule}, which
+ * decides when to take a snapshot and how far to purge, and {@code Snapshotter}, which carries out those decisions.
+ * {@code SnapshotService} sends snapshots to other peers, and {@code SnapshotFetcher} receives them.
+ *
+ * <h2>A snapshot is due after 10,000 entries by default</h2>
+ *
+ * <p>A peer that restarts or rejoins replays the entries after its snapshot with code that the JVM has not optimized
+ * yet. On two busy cores, it often applies fewer than 1,000 entries per second. A limit in bytes alone would therefore
+ * allow a very long replay of small entries. The cost is more and smaller flushes of the store. The amount of Raft log
+ * that is retained for followers does not change.
+ *
+ * <h2>Peers stagger their snapshots</h2>
+ *
+ * <p>All peers count the same entries, so they would all take their snapshots at the same time. Each peer therefore
+ * delays a due snapshot by 300 ms for every voter that goes before it ({@code Stagger}). For example, with three peers,
+ * one follower starts immediately, the other after 300 ms, and the leader after 600 ms. A peer whose Raft log is half
+ * full does not wait, and snapshots that take longer than 300 ms can overlap.
+ *
+ * <p>Letting the leader grant turns would prevent such overlaps, but reached only 92% of the stagger's throughput for
+ * appends of 16 KiB (four pairs of 3 s).
+ *
+ * <h2>Some entries are retained although a snapshot covers them</h2>
+ *
+ * <p>Ratis purges the Raft log up to the snapshot that Cairn reports to it. If that were always the newest snapshot, a
+ * follower that was briefly down would need a full transfer. Cairn therefore reports the newest snapshot that is
+ * followed by at least {@code --snapshot-raft-log-bytes} of entries, which costs disk space. It reports the very newest
+ * snapshot only when the Raft log is 75% full or an operator requests a snapshot.
+ *
+ * <p>Ratis purges only closed segments, so an operator's request also closes the open segment and appends an empty
+ * entry. A peer always keeps its last entry, because it could not otherwise distinguish a purged Raft log from a lost
+ * one.
+ *
+ * <h2>A transfer places a retention hold on the Raft log</h2>
+ *
+ * <p>Under constant writes, the entries after a snapshot could be purged before the snapshot has arrived, and the
+ * receiver would need another one. These entries are therefore retained until the receiver has caught up or has been
+ * silent for 30 s, or until the Raft log is almost full ({@code RaftLogHolds}). If they had to be purged early, the
+ * leader throttles writes during the next transfer to that voter, by at most 1 s per entry ({@code WriteThrottle}).
+ *
+ * <h2>Followers send snapshots</h2>
+ *
+ * <p>To keep load off the leader, a peer first requests the snapshot from the other followers
+ * ({@code SnapshotSources}). The leader must agree to retain its Raft log from that snapshot on, because the receiver
+ * continues with the leader's entries. Files that the receiver already has are not sent. Few files are identical on two
+ * peers, so a change of sender repeats most of the transfer.
+ *
+ * <h2>A snapshot is fetched only if it fits, and installed only if it is intact</h2>
+ *
+ * <p>A transfer could fill the receiver's disk. The receiver therefore compares its free space with the missing bytes
+ * before and during the transfer ({@code SpaceCheck}). If there is too little space, it logs an error and continues
+ * when there is enough. Some transfers that would barely have fitted have to wait. Before the install, the receiver
+ * reads every block, and rejects a snapshot with a corrupt one.
+ *
+ * <h2>A snapshot replaces a corrupt segment on the leader</h2>
+ *
+ * <p>A leader reads old segments only for a follower that lags. If such a read keeps failing for one second, further
+ * retries will not help, and the follower may be needed for the majority. The store has already applied those entries,
+ * so the leader takes a snapshot and purges its Raft log, regardless of retention holds. The follower then receives the
+ * snapshot.
  */
 @NullMarked
 package io.cairn.consensus.snapshot;

@@ -1,4 +1,15 @@
-/** The time of Raft log entries: the time that the voters' clocks agree on, and the entries that fire due timers. */
+/**
+ * The timestamps of Raft log entries. Start with {@link io.cairn.consensus.time.ClusterClock}, which computes the time
+ * that a majority of the voters' clocks has reached. {@code Ticker} proposes an entry when a timer is due and no other
+ * entry would fire it.
+ *
+ * <h2>Hazards and their guards</h2>
+ *
+ * <ul>
+ *   <li>One wrong clock fires every timer, then stalls the clock for a year. Guarded by {@code ClusterClock}. Tested by
+ *       {@code ClusterClockTest} and {@code WrongClockIT}.
+ * </ul>
+ */
 @NullMarked
 package io.cairn.consensus.time;
 

@@ -1,4 +1,7 @@
-/** The rules by which a peer judges its health, for {@code cairn doctor}, the web UI and the alerts. */
+/**
+ * The rules by which a peer evaluates its health, for {@code cairn doctor}, the web UI and the alerts. Start with
+ * {@code HealthRules}.
+ */
 @NullMarked
 package io.cairn.server.health;
 

@@ -1,4 +1,7 @@
-/** The metrics of the client API, and the Prometheus text format. */
+/**
+ * The metrics of the client API and of the process, and their output in the Prometheus text format. Start with
+ * {@code PeerGauges} and {@code PrometheusText}.
+ */
 @NullMarked
 package io.cairn.server.metrics;
 

@@ -1,4 +1,7 @@
-/** OpenTelemetry tracing. The library is neither loaded nor required while tracing is off. */
+/**
+ * OpenTelemetry tracing. Start with {@code Tracing} for the settings and {@code Traces} for the spans. The
+ * OpenTelemetry library is neither loaded nor required while tracing is disabled.
+ */
 @NullMarked
 package io.cairn.server.trace;
 

@@ -1,4 +1,7 @@
-/** Reads the commands in a Raft log, for an operator. */
+/**
+ * Reads and decodes the commands in a Raft log, so that an operator can inspect them. Start with
+ * {@link io.cairn.tools.commands.CommandLog}.
+ */
 @NullMarked
 package io.cairn.tools.commands;
 

@@ -1,4 +1,4 @@
-/** The on-disk layout and verification of backups. */
+/** The on-disk layout of a backup, and its verification. Start with {@link io.cairn.store.backup.Backup}. */
 @NullMarked
 package io.cairn.store.backup;
 

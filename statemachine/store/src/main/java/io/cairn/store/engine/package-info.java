@@ -1,23 +1,108 @@
 /**
- * Reads and writes rows in RocksDB. {@code Rows} reads a snapshot, {@code Overlay} holds the changes of one entry, and
- * {@code BatchWriter} stores them.
+ * Reads and writes rows in RocksDB. Start with {@code Rows}, which reads a RocksDB snapshot, {@code Overlay}, which
+ * holds the changes of one entry, and {@code BatchWriter}, which stores those changes.
  *
- * <h2>Hints for scans</h2>
+ * <h2>A value is stored once</h2>
  *
- * <p>Consider a queue of a million keys, from which a consumer repeatedly reads and deletes the first key. etcd's API
- * reports how many keys the whole range has, and RocksDB leaves a tombstone for each deleted key. So every read would
- * step over all earlier tombstones, and then count the rest of the queue. {@code ScanHints} avoid both costs:
+ * <p>A value of more than 64 bytes is stored only in the history. The key's latest row contains its revisions, version
+ * and lease, and refers to the history ({@code LatestRow}). Puts, deletes, comparisons of metadata, and reads of keys
+ * or counts never load the value. The keys of the history ascend, so its tables move to RocksDB's last level without
+ * being rewritten.
+ *
+ * <p>A million keys with values of 256 B take 317 MB instead of 623 MB. As in etcd, the cost is a second lookup for
+ * each value that is read. The table shows the store's own cost when the keys were written in random order.
+ *
+ * <table>
+ *   <caption>CPU time per key, in microseconds</caption>
+ *   <tr><th>Read</th><th>Two copies</th><th>One copy</th></tr>
+ *   <tr><td>get among 10,000 keys</td><td>2.4</td><td>4.6</td></tr>
+ *   <tr><td>get among a million keys</td><td>9</td><td>19</td></tr>
+ *   <tr><td>list of more keys than the cache holds</td><td>1.0</td><td>8.0</td></tr>
+ *   <tr><td>the same list, keys only</td><td>1.0</td><td>0.4</td></tr>
+ * </table>
+ *
+ * <p>RocksDB's blob files would have kept both copies. Moving a value into the history only when it is superseded would
+ * have added the lookups to watches, hashes and exports, and would still write each overwritten value twice.
+ *
+ * <p>Rows from older versions, and rows imported from etcd's format, keep a second copy until their key is next
+ * written. Peers hash these rows, so no peer may convert them on its own. The quota and {@code dbSize} exclude the
+ * latest rows, so a given quota holds as much data as in etcd. With such second copies, the files can be twice as large
+ * as the quota.
+ *
+ * <h2>Scan hints</h2>
+ *
+ * <p>Consider a queue of a million keys, from which a consumer repeatedly reads and deletes the first key. RocksDB
+ * leaves a tombstone for each deleted key until a compaction drops it, and etcd's API reports how many keys the whole
+ * range has. Every read would therefore step over all earlier tombstones, and then count the rest of the queue.
+ * {@code ScanHints} avoid both costs with two lists of {@code Spans}: {@code Gaps} and {@code Counts}.
+ *
+ * <p>Each RocksDB snapshot has its hints in a {@code ScanHintsCache}. The next snapshot inherits them, corrected by the
+ * {@code RowChanges} of its entry. The hints take at most 512 KiB of heap for the counts and for each column family's
+ * gaps. They are never stored, so they need no format, do not slow down startup, and may differ between peers.
+ *
+ * <h2>Scans skip runs of deleted keys</h2>
+ *
+ * <p>A gap is a range that contains only tombstones. After 64 skipped rows, a scan seeks to the end of the gap. If that
+ * end is unknown, {@code GapSearch} steps there once and records it. The apply thread splits gaps at new rows, and
+ * records the gaps that deletes in key order leave ({@code DeletedRuns}).
+ *
+ * <p>After a restart, or after deletes in random order, the first scan still steps over the tombstones. Runs of fewer
+ * than 64 tombstones are not recorded, so a range with few live keys among many deleted ones is slower than a fresh
+ * range.
+ *
+ * <h2>Key counts are cached</h2>
+ *
+ * <p>Each range reports its number of keys, and each page of a list reports how many keys are left. etcd counts them in
+ * an in-memory index. Counting on disk would make a paginated list take quadratic time. After startup,
+ * {@code KeyPrecounter} therefore divides the keys into spans of 256 in the background, and spans are merged when there
+ * are too many. A read that comes earlier does the same for its own range. The apply thread keeps the counts current,
+ * and {@code RangeCounter} scans only the spans at the ends of a range.
+ *
+ * <p>For the later pages of a list, the counts are rewound by the changes since the list's revision, and are kept for
+ * up to 64 revisions ({@code HistoricalCounts}). These pages scan the latest versions, and look up only the keys that
+ * have changed since. After more than 2,048 changes, they use the index of all versions instead. That index is slower
+ * per key and, as in etcd, also contains the keys that were deleted since the last compaction. If such keys outweigh
+ * the changes, a read continues to use the changes.
+ *
+ * <p>The cost of a read at a past revision thus still depends on the history. The read uses the cheaper of the two
+ * methods, but the index is on disk, whereas etcd's is in memory.
+ *
+ * <h2>Ranges that are read repeatedly are cached</h2>
+ *
+ * <p>RocksDB's iterator steps over every recent version of a key, so a range of overwritten keys costs several times as
+ * much as a fresh one. A quarter of the store's cache therefore holds decoded pages of 64 keys ({@code RangeCache}).
+ * Each entry updates the pages that it touches before its state is published, and a reader of an older state reads
+ * those pages from RocksDB. A page is filled only on its second read, so a list that does not fit into the cache
+ * creates little garbage.
+ *
+ * <p>With this cache, the store spends 0.1 to 0.4 microseconds per key instead of 1.7 to 3.0. A cache of values by
+ * revision would need no updates, but it gained nothing because it still needs the iterator.
+ *
+ * <h2>Recently read small keys are cached</h2>
+ *
+ * <p>A get takes two lookups in RocksDB, which accounted for a tenth of its CPU time. {@code KeyCache} therefore keeps
+ * 512 keys of up to 1 KiB. A write only records its revision in the key's slot, which costs almost nothing. With 64
+ * clients that read one key, the cache raised throughput by 16% (interquartile range 10% to 23%).
+ *
+ * <h2>Flushes are verified</h2>
+ *
+ * <p>RocksDB 11.8.1 can return from a flush, a checkpoint or a close while a memtable is still unwritten, if an earlier
+ * flush is running (see {@code findings/rocksdb-flush-returns-early.sh}). {@code Database} therefore flushes again
+ * until no immutable memtable is left or, under continuous writes, until a later entry has reached the tables. In
+ * addition, the last index is read back from each checkpoint. For example, if a snapshot must include entry 100 and its
+ * checkpoint ends at 99, the snapshot fails and the Raft log is not purged.
+ *
+ * <h2>Hazards and their guards</h2>
  *
  * <ul>
- *   <li>{@code Gaps} are the ranges that hold only tombstones, which a scan skips. {@code DeletedRuns} records gaps
- *       while keys are being deleted, and {@code GapSearch} finds the remaining gaps.
- *   <li>{@code Counts} are the numbers of keys in parts of the queue. {@code RangeCounter} adds them up and scans
- *       only what they do not cover. {@code KeyPrecounter} computes counts before a client asks, and {@code HistoricalCounts}
- *       keeps the counts of earlier revisions.
+ *   <li>Commands in one entry do not see each other's changes. Guarded by {@code Overlay}. Tested by
+ *       {@code BatchRulesTest} and {@code ModelTest}.
+ *   <li>A snapshot waits forever for RocksDB to flush. Guarded by {@code Database}. Tested by {@code FlushTest}.
+ *   <li>The Raft log is purged beyond what a checkpoint holds. Guarded by {@code Database} and {@code Snapshotter}.
+ *       Tested by {@code FlushTest} and {@code SnapshotterTest}.
+ *   <li>A snapshot replaces the database while clients read it. Guarded by {@code ReadSnapshot}. Tested by
+ *       {@code LifecycleTest}.
  * </ul>
- *
- * <p>Both are lists of {@code Spans}. Each snapshot has its hints in a {@code ScanHintsCache}, and the next snapshot inherits them,
- * corrected by the {@code RowChanges} of its entry. Hints are never stored, and may differ between peers.
  */
 @NullMarked
 package io.cairn.store.engine;

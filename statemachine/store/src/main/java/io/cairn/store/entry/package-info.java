@@ -1,4 +1,7 @@
-/** What the commands of one entry share: a memory budget, and the exceptions that undo a command. */
+/**
+ * The memory budget that the commands of one entry share, and the exceptions that roll back a command. Start with
+ * {@link io.cairn.store.entry.EntryLimit}. {@code docs/internals/decisions.md} explains why the limit is replicated.
+ */
 @NullMarked
 package io.cairn.store.entry;
 

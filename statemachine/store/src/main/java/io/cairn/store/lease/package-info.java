@@ -1,4 +1,7 @@
-/** etcd's leases, which own keys. The decision to expire a lease is made outside the store. */
+/**
+ * etcd's leases and the keys that are attached to them. Start with {@code LeaseRules}. The store does not decide when a
+ * lease expires. The leader does, in {@code io.cairn.server.etcd.lease}.
+ */
 @NullMarked
 package io.cairn.store.lease;
 

@@ -1,4 +1,19 @@
-/** Verified copies of the store at an index of the Raft log, created while entries are being applied. */
+/**
+ * Creates, verifies and stores snapshots. A snapshot is a RocksDB checkpoint with a
+ * {@link io.cairn.store.snapshot.Manifest}. It is created while entries continue to be applied. Start with
+ * {@link io.cairn.store.snapshot.SnapshotStore}.
+ *
+ * <h2>Hazards and their guards</h2>
+ *
+ * <ul>
+ *   <li>A snapshot rolls the state back. Guarded by {@code SnapshotStore} and {@code Store}. Tested by
+ *       {@code SnapshotStoreTest}, {@code LifecycleTest} and {@code ApplierTest}.
+ *   <li>A snapshot is used before it is verified and synced. Guarded by {@code IncomingSnapshot} and {@code Store}.
+ *       Tested by {@code IncomingSnapshotTest} and {@code InstallPowerLossIT}.
+ *   <li>A checksum is taken from another file of the same name. Guarded by {@code Checksums}. Tested by
+ *       {@code ChecksumsTest} and {@code RocksCheckpointTest}.
+ * </ul>
+ */
 @NullMarked
 package io.cairn.store.snapshot;
 

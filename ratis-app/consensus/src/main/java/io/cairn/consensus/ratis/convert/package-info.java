@@ -1,4 +1,7 @@
-/** Conversions between Cairn's ids, positions and configurations and those of Ratis. */
+/**
+ * Converts IDs, indexes and configurations between Cairn's types and those of Ratis. Start with
+ * {@link io.cairn.consensus.ratis.convert.RaftIds}.
+ */
 @NullMarked
 package io.cairn.consensus.ratis.convert;
 

@@ -1,4 +1,7 @@
-/** Ratis' own metrics, kept in plain Dropwizard registries that the rest of the server can read. */
+/**
+ * Stores Ratis' own metrics in plain Dropwizard registries, which the rest of the server can read. Start with
+ * {@link io.cairn.consensus.ratis.metrics.RatisRegistries}.
+ */
 @NullMarked
 package io.cairn.consensus.ratis.metrics;
 

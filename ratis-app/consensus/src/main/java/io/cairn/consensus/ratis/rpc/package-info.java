@@ -1,4 +1,86 @@
-/** Plugs the peer transport into Ratis, in place of Ratis' gRPC module. */
+/**
+ * Connects Cairn's peer transport to Ratis, in place of Ratis' gRPC module, and replicates the leader's Raft log. Start
+ * with {@link io.cairn.consensus.ratis.rpc.RaftRpc}, and then read {@code Replicator}, which serves one follower.
+ *
+ * <h2>A distant follower commits before the leader</h2>
+ *
+ * <p>In Raft, a write through a follower takes two round trips. The write goes to the leader, the entry comes back, the
+ * acknowledgement goes to the leader, and the commit index comes back. With three voters, the last two messages need
+ * not be awaited, because the leader and that follower are a majority. Once the leader has an entry of its term on
+ * disk, it therefore allows distant followers to commit the entry ({@code EarlyCommit}). A follower commits only
+ * entries that it has on disk.
+ *
+ * <p>The cost is that a read index must include these entries. With more than three voters, or during a membership
+ * change, writes through followers still take two round trips.
+ *
+ * <h2>Commits are sent immediately only if a client may be waiting</h2>
+ *
+ * <p>A separate message for each commit would add two messages per put. {@code CommitTiming} therefore distinguishes
+ * three cases:
+ *
+ * <ul>
+ *   <li>A peer whose commands are in the entry is notified immediately. If the entry contains an append, peers with
+ *       readers are notified immediately too. A peer has readers if it has requested a read index in the last five
+ *       seconds, which it does regularly while its clients watch keys or subscribe to a log.
+ *   <li>For other entries, a peer with readers gets the commit index with the next entry, or after 3 ms at the latest.
+ *   <li>A peer without readers is notified every 20 ms. It then applies several entries in a row, which is much cheaper
+ *       than waking up for each.
+ * </ul>
+ *
+ * <p>A peer with readers does not reply to a message that only commits entries it has already acknowledged. If such a
+ * message is lost, the next heartbeat repeats the commit index. The cost of the 20 ms interval is that the peer's
+ * serializable reads are up to 20 ms staler, as are the events in the first second of its first watch.
+ *
+ * <h2>A follower outside the fastest majority receives small entries in groups</h2>
+ *
+ * <p>Each request costs a follower several thread switches and an fsync, regardless of its size. If a follower without
+ * readers acknowledges a request of less than 32 KiB after a majority already has, the leader waits 5 ms before it
+ * sends that follower the next request ({@code Hedging}). Writes that are further apart go to all followers
+ * immediately. If the faster follower stalls, a write waits up to 5 ms longer, and the two followers then swap roles.
+ * Every write is still acknowledged by a majority.
+ *
+ * <h2>Lag is measured in time</h2>
+ *
+ * <p>A member that responds to heartbeats may still add nothing to a quorum. As in Kafka, a follower is therefore in
+ * sync only if it has acknowledged the entries that were on the leader's disk four election timeouts ago
+ * ({@code FollowerLag}). A limit in entries would be too strict during a burst and too lax for an idle cluster. The
+ * resulting {@code ReplicationState} is the only definition of a useful member.
+ *
+ * <h2>Measurements of the write path</h2>
+ *
+ * <p>An optimization should be kept only if it gains at least 10% in some workload. Each one below was switched on and
+ * off in a running cluster on two cores, in six to nine pairs of runs of about one second. A gain with a range is the
+ * median of the pairs, with the interquartile range. A gain of 1.18 means 18% better.
+ *
+ * <table>
+ *   <caption>Optimizations of the write path</caption>
+ *   <tr><th>Optimization</th><th>Workload</th><th>Gain</th><th>Decision</th></tr>
+ *   <tr><td>{@code Hedging}</td><td>one append at a time</td><td>1.18 (1.17 to 1.20)</td><td>kept</td></tr>
+ *   <tr><td>Commits every 20 ms for peers without readers</td><td>CPU time of one append at a time</td>
+ *       <td>1.09, 1.18 and 1.20 in three comparisons</td><td>kept</td></tr>
+ *   <tr><td>Replies on Ratis' log thread</td><td>one append at a time</td>
+ *       <td>1.31 (0.98 to 1.41), but 0.94 and 0.90 in two later runs</td><td>removed</td></tr>
+ *   <tr><td>Early commit for nearby followers</td><td>an append until a subscriber has it</td>
+ *       <td>1.03 (0.93 to 1.09)</td><td>removed</td></tr>
+ *   <tr><td>Keeping the open segment's size in memory</td><td>one append at a time</td><td>0.96 (0.89 to 0.97)</td>
+ *       <td>removed</td></tr>
+ * </table>
+ *
+ * <p>The 20 ms interval raised throughput by at most 7%, so it is kept for its CPU time. Three further ideas gained
+ * nothing measurable: committing on the thread that receives the acknowledgement, sending a commit to a nearby follower
+ * before it has synced the entry, and sending every commit to a follower whose clients write.
+ *
+ * <h2>Hazards and their guards</h2>
+ *
+ * <ul>
+ *   <li>A read misses a write that a follower committed before the leader. Guarded by {@code EarlyCommit} and
+ *       {@code ReadIndex}. Tested by {@code ReadIndexTest} and {@code GuardRemovalTest}.
+ *   <li>A deposed leader mistakes its successor's commit for an acknowledgement. Guarded by {@code FollowerProgress}.
+ *       Tested by {@code ReplicatorIT}.
+ *   <li>Clients of followers wait for the next heartbeat. Guarded by {@code Replicator}. Tested by {@code ReplicatorIT}
+ *       and {@code ForwardIT}.
+ * </ul>
+ */
 @NullMarked
 package io.cairn.consensus.ratis.rpc;
 

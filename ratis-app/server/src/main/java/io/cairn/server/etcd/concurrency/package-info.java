@@ -1,4 +1,7 @@
-/** The Lock and Election services, built on keys, leases and watches. */
+/**
+ * etcd's Lock and Election services, which are built on keys, leases and watches. Start with {@code LeasedKeyQueue},
+ * the logic that both services share.
+ */
 @NullMarked
 package io.cairn.server.etcd.concurrency;
 

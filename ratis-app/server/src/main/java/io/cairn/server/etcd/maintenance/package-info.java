@@ -1,4 +1,7 @@
-/** Services for operators: members, alarms, snapshots, health and traffic. */
+/**
+ * The gRPC services for operators, which cover members, alarms, snapshots, health and traffic. Start with
+ * {@code ClusterService} and {@code MaintenanceService}.
+ */
 @NullMarked
 package io.cairn.server.etcd.maintenance;
 
