@@ -21,15 +21,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of a Cairn cluster. Create one and share it: it is thread-safe and multiplexes all calls over one
- * connection. It connects on first use, to one endpoint at a time, and fails over to the next.
- *
- * <p>Reads are retried on other endpoints until the request timeout. So are puts, deletes, transactions and writes to
- * logs, because Cairn deduplicates them. Other writes, and all writes to etcd, are retried only while it is certain
- * that nothing was applied. Otherwise the call fails, and {@link CairnException#applied()} is UNKNOWN: the caller must
- * decide whether to retry.
- *
- * <p>Locks and leader elections are built on top of a client; see the package {@code io.cairn.client.concurrency}.
+ * A client of a Cairn cluster. The client is thread-safe and multiplexes all calls over one connection, so an
+ * application should create one instance and share it. The client connects on first use. It uses one endpoint at a time
+ * and fails over to the next.
  *
  * <pre>{@code
  * try (CairnClient client = CairnClient.connect("127.0.0.1:2379", "127.0.0.1:22379")) {
@@ -37,6 +31,13 @@ import org.jspecify.annotations.Nullable;
  *     client.kv().get("greeting").ifPresent(kv -> System.out.println(kv.value().text()));
  * }
  * }</pre>
+ *
+ * <p>The client retries reads on other endpoints until the request timeout expires. It also retries puts, deletes,
+ * transactions and writes to logs, because Cairn deduplicates them. It retries other writes, and all writes to etcd,
+ * only if it is certain that nothing was applied. Otherwise the call fails, {@link CairnException#applied()} returns
+ * UNKNOWN, and the caller must decide whether to retry.
+ *
+ * <p>For locks and leader elections, see the package {@code io.cairn.client.concurrency}.
  */
 public final class CairnClient implements AutoCloseable {
     private final Connections connections;
@@ -82,18 +83,23 @@ public final class CairnClient implements AutoCloseable {
     /**
      * Creates a client with default timeouts.
      *
-     * @param endpoints {@code host:port} of at least one peer; every peer serves all requests
+     * @param endpoints the {@code host:port} of at least one peer. Every peer serves all requests
      */
     public static CairnClient connect(String... endpoints) {
         return builder(Arrays.asList(endpoints)).build();
     }
 
-    /** Configures a client. */
+    /**
+     * Returns a builder for a client with custom settings, such as timeouts, credentials or TLS.
+     *
+     * @param endpoints the {@code host:port} of at least one peer
+     * @throws IllegalArgumentException if the list is empty
+     */
     public static Builder builder(List<String> endpoints) {
         return new Builder(endpoints);
     }
 
-    /** Keys and values. */
+    /** Returns the API for reading and writing keys and for running transactions. */
     public Kv kv() {
         return kv;
     }
@@ -108,69 +114,71 @@ public final class CairnClient implements AutoCloseable {
         return new Logs(prefix, logs);
     }
 
-    /** Commands and queries for the cluster's state machine. */
+    /** Returns the API for sending commands and queries to the cluster's state machine. */
     public Machine machine() {
         return machine;
     }
 
-    /** Deploys, inspects and recovers the state machine. */
+    /** Returns the API for deploying, inspecting and recovering the state machine. */
     public MachineAdmin machineAdmin() {
         return machineAdmin;
     }
 
-    /** Leases that keys can be attached to. */
+    /** Returns the API for granting, renewing and revoking leases. */
     public Leases leases() {
         return leases;
     }
 
-    /** Alarms and defragmentation. */
+    /** Returns the API for alarms, defragmentation, data checks and upgrades. */
     public Maintenance maintenance() {
         return maintenance;
     }
 
-    /** Cluster membership and leadership. */
+    /** Returns the API for changing the cluster's membership and transferring leadership. */
     public Members members() {
         return members;
     }
 
-    /** Users and roles. */
+    /** Returns the API for managing users, roles and permissions. */
     public Auth auth() {
         return auth;
     }
 
-    /** Backups to local directories. */
+    /** Returns the API for saving backups to local directories. */
     public Backups backups() {
         return backups;
     }
 
-    /** Snapshots of individual peers. */
+    /** Returns the API for taking and listing the snapshots of individual peers. */
     public Snapshots snapshots() {
         return snapshots;
     }
 
-    /** Request statistics, request logs and key history. */
+    /** Returns the API for request statistics, request logs and key history. */
     public Traffic traffic() {
         return traffic;
     }
 
-    /** Status of individual peers. */
+    /** Returns the API for querying the status of individual peers. */
     public Status status() {
         return status;
     }
 
-    /** Streams of changes. */
+    /** Returns the API for watching changes to keys. */
     public Watches watches() {
         return watches;
     }
 
-    /** The endpoints that the client was created with. */
+    /** Returns the endpoints that the client was created with. */
     public List<String> endpoints() {
         return connections.endpoints().stream().map(Endpoint::text).toList();
     }
 
     /**
-     * Whether the client has TLS settings or an {@code https://} endpoint. If any of its endpoints uses TLS, a call to a given peer, such as
-     * one from the member list, fails with {@code FAILED_PRECONDITION} rather than connect in plaintext to an address that is not among them.
+     * Returns whether the client has TLS settings or an {@code https://} endpoint.
+     *
+     * <p>If any configured endpoint uses TLS, the client does not connect in plaintext to an address that is not among
+     * its endpoints. A call to such an address, for example one from the member list, fails with FAILED_PRECONDITION.
      */
     @Preview
     public boolean isTlsEnabled() {
@@ -178,9 +186,11 @@ public final class CairnClient implements AutoCloseable {
     }
 
     /**
-     * Stops the client's consumers, waits until the writes in flight have ended and their callbacks have returned, and closes all connections.
-     * A write ends within the request timeout, and callbacks get as long again. Reads in flight fail, and later calls throw
-     * {@link IllegalStateException}. May be called from a callback.
+     * Closes the client. This method stops the client's consumers, waits until the writes in flight have completed and
+     * their callbacks have returned, and then closes all connections. A write completes within the request timeout, and
+     * callbacks get the same amount of time again.
+     *
+     * <p>Reads in flight fail, and later calls throw {@link IllegalStateException}. A callback may call this method.
      */
     @Override
     public void close() {
@@ -190,7 +200,7 @@ public final class CairnClient implements AutoCloseable {
         connections.close();
     }
 
-    /** Configures a client. Not thread-safe. */
+    /** A builder for a {@link CairnClient}. Not thread-safe. */
     public static final class Builder {
         /** The server responds to every write within 7 s, even if only with a timeout. */
         private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
@@ -213,21 +223,29 @@ public final class CairnClient implements AutoCloseable {
             this.endpoints = List.copyOf(endpoints);
         }
 
-        /** Timeout for one call including retries; must be positive. Default: 7 s. */
+        /**
+         * Sets the timeout for one call, including its retries. The default is 7 seconds.
+         *
+         * @throws IllegalArgumentException if the timeout is not positive
+         */
         public Builder requestTimeout(Duration timeout) {
             this.requestTimeout = positive(timeout);
             return this;
         }
 
-        /** Timeout for finding a reachable endpoint; must be positive. Default: 2 s. */
+        /**
+         * Sets the timeout for finding a reachable endpoint. The default is 2 seconds.
+         *
+         * @throws IllegalArgumentException if the timeout is not positive
+         */
         public Builder connectTimeout(Duration timeout) {
             this.connectTimeout = positive(timeout);
             return this;
         }
 
         /**
-         * Sets the user to authenticate as. The client logs in on demand and again when its token expires. Harmless
-         * while authentication is disabled on the cluster.
+         * Sets the user to authenticate as. The client logs in on demand and again when its token expires. It is safe
+         * to set a user while authentication is disabled on the cluster.
          */
         public Builder user(String name, String userPassword) {
             this.user = name;
@@ -239,7 +257,7 @@ public final class CairnClient implements AutoCloseable {
          * Enables TLS, except for {@code http://} endpoints, and verifies servers against the given CAs. By default,
          * {@code https://} endpoints are verified against the system trust store.
          *
-         * @param authorities PEM file of CA certificates
+         * @param authorities a PEM file with the CA certificates
          */
         public Builder trust(Path authorities) {
             Tls current = tls();
@@ -251,8 +269,8 @@ public final class CairnClient implements AutoCloseable {
          * Enables TLS and presents this client certificate to servers that request one. Both files, like the CA file
          * passed to {@link #trust}, are read again for every new connection.
          *
-         * @param certificate PEM file with the certificate and its chain
-         * @param key PEM file with the unencrypted private key, in PKCS#8, PKCS#1 or SEC 1
+         * @param certificate a PEM file with the certificate and its chain
+         * @param key a PEM file with the unencrypted private key, in PKCS#8, PKCS#1 or SEC 1
          */
         public Builder certificate(Path certificate, Path key) {
             Tls current = tls();
@@ -260,7 +278,10 @@ public final class CairnClient implements AutoCloseable {
             return this;
         }
 
-        /** Enables TLS without verifying the server. For experiments only: allows man-in-the-middle attacks. */
+        /**
+         * Enables TLS without verifying the server's certificate. This allows man-in-the-middle attacks, so use it only
+         * for experiments.
+         */
         public Builder insecureSkipVerify() {
             Tls current = tls();
             this.tls = new Tls(current.authorities(), current.certificate(), current.key(), true);
@@ -269,8 +290,8 @@ public final class CairnClient implements AutoCloseable {
 
         /**
          * Sets whether puts, deletes, transactions and writes to logs use sessions, which make them safe to retry after
-         * a lost response. Default: true. Opening a session costs as much as a write, so a program that writes only
-         * once may want it off.
+         * a lost response. The default is true. Opening a session costs as much as a write, so an application that
+         * writes only once may want to disable sessions.
          */
         public Builder exactlyOnce(boolean on) {
             this.exactlyOnce = on;

@@ -6,42 +6,56 @@ import io.cairn.statemachine.Rejection;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A failed call. {@link #kind()} tells what went wrong, {@link #applied()} whether a write may have taken effect. */
+/**
+ * Thrown when a call to the cluster fails. {@link #kind()} returns the category of the failure, and {@link #applied()}
+ * returns whether a write may have taken effect.
+ *
+ * <pre>{@code
+ * try {
+ *     client.log("orders").append("two pizzas");
+ * } catch (CairnException e) {
+ *     boolean safeToRetry = e.isTransient() && e.applied() == CairnException.Applied.NO;
+ * }
+ * }</pre>
+ */
 public final class CairnException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final Kind kind;
     private final Applied applied;
 
-    /** Public so that application tests can simulate failures. */
+    /** Creates an exception. This constructor is public so that application tests can simulate failures. */
     public CairnException(Kind kind, Applied applied, String message, @Nullable Throwable cause) {
         super(message, cause);
         this.kind = kind;
         this.applied = applied;
     }
 
-    /** What went wrong. */
+    /** The category of a failure. */
     public enum Kind {
-        /** The requested revision is compacted. */
+        /** The requested revision has been compacted. */
         COMPACTED,
         /** The requested revision does not exist yet. */
         FUTURE_REVISION,
-        /** The requested records are trimmed. {@link #position()} is the log's first remaining position. */
+        /** The requested records have been trimmed. {@link #position()} returns the log's first remaining position. */
         TRIMMED,
         /**
-         * The position does not match the end of the log. {@link #position()} is the position of the next record to be
-         * appended.
+         * The position does not match the end of the log. {@link #position()} returns the position of the next record
+         * to be appended.
          */
         WRONG_POSITION,
         /** The log, or a log with unread records, was deleted. */
         DELETED,
-        /** The reader's place is in a history that a restore has lost, or in another cluster. */
+        /** The reader's position belongs to another cluster, or to a part of the history that was lost in a restore. */
         OTHER_HISTORY,
-        /** Another consumer has acquired the cursor, or it was reset, deleted, or restored from a backup. */
+        /** Another consumer has acquired the cursor, or the cursor was reset, deleted, or restored from a backup. */
         FENCED,
-        /** The request is invalid: an empty key, too many operations, a key put twice, … */
+        /** The request is invalid. For example, it has an empty key or too many operations, or it puts a key twice. */
         INVALID_REQUEST,
-        /** The request, or what it deletes or returns in one revision, exceeds the server's limit. */
+        /**
+         * The request exceeds a size limit of the server, or so does the data that it deletes or returns in one
+         * revision.
+         */
         TOO_LARGE,
         /** There is no such lease or member. */
         NOT_FOUND,
@@ -63,22 +77,25 @@ public final class CairnException extends RuntimeException {
         TIMEOUT,
         /** The server does not support this call. */
         UNIMPLEMENTED,
-        /** The call was cancelled or its thread interrupted. */
+        /** The call was cancelled, or its thread was interrupted. */
         CANCELLED,
         /** The response to a write was lost, and the cluster can no longer resend it. See {@link #applied()}. */
         RESPONSE_LOST,
-        /** The state machine rejected the command or query, or a log or a cursor rejected the write. The exception's message is the reason it gave. */
+        /**
+         * The state machine rejected the command or query, or a log or a cursor rejected the write. The exception's
+         * message contains the reason.
+         */
         REJECTED,
         /**
-         * The state machine threw an exception other than a rejection, or a call exceeded a limit on what it reads, or
-         * a query one on its time or its result.
+         * The state machine threw an exception other than a rejection, or exceeded a limit. Every call has a limit on
+         * the data that it reads. A query also has limits on its run time and on the size of its result.
          */
         MACHINE_FAILED,
-        /** Any other failure, with the server's message. */
+        /** Any other failure. The exception contains the server's message. */
         INTERNAL
     }
 
-    /** Whether a failed write took effect. Always NO for reads. */
+    /** Indicates whether a failed write took effect. For a read, the value is always NO. */
     public enum Applied {
         /** The write did not and will not take effect. It is safe to retry. */
         NO,
@@ -88,19 +105,19 @@ public final class CairnException extends RuntimeException {
         YES
     }
 
-    /** What went wrong. */
+    /** Returns the category of the failure. */
     public Kind kind() {
         return kind;
     }
 
-    /** Whether the write took effect. */
+    /** Returns whether the failed write took effect. */
     public Applied applied() {
         return applied;
     }
 
     /**
-     * The log's first position for TRIMMED, and its next position for WRONG_POSITION. The exception's message ends with
-     * this position.
+     * Returns the log's first position if the kind is TRIMMED, or its next position if the kind is WRONG_POSITION. The
+     * exception's message ends with this position.
      *
      * @throws IllegalStateException for any other kind
      */
@@ -113,8 +130,11 @@ public final class CairnException extends RuntimeException {
     }
 
     /**
-     * Why the cluster refused a membership change or a leadership transfer, for example "n3 does not respond"; empty for
-     * other failures. The message itself is etcd's fixed text. The wording may change in any version.
+     * Returns the reason why the cluster rejected a membership change or a leadership transfer, for example "n3 does
+     * not respond". For these failures, the exception's message is only etcd's fixed text. The wording of the detail
+     * may change in any version.
+     *
+     * @return the reason, or an empty string for other failures
      */
     public String detail() {
         Throwable cause = getCause();
@@ -125,15 +145,20 @@ public final class CairnException extends RuntimeException {
     }
 
     /**
-     * The code with which the state machine rejected the command or query, for example {@code SOLD_OUT}; empty for a rejection without a code,
-     * and for other failures. The message begins with this code. See {@link Rejection#Rejection(Enum, String)}.
+     * Returns the code with which the state machine rejected the command or query, for example {@code SOLD_OUT}. The
+     * exception's message begins with this code. See {@link Rejection#Rejection(Enum, String)}.
+     *
+     * @return the code, or empty for a rejection without a code and for other failures
      */
     @Preview
     public Optional<String> rejectionCode() {
         return kind == Kind.REJECTED ? new Rejection(String.valueOf(getMessage())).code() : Optional.empty();
     }
 
-    /** Whether the failure is transient: the call may succeed later or on another endpoint. */
+    /**
+     * Returns whether the call may succeed later or on another endpoint. This is true for the kinds UNAVAILABLE,
+     * NO_LEADER, OVERLOADED and TIMEOUT. Check {@link #applied()} before you retry a write.
+     */
     public boolean isTransient() {
         return switch (kind) {
             case UNAVAILABLE, NO_LEADER, OVERLOADED, TIMEOUT -> true;
@@ -141,7 +166,7 @@ public final class CairnException extends RuntimeException {
         };
     }
 
-    /** Appends a note to the usual text if the write's outcome is unknown. */
+    /** Returns the usual description of an exception, followed by a note if the write's outcome is unknown. */
     @Override
     @SuppressWarnings("OverrideThrowableToString") // getMessage() must stay etcd's text, which programs match.
     public String toString() {

@@ -2,14 +2,18 @@ package io.cairn.client;
 
 import java.time.Duration;
 
-/** Observes every call a client makes, for metrics. Runs on the client's callback thread shortly after the call has ended, and should be fast. */
+/**
+ * An observer of every call that a client makes, for collecting metrics. The observer runs on the client's callback
+ * thread shortly after the call has completed, and should return quickly.
+ */
 @FunctionalInterface
 public interface CallObserver {
     /**
-     * Called when an attempt ends. Each retry is reported separately; streams, such as watches, are not reported.
+     * Called when an attempt completes. Each retry is reported separately. Streams, such as watches, are not reported.
      *
-     * @param method service and method of etcd's API, such as {@code KV/Put}
-     * @param outcome name of the gRPC status, {@code OK} for success
+     * @param method the service and method of etcd's API, such as {@code KV/Put}
+     * @param outcome the name of the gRPC status, which is {@code OK} for success
+     * @param took the duration of the attempt
      */
     void ended(String method, String outcome, Duration took);
 }

@@ -9,9 +9,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pull-based stream of committed changes, in order. If the connection breaks, the stream resumes on another endpoint
- * without gaps or duplicates. Buffers one {@link WatchEvents} at a time; later changes stay in the cluster until the
- * buffered events are consumed. Thread-safe, but intended for a single reader.
+ * A pull-based stream of committed changes to keys, in revision order. {@link Watches#tail} creates a stream. If the
+ * connection breaks, the stream resumes on another endpoint without gaps or duplicates.
+ *
+ * <pre>{@code
+ * try (ChangeStream changes = client.watches().tail(KeyRange.prefix("config/"), WatchOptions.DEFAULTS)) {
+ *     while (true) {
+ *         changes.next().events().forEach(event -> System.out.println(event.kv().key()));
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>The stream buffers one {@link WatchEvents} at a time. Later changes stay in the cluster until the application has
+ * consumed the buffered events. The stream is thread-safe, but intended for a single reader.
  */
 public final class ChangeStream implements AutoCloseable {
     private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
@@ -31,10 +41,11 @@ public final class ChangeStream implements AutoCloseable {
     }
 
     /**
-     * Blocks until the next changes arrive.
+     * Blocks until the next changes arrive, and returns them.
      *
-     * @throws CairnException if the cluster ended the stream; all later calls throw it too. Kind COMPACTED means that
-     *     undelivered changes were compacted: read all keys, then tail from that read's revision + 1
+     * @throws CairnException if the cluster terminated the stream. All later calls throw the exception too. The kind
+     *     COMPACTED means that undelivered changes were compacted. To recover, read all keys, and then open a new
+     *     stream at the revision of that read plus 1.
      * @throws IllegalStateException if the stream is closed
      */
     public WatchEvents next() throws InterruptedException {

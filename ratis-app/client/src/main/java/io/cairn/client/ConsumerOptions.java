@@ -3,12 +3,21 @@ package io.cairn.client;
 import io.cairn.common.Preview;
 import java.time.Duration;
 
-/** How a {@link CursorConsumer} works. Immutable: start with {@link #DEFAULTS}, of which every method returns a changed copy. */
+/**
+ * The options of a {@link CursorConsumer}. Instances are immutable. Start with {@link #DEFAULTS}, and call the methods
+ * to get modified copies. The methods throw {@link IllegalArgumentException} for a count below 1 or a duration below 1
+ * millisecond.
+ *
+ * <pre>{@code
+ * ConsumerOptions options = ConsumerOptions.DEFAULTS.maxAttempts(3).deadLetterLog("billing-failures");
+ * }</pre>
+ */
 @Preview
 public final class ConsumerOptions {
     /**
-     * Batches of 50 records, ten attempts with a backoff of up to 5 seconds (about 20 seconds in all), the dead-letter log
-     * {@code dead-letter/CURSOR}, and a takeover after 10 seconds.
+     * The default options. A batch has up to 50 records. A record gets ten attempts with a backoff of up to 5 seconds,
+     * which takes about 20 seconds in total. The dead-letter log is {@code dead-letter/CURSOR}, where CURSOR is the
+     * cursor's name. The takeover timeout is 10 seconds.
      */
     public static final ConsumerOptions DEFAULTS =
             new ConsumerOptions(50, 10, Duration.ofSeconds(5), "", Duration.ofSeconds(10));
@@ -31,27 +40,42 @@ public final class ConsumerOptions {
         this.takeoverTimeout = takeoverTimeout;
     }
 
-    /** The most records in one batch. The operations for a batch must fit into one transaction, which has at most 128 including the cursor's move. */
+    /**
+     * Returns a copy with the given maximum number of records per batch. The operations for a batch must fit into one
+     * transaction. A transaction has at most 128 operations, one of which moves the cursor.
+     */
     public ConsumerOptions batchSize(int records) {
         return new ConsumerOptions(records, maxAttempts, maxBackoff, deadLetterLog, takeoverTimeout);
     }
 
-    /** How often a record is tried before it becomes a {@link DeadLetter}. With {@link Integer#MAX_VALUE}, the consumer never passes a record that fails. */
+    /**
+     * Returns a copy with the given number of attempts before a record becomes a {@link DeadLetter}. With
+     * {@link Integer#MAX_VALUE}, the consumer retries a failing record forever and never skips it.
+     */
     public ConsumerOptions maxAttempts(int attempts) {
         return new ConsumerOptions(batchSize, attempts, maxBackoff, deadLetterLog, takeoverTimeout);
     }
 
-    /** The longest pause between two attempts. The first pause is a fiftieth of it, and each further one is twice as long. */
+    /**
+     * Returns a copy with the given maximum delay between two attempts. The first delay is 1/50 of the maximum, and the
+     * delay doubles after each attempt. For example, a maximum of 5 seconds gives 100 ms, 200 ms, 400 ms and so on.
+     */
     public ConsumerOptions maxBackoff(Duration pause) {
         return new ConsumerOptions(batchSize, maxAttempts, pause, deadLetterLog, takeoverTimeout);
     }
 
-    /** The log that receives the records that keep failing. The user needs the permission to append to it. */
+    /**
+     * Returns a copy with the given dead-letter log, which receives the records that fail in every attempt. The user
+     * needs permission to append to this log.
+     */
     public ConsumerOptions deadLetterLog(String log) {
         return new ConsumerOptions(batchSize, maxAttempts, maxBackoff, log, takeoverTimeout);
     }
 
-    /** How long a standby lets records wait without a commit before it takes the cursor. It should exceed the time that the handler takes. */
+    /**
+     * Returns a copy with the given takeover timeout. A standby takes over the cursor if records are pending and
+     * nothing is committed for this long. The timeout should exceed the time that the handler takes.
+     */
     public ConsumerOptions takeoverTimeout(Duration timeout) {
         return new ConsumerOptions(batchSize, maxAttempts, maxBackoff, deadLetterLog, timeout);
     }
@@ -60,7 +84,11 @@ public final class ConsumerOptions {
         return deadLetterLog.isEmpty() ? "dead-letter/" + cursor : deadLetterLog;
     }
 
-    /** @param failures how many attempts in a row have failed; at least 1 */
+    /**
+     * Returns the delay before the next attempt.
+     *
+     * @param failures the number of consecutive failed attempts, at least 1
+     */
     Duration backoff(int failures) {
         return Duration.ofNanos((long) (maxBackoff.toNanos() * Math.min(1, Math.pow(2, failures - 1) / 50)));
     }

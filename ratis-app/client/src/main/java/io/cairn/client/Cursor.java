@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * A follower whose place is kept in the cluster, and moves in the same transaction as its consumer's writes. So each
- * record takes effect exactly once, however often the consumer dies. {@link LogSource#cursor} creates it.
+ * A subscriber whose position is stored in the cluster. The position advances in the same transaction as the consumer's
+ * writes, so each record takes effect exactly once, even if the consumer crashes. {@link LogSource#cursor} creates or
+ * acquires a cursor.
  *
  * <pre>{@code
  * try (Cursor billing = client.logs("order/").cursor("billing")) {
@@ -24,11 +25,12 @@ import java.util.TreeSet;
  * }
  * }</pre>
  *
- * <p>Committing a record commits all before it. After a failed commit, either commit the same record again, or close the cursor and acquire it
- * again, which continues after the last commit that took effect. {@link LogSource#consume(String, CursorConsumer.RecordHandler)} does all of
- * this for you.
+ * <p>Committing a record also commits all earlier records. After a failed commit, either commit the same record again,
+ * or close the cursor and acquire it again. The cursor then continues after the last commit that took effect.
+ * {@link LogSource#consume(String, CursorConsumer.RecordHandler)} does this automatically.
  *
- * <p>If another consumer acquires the cursor, or it is reset or deleted, {@link #next} and {@link #poll} fail with FENCED within a few seconds.
+ * <p>If another consumer acquires the cursor, or the cursor is reset or deleted, {@link #next} and {@link #poll} fail
+ * with FENCED within a few seconds.
  */
 public final class Cursor implements Follower {
     private final LogCalls calls;
@@ -56,13 +58,16 @@ public final class Cursor implements Follower {
     /**
      * The state of a cursor.
      *
-     * @param logs the name of its log, or its prefix
-     * @param after the sequence number of the last record that was committed
-     * @param lag the number of records after that
+     * @param name the cursor's name
+     * @param logs the name of the cursor's log, or the prefix of its logs
+     * @param isPrefix whether the cursor reads all logs with a prefix
+     * @param after the sequence number of the last committed record
+     * @param lag the number of records after the last committed record
      * @param lagIncomplete whether the cursor is so far behind that the lag is only a lower bound
-     * @param oldest the time of the first of those records
-     * @param error why the cursor must be reset; empty if it can go on
-     * @param holdsRetention whether a retention that waits for cursors waits for this one. It does once a user who may write the cursor's logs has acquired or reset it
+     * @param oldest the time of the oldest record that is not committed yet
+     * @param error the reason why the cursor must be reset, or empty if it can continue
+     * @param holdsRetention whether a retention that waits for cursors waits for this cursor. This is true once a user
+     *     with write permission on the cursor's logs has acquired or reset the cursor.
      */
     public record Info(
             String name,
@@ -74,7 +79,7 @@ public final class Cursor implements Follower {
             Optional<Instant> oldest,
             Optional<String> error,
             boolean holdsRetention) {
-        /** Describes a cursor that holds retention. */
+        /** Creates the state of a cursor for which {@code holdsRetention} is true. */
         public Info(
                 String name,
                 String logs,
@@ -104,7 +109,7 @@ public final class Cursor implements Follower {
         }
     }
 
-    /** A move in a transaction, through which the cursor learns of the transaction's outcome. */
+    /** A cursor move within a transaction. It reports the transaction's outcome to the cursor. */
     record Move(Cursor cursor, long sequence) {
         /**
          * Returns the moves that no earlier commit has tried.
@@ -122,7 +127,10 @@ public final class Cursor implements Follower {
             cursor.confirmed(sequence);
         }
 
-        /** The transaction has ended normally. If it took a branch without this move, that was its caller's decision. */
+        /**
+         * Called when the transaction has completed normally. If the transaction took a branch without this move, the
+         * caller chose not to commit the record, so the move no longer blocks later commits.
+         */
         void withdraw() {
             cursor.withdrawn(sequence);
         }
@@ -153,24 +161,30 @@ public final class Cursor implements Follower {
         unconfirmed.remove(sequence);
     }
 
-    /** The sequence number after which this consumer began; 0 for a new cursor. */
+    /** Returns the sequence number after which this consumer started reading, or 0 for a new cursor. */
     public long startedAfter() {
         return acquired.getAfter();
     }
 
     /**
-     * Moves the cursor past a record and runs the operations, all or nothing. Thread-safe.
+     * Atomically moves the cursor past a record and runs the operations. Thread-safe.
      *
-     * @return the result of the move, and then those of the operations
-     * @throws CairnException FENCED if another consumer has acquired the cursor, or it was reset, deleted or restored;
-     *     REJECTED if it has already passed the record, or if the commit of an earlier record has failed or is still in flight
+     * @return the transaction's result, which lists the result of the move and then the results of the operations
+     * @throws CairnException with FENCED if another consumer has acquired the cursor, or the cursor was reset, deleted
+     *     or restored. The kind is REJECTED if the cursor has already passed the record, or if the commit of an earlier
+     *     record has failed or is still in flight.
      * @throws IllegalArgumentException if this cursor has not returned the record
      */
     public Kv.TxnResult commit(LogRecord record, Op... operations) {
         return calls.commit(Txn.when().then(movePast(record)).then(operations));
     }
 
-    /** The move of {@link #commit}, for a transaction with conditions; returns a {@link Kv.MoveResult}. Thread-safe. */
+    /**
+     * Returns an operation that moves the cursor past a record, as {@link #commit} does. Use it to commit in a
+     * transaction with conditions. The operation's result is a {@link Kv.MoveResult}. Thread-safe.
+     *
+     * @throws IllegalArgumentException if this cursor has not returned the record
+     */
     public Op movePast(LogRecord record) {
         boolean own = name.hasPrefix()
                 ? record.log().startsWith(name.getPrefix())
@@ -212,7 +226,7 @@ public final class Cursor implements Follower {
         return records.isConnected();
     }
 
-    /** Stops following. The cursor stays in the cluster. */
+    /** Stops reading. The cursor and its position remain stored in the cluster. */
     @Override
     public void close() {
         records.close();

@@ -16,17 +16,28 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread that processes the records of a {@link Cursor} in order. The operations that its handler returns take effect exactly once, since
- * they are committed together with the cursor. The handler itself may run more than once for a record, so effects outside Cairn need
- * {@link LogRecord#sequence} as their idempotency key. {@link LogSource#consume(String, RecordHandler)} starts a consumer. Thread-safe.
+ * A background thread that processes the records of a {@link Cursor} in order.
+ * {@link LogSource#consume(String, RecordHandler)} starts a consumer. Thread-safe.
+ *
+ * <pre>{@code
+ * CursorConsumer billing = client.logs("order/")
+ *         .consume("billing", order -> List.of(Op.append("invoices", invoiceFor(order))));
+ * }</pre>
+ *
+ * <p>The operations that the handler returns take effect exactly once, because they are committed together with the
+ * cursor. The handler itself may run more than once for a record. For side effects outside Cairn, use
+ * {@link LogRecord#sequence} as an idempotency key.
  *
  * <ul>
- *   <li>If the handler throws, or the cluster rejects its operations, the record is retried with a backoff. After
- *       {@link ConsumerOptions#maxAttempts} it is appended to the dead-letter log as a {@link DeadLetter}, and the consumer goes on.
- *   <li>Failures that are no fault of the record are logged and retried without limit. Examples are an outage, a full quota, a suspended state
- *       machine, a missing permission, and records that were trimmed before the cursor reached them.
- *   <li>The consumer that starts last takes the cursor. The others become standbys, and one of them takes over if records wait for
- *       {@link ConsumerOptions#takeoverTimeout} without a commit. That is also how a consumer continues after its cursor was reset.
+ *   <li>If the handler throws, or the cluster rejects its operations, the consumer retries the record with a backoff.
+ *       After {@link ConsumerOptions#maxAttempts} attempts, it appends the record to the dead-letter log as a
+ *       {@link DeadLetter} and continues with the next record.
+ *   <li>The consumer logs failures that the record did not cause, and retries without limit. Examples are an outage, a
+ *       full quota, a suspended state machine, a missing permission, and records that were trimmed before the cursor
+ *       reached them.
+ *   <li>If several consumers use the same cursor, the consumer that starts last acquires it, and the others become
+ *       standbys. A standby takes over if records are pending and nothing is committed for
+ *       {@link ConsumerOptions#takeoverTimeout}. A consumer whose cursor was reset resumes in the same way.
  * </ul>
  *
  * <p>The thread keeps the JVM running until the consumer or its client is closed, or the cursor is deleted.
@@ -35,10 +46,10 @@ import org.jspecify.annotations.Nullable;
 public final class CursorConsumer implements AutoCloseable {
     private static final Logger LOG = System.getLogger(CursorConsumer.class.getName());
 
-    /** How long closing waits for the handler, before it interrupts it. Kubernetes gives a process as long to stop. */
+    /** How long closing waits for the handler before interrupting it. This equals the grace period of Kubernetes. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-    /** How often a standby looks at the cursor within its takeover timeout. */
+    /** How many times a standby polls the cursor within its takeover timeout. */
     private static final int POLLS_PER_TAKEOVER = 10;
 
     /** Bounds the search through the causes of an exception, which can form a cycle. */
@@ -55,21 +66,27 @@ public final class CursorConsumer implements AutoCloseable {
             Kind.COMPACTED,
             Kind.FUTURE_REVISION);
 
-    /** Besides the transient ones, the failures of the handler's own calls that say nothing about the record. */
+    /** The failures of the handler's own calls that the record did not cause, in addition to the transient ones. */
     private static final Set<Kind> OUTAGES =
             EnumSet.of(Kind.NO_SPACE, Kind.CORRUPT, Kind.FAILED_PRECONDITION, Kind.PERMISSION_DENIED);
 
-    /** Processes one record. */
+    /** A handler that processes one record at a time. */
     @FunctionalInterface
     public interface RecordHandler {
-        /** Returns the operations to commit together with the cursor, which may be none. The next record sees their effects. */
+        /**
+         * Processes a record, and returns the operations to commit together with the cursor. The list may be empty. The
+         * operations take effect before the handler receives the next record.
+         */
         List<Op> handle(LogRecord record) throws Exception;
     }
 
-    /** Processes the records that are available, up to {@link ConsumerOptions#batchSize}. */
+    /** A handler that processes the available records in batches of up to {@link ConsumerOptions#batchSize}. */
     @FunctionalInterface
     public interface BatchHandler {
-        /** Returns the operations to commit together with the cursor. If a batch fails, its records are passed again in batches of one. */
+        /**
+         * Processes a batch, and returns the operations to commit together with the cursor. If a batch fails, the
+         * consumer passes its records to the handler again, one record per batch.
+         */
         List<Op> handle(List<LogRecord> records) throws Exception;
     }
 
@@ -92,7 +109,10 @@ public final class CursorConsumer implements AutoCloseable {
     private boolean hasAcquired;
     private long committedNanos;
 
-    /** Doubles whenever a commit is fenced, so that two consumers whose handler is slow do not keep taking the cursor from each other. */
+    /**
+     * Doubles whenever a commit is fenced, so that two consumers whose handler is slow do not keep taking the cursor
+     * from each other.
+     */
     private Duration takeoverTimeout;
 
     CursorConsumer(LogSource source, String name, ConsumerOptions options, boolean batches, BatchHandler handler) {
@@ -116,12 +136,15 @@ public final class CursorConsumer implements AutoCloseable {
         thread.start();
     }
 
-    /** Whether this consumer has the cursor, as far as it knows. False for a standby. */
+    /** Returns whether this consumer owns the cursor, as far as it knows. Returns false for a standby. */
     public boolean isActive() {
         return current != null;
     }
 
-    /** Completes when the consumer has stopped. It fails if the cursor was deleted or has an invalid name, or if the handler ran out of memory. */
+    /**
+     * Returns a future that completes when the consumer has stopped. The future fails if the cursor was deleted or has
+     * an invalid name, or if the handler ran out of memory.
+     */
     public CompletableFuture<Void> stopped() {
         return stopped.copy();
     }
@@ -140,7 +163,7 @@ public final class CursorConsumer implements AutoCloseable {
         }
     }
 
-    /** After any failure the cursor is acquired again, which settles a commit whose outcome is unknown. */
+    /** After any failure the cursor is acquired again, which resolves a commit whose outcome is unknown. */
     private void acquireAndConsume() {
         try {
             consume();
@@ -160,7 +183,7 @@ public final class CursorConsumer implements AutoCloseable {
     }
 
     private void consume() throws InterruptedException {
-        // Acquiring would create a deleted cursor anew, and all records would take effect a second time.
+        // Acquiring would recreate a deleted cursor, and all records would take effect a second time.
         if (hasAcquired && source.cursorInfo(name).isEmpty()) {
             throw deleted();
         }
@@ -218,7 +241,7 @@ public final class CursorConsumer implements AutoCloseable {
     }
 
     /**
-     * Returns the failure if the records have caused one, and null after a success.
+     * Returns the failure if the records caused it, or null after a success.
      *
      * @param mustCommit whether to move the cursor even if there are no operations
      * @throws CairnException for any other failure
@@ -261,7 +284,10 @@ public final class CursorConsumer implements AutoCloseable {
         }
     }
 
-    /** A standby sees only commits, so a slow handler commits even if it returns no operations. */
+    /**
+     * Returns whether to commit even without operations. A standby sees only commits, so it would otherwise take over
+     * from a slow handler.
+     */
     private boolean isCommitDue() {
         return System.nanoTime() - committedNanos >= options.takeoverTimeout.toNanos() / POLLS_PER_TAKEOVER;
     }
@@ -302,7 +328,10 @@ public final class CursorConsumer implements AutoCloseable {
         return "record " + record.position() + " of " + record.log();
     }
 
-    /** Returns when records have waited for the takeover timeout without a commit. This needs no lease, which a full quota would refuse. */
+    /**
+     * Returns when records have been pending for the takeover timeout without a commit. Polling avoids the need for a
+     * lease, which the cluster would reject while its quota is full.
+     */
     private void standBy() {
         LOG.log(Level.INFO, "the consumer " + name + " has lost its cursor, and stands by");
         long after = -1;
@@ -340,7 +369,7 @@ public final class CursorConsumer implements AutoCloseable {
         }
     }
 
-    /** Begins to stop. Closing the cursor ends a wait for records, but does not prevent a commit. */
+    /** Begins to stop. Closing the cursor cancels a wait for records, but does not prevent a commit. */
     void stop() {
         stopping.countDown();
         Cursor cursor = current;
@@ -350,8 +379,9 @@ public final class CursorConsumer implements AutoCloseable {
     }
 
     /**
-     * Waits until the handler has returned and its operations are committed. After 30 seconds it interrupts the handler instead, and the record
-     * is processed again by the next consumer. If the handler itself calls this, it returns at once. The cursor stays in the cluster.
+     * Stops the consumer, and waits until the handler has returned and its operations are committed. If that takes more
+     * than 30 seconds, this method interrupts the handler, and the next consumer processes the record again. When
+     * called from the handler, this method returns immediately. The cursor remains stored in the cluster.
      */
     @Override
     public void close() {

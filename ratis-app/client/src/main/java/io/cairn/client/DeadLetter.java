@@ -9,13 +9,20 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
- * A record that a {@link CursorConsumer} could not process. In the dead-letter log it is one line of text, followed by the original value.
- * The line has six fields that are separated by tabs: the log, the position, the sequence number, the time, the length of the value, and
- * the error.
+ * A record that a {@link CursorConsumer} could not process. Use {@link #of} to decode the records of a dead-letter log.
+ *
+ * <pre>{@code
+ * client.log("dead-letter/billing").read(Start.OLDEST)
+ *         .map(DeadLetter::of)
+ *         .forEach(letter -> System.out.println(letter.error()));
+ * }</pre>
+ *
+ * <p>A dead letter is stored as one line of text, followed by the original value. The line has six tab-separated
+ * fields: the log, the position, the sequence number, the time, the length of the value, and the error.
  *
  * @param record the original record, which can be passed to the handler again
- * @param error the last failure, in one line
- * @param hasValue false if the value was left out, because it did not fit into one request together with the line
+ * @param error the last failure, as one line of text
+ * @param hasValue false if the value was omitted because it did not fit into one request together with the line
  */
 @Preview
 public record DeadLetter(LogRecord record, String error, boolean hasValue) {
@@ -25,7 +32,7 @@ public record DeadLetter(LogRecord record, String error, boolean hasValue) {
     /**
      * Decodes a record of a dead-letter log.
      *
-     * @throws IllegalArgumentException if it is not a dead letter
+     * @throws IllegalArgumentException if the record is not a dead letter
      */
     public static DeadLetter of(LogRecord stored) {
         byte[] bytes = stored.value().unsafeArray();

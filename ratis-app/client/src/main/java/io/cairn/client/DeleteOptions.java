@@ -2,9 +2,9 @@ package io.cairn.client;
 
 import io.cairn.api.etcd.DeleteRangeRequest;
 
-/** Options of a delete. Immutable: every method returns a changed copy. */
+/** The options of a delete. Instances are immutable, and every method returns a modified copy. */
 public final class DeleteOptions {
-    /** The default options: the deleted keys are not returned. */
+    /** The default options, with which the deleted keys are not returned. */
     public static final DeleteOptions DEFAULTS = new DeleteOptions(DeleteRangeRequest.getDefaultInstance());
 
     private final DeleteRangeRequest template;
@@ -13,7 +13,7 @@ public final class DeleteOptions {
         this.template = template;
     }
 
-    /** Returns the deleted keys in {@link Kv.DeleteResult#previous()}. */
+    /** Makes the delete return the deleted keys in {@link Kv.DeleteResult#previous()}. */
     public DeleteOptions prevKv() {
         return new DeleteOptions(template.toBuilder().setPrevKv(true).build());
     }

@@ -4,28 +4,45 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Returns every record once and in order, through failovers and outages of any length. Only one thread may read from a
- * follower, but any thread may close it. All followers of a client share one stream, and each holds up to two pages of
- * 256 KiB.
+ * A subscriber to one log, or to all logs with a prefix. It returns every record once and in order, across failovers
+ * and outages of any length. {@link LogSource#follow} creates a subscriber. This type is unrelated to the follower role
+ * in Raft.
  *
- * <p>A follower fails permanently with a {@link CairnException}:
+ * <pre>{@code
+ * try (Follower orders = client.log("orders").follow(Start.OLDEST)) {
+ *     while (true) {
+ *         System.out.println(orders.next().value().text());
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>Only one thread may read from a subscriber, but any thread may close it. All subscribers of a client share one
+ * stream, and each subscriber buffers up to two pages of 256 KiB.
+ *
+ * <p>A subscriber fails permanently with a {@link CairnException} of one of these kinds:
  *
  * <ul>
- *   <li>TRIMMED or DELETED if records are removed before it gets them, or if its single log is deleted;
- *   <li>OTHER_HISTORY if the cluster is restored from a backup;
- *   <li>what its {@link Start} documents;
- *   <li>UNAVAILABLE or another transient kind, if no endpoint has accepted it within the request timeout;
- *   <li>PERMISSION_DENIED, OVERLOADED if its peer has too many followers, or CANCELLED once it or its client is closed.
+ *   <li>TRIMMED or DELETED if records are removed before the subscriber receives them, or if it reads a single log and
+ *       that log is deleted.
+ *   <li>OTHER_HISTORY if the cluster is restored from a backup.
+ *   <li>The kinds that its {@link Start} documents.
+ *   <li>UNAVAILABLE or another transient kind if no endpoint has accepted the subscription within the request timeout.
+ *   <li>PERMISSION_DENIED if the user may not read the logs.
+ *   <li>OVERLOADED if the peer has too many subscribers.
+ *   <li>CANCELLED once the subscriber or its client is closed.
  * </ul>
  */
 public sealed interface Follower extends AutoCloseable permits LogSubscriber, Cursor {
-    /** Waits for the next record. No record is lost if the thread is interrupted. */
+    /** Blocks until the next record is available, and returns it. No record is lost if the thread is interrupted. */
     LogRecord next() throws InterruptedException;
 
-    /** Waits for the next record; empty if none arrives in time. */
+    /** Returns the next record, or empty if no record arrives within the timeout. */
     Optional<LogRecord> poll(Duration timeout) throws InterruptedException;
 
-    /** Whether a peer with a quorum is serving it, as of a few seconds ago. Tells a quiet log from an outage. */
+    /**
+     * Returns whether a peer that reaches a quorum is serving this subscriber. The answer may be a few seconds old. Use
+     * this method to distinguish an idle log from an outage.
+     */
     boolean isConnected();
 
     @Override

@@ -7,9 +7,16 @@ import io.grpc.Metadata;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Options of a read. Immutable: every method returns a changed copy. */
+/**
+ * The options of a read. Instances are immutable, and every method returns a modified copy.
+ *
+ * <pre>{@code
+ * GetOptions newestTen = GetOptions.DEFAULTS.descending(GetOptions.SortBy.MOD_REVISION).limit(10);
+ * List<KeyValue> jobs = client.kv().range(KeyRange.prefix("jobs/"), newestTen).kvs();
+ * }</pre>
+ */
 public final class GetOptions {
-    /** A linearizable read of the whole range at the current revision, ascending by key. */
+    /** The default options, which read the whole range linearizably at the current revision, in ascending key order. */
     public static final GetOptions DEFAULTS = new GetOptions(RangeRequest.getDefaultInstance(), null, 0);
 
     private static final Metadata.Key<String> MAX_STALENESS =
@@ -19,7 +26,7 @@ public final class GetOptions {
     private final @Nullable Duration maxStaleness;
     private final long minRevision;
 
-    /** The field to sort the results by. Keys that compare equal come in no particular order. */
+    /** The field to sort the results by. Keys that compare equal are returned in no particular order. */
     public enum SortBy {
         KEY,
         VERSION,
@@ -34,14 +41,17 @@ public final class GetOptions {
         this.minRevision = minRevision;
     }
 
-    /** Returns at most {@code limit} keys; 0 for no limit. {@link Kv.GetResult#more()} tells whether there are more. */
+    /**
+     * Limits the result to {@code limit} keys, where 0 means no limit. {@link Kv.GetResult#more()} reports whether
+     * there are more keys.
+     */
     public GetOptions limit(long limit) {
         return with(template.toBuilder().setLimit(limit));
     }
 
     /**
-     * Reads the store as of {@code revision}; 0 for the current one. Fails with COMPACTED or FUTURE_REVISION if the
-     * revision is outside the retained history.
+     * Reads the store as of {@code revision}, where 0 means the current revision. The read fails with COMPACTED or
+     * FUTURE_REVISION if the revision is outside the retained history.
      */
     public GetOptions revision(long revision) {
         return with(template.toBuilder().setRevision(revision));
@@ -57,32 +67,36 @@ public final class GetOptions {
         return with(template.toBuilder().setSortOrder(SortOrder.DESCEND).setSortTarget(wire(target)));
     }
 
-    /** Takes the first keys up to the limit, then sorts those by {@code target}. */
+    /** Applies the limit in key order first, and then sorts the remaining keys by {@code target}. */
     public GetOptions sortedAfterLimit(SortBy target) {
         return with(template.toBuilder().setSortOrder(SortOrder.NONE).setSortTarget(wire(target)));
     }
 
-    /** Leaves out the values. */
+    /** Omits the values from the result. */
     public GetOptions keysOnly() {
         return with(template.toBuilder().setKeysOnly(true));
     }
 
-    /** Returns only {@link Kv.GetResult#count()}, which ignores limit and revision filters. */
+    /** Reads only {@link Kv.GetResult#count()}, which ignores the limit and the revision filters. */
     public GetOptions countOnly() {
         return with(template.toBuilder().setCountOnly(true));
     }
 
-    /** Reads from the local state of the peer that responds. Fast and needs no majority, but may be stale. */
+    /**
+     * Reads from the local state of the peer that responds. Such a read is fast and needs no majority, but its result
+     * may be stale.
+     */
     public GetOptions serializable() {
         return new GetOptions(template.toBuilder().setSerializable(true).build(), null, minRevision);
     }
 
     /**
-     * Like {@link #serializable()}, but with bounded staleness: the result includes every write that was acknowledged
-     * more than {@code maxStaleness} before the read. A peer that cannot guarantee this is skipped; if no peer can
-     * within the request timeout, the read fails with UNAVAILABLE.
+     * Like {@link #serializable()}, but with bounded staleness. The result includes every write that was acknowledged
+     * more than {@code maxStaleness} before the read. The client skips a peer that cannot guarantee this bound. If no
+     * peer can guarantee it within the request timeout, the read fails with UNAVAILABLE.
      *
-     * @param maxStaleness 0 or more, in whole milliseconds
+     * @param maxStaleness the bound, in whole milliseconds
+     * @throws IllegalArgumentException if the bound is negative
      */
     public GetOptions serializable(Duration maxStaleness) {
         if (maxStaleness.isNegative()) {
@@ -92,20 +106,26 @@ public final class GetOptions {
     }
 
     /**
-     * Like {@link #serializable()}, but the result includes all writes up to {@code revision}, such as the caller's
-     * last write. If the peer is behind, the read is retried as a linearizable read. Fails with FUTURE_REVISION if the
-     * cluster itself has not reached that revision.
+     * Like {@link #serializable()}, but the result includes all writes up to {@code revision}, such as the revision of
+     * the caller's last write. If the peer is behind, the read is retried as a linearizable read. The read fails with
+     * FUTURE_REVISION if the cluster itself has not reached that revision.
      */
     public GetOptions notOlderThan(long revision) {
         return new GetOptions(template.toBuilder().setSerializable(true).build(), maxStaleness, revision);
     }
 
-    /** Returns only keys last written at revisions {@code min} to {@code max}, inclusive; 0 means no bound. */
+    /**
+     * Selects only the keys that were last written at a revision from {@code min} to {@code max}, inclusive. A bound of
+     * 0 means no bound.
+     */
     public GetOptions modifiedBetween(long min, long max) {
         return with(template.toBuilder().setMinModRevision(min).setMaxModRevision(max));
     }
 
-    /** Returns only keys created at revisions {@code min} to {@code max}, inclusive; 0 means no bound. */
+    /**
+     * Selects only the keys that were created at a revision from {@code min} to {@code max}, inclusive. A bound of 0
+     * means no bound.
+     */
     public GetOptions createdBetween(long min, long max) {
         return with(template.toBuilder().setMinCreateRevision(min).setMaxCreateRevision(max));
     }

@@ -28,13 +28,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads and writes keys. Reads are linearizable unless {@link GetOptions#serializable()} says otherwise.
+ * Reads and writes keys, and runs transactions. Reads are linearizable unless their options allow stale results, as
+ * {@link GetOptions#serializable()} does. Thread-safe.
  *
- * <p>Every method blocks for at most the client's request timeout and fails with a {@link CairnException}. The same
- * holds for the other groups of calls: {@link Leases}, {@link io.cairn.client.admin.Members},
- * {@link io.cairn.client.admin.Auth}, {@link io.cairn.client.admin.Maintenance}, {@link io.cairn.client.admin.Status}
- * and {@link io.cairn.client.admin.Snapshots}. Each group has an {@code async()} view whose methods return futures
- * instead.
+ * <pre>{@code
+ * Kv kv = client.kv();
+ * kv.put("config/limit", "100");
+ * Optional<KeyValue> limit = kv.get("config/limit");
+ * List<KeyValue> config = kv.getAll("config/");
+ * kv.delete("config/limit");
+ * }</pre>
+ *
+ * <p>Every method blocks for at most the client's request timeout, and throws a {@link CairnException} on failure. The
+ * same rules apply to {@link Leases}, {@link io.cairn.client.admin.Members}, {@link io.cairn.client.admin.Auth},
+ * {@link io.cairn.client.admin.Maintenance}, {@link io.cairn.client.admin.Status} and
+ * {@link io.cairn.client.admin.Snapshots}. Each of these classes has an {@code async()} view whose methods return
+ * futures instead of blocking.
  */
 public final class Kv {
     private final Async async;
@@ -43,26 +52,26 @@ public final class Kv {
         this.async = new Async(calls, keys);
     }
 
-    /** The result of one operation. In a transaction only the revision of its header is set. */
+    /** The result of one operation. Within a transaction, only the revision of its header is set. */
     public sealed interface OpResult {
-        /** The member that responded, and the store's revision. */
+        /** Returns the response header, which identifies the responding member and the store's revision. */
         Header header();
     }
 
     /**
-     * The keys that a read found.
+     * The result of a read.
      *
      * @param header the response header, with the store's current revision rather than the revision that was read
      * @param kvs the keys found, in the requested order
-     * @param more whether the limit cut off further keys
-     * @param count number of keys in the range, regardless of limit and filters
+     * @param more whether more keys match than the limit allowed
+     * @param count the number of keys in the range, regardless of limit and filters
      */
     public record GetResult(Header header, List<KeyValue> kvs, boolean more, long count) implements OpResult {
         public GetResult {
             kvs = List.copyOf(kvs);
         }
 
-        /** The first key found. */
+        /** Returns the first key found, or empty if there is none. */
         public Optional<KeyValue> first() {
             return kvs.stream().findFirst();
         }
@@ -74,7 +83,7 @@ public final class Kv {
     }
 
     /**
-     * An applied put.
+     * The result of a put.
      *
      * @param header the response header, with the revision of the put
      * @param previous the key before the put, if it existed and {@link PutOptions#prevKv()} was set
@@ -88,11 +97,11 @@ public final class Kv {
     }
 
     /**
-     * An applied delete.
+     * The result of a delete.
      *
      * @param header the response header, with the revision of the delete (of its last part, if it was split), or the
      *     current revision if nothing was deleted
-     * @param deleted number of keys deleted
+     * @param deleted the number of keys deleted
      * @param previous the deleted keys, if {@link DeleteOptions#prevKv()} was set
      */
     public record DeleteResult(Header header, long deleted, List<KeyValue> previous) implements OpResult {
@@ -107,11 +116,11 @@ public final class Kv {
     }
 
     /**
-     * An applied {@link Op#append}.
+     * The result of {@link Op#append}.
      *
      * @param header the header of the transaction
      * @param position the position of the first record
-     * @param sequence see {@link Sequenced#sequence}
+     * @param sequence the sequence number of the last record, as in {@link Sequenced#sequence}
      */
     public record AppendResult(Header header, long position, long sequence) implements OpResult {
         /** Creates a result without a sequence number. */
@@ -121,10 +130,10 @@ public final class Kv {
     }
 
     /**
-     * An applied {@link Op#trim}.
+     * The result of {@link Op#trim}.
      *
      * @param header the header of the transaction
-     * @param log the log's extent after the trim
+     * @param log the state of the log after the trim
      */
     public record TrimResult(Header header, Log.Info log) implements OpResult {}
 
@@ -136,11 +145,12 @@ public final class Kv {
     public record MoveResult(Header header) implements OpResult {}
 
     /**
-     * An applied command of the state machine.
+     * The result of a state machine command in a transaction.
      *
      * @param header the header of the transaction
      * @param result the result that the state machine returned
-     * @param sequence see {@link Sequenced#sequence}
+     * @param sequence the sequence number of the last record that the command appended, as in
+     *     {@link Sequenced#sequence}
      */
     public record SubmitResult(Header header, Bytes result, long sequence) implements OpResult {
         /** Creates a result without a sequence number. */
@@ -150,11 +160,11 @@ public final class Kv {
     }
 
     /**
-     * An applied transaction.
+     * The result of a transaction.
      *
      * @param header the response header, with the revision of the transaction, or the current revision if it changed
      *     nothing
-     * @param succeeded whether all conditions held
+     * @param succeeded whether all conditions were true
      * @param results one result for each operation of the branch that ran, in order
      */
     public record TxnResult(Header header, boolean succeeded, List<OpResult> results) implements OpResult {
@@ -166,7 +176,11 @@ public final class Kv {
             return of(wire, Wire.header(wire.getHeader()));
         }
 
-        /** @param outermost the header for operations whose responses have none */
+        /**
+         * Converts a response.
+         *
+         * @param outermost the header for operations whose responses have none
+         */
         private static TxnResult of(TxnResponse wire, Header outermost) {
             List<OpResult> results = wire.getResponsesList().stream()
                     .map(op -> result(op, outermost))
@@ -202,17 +216,17 @@ public final class Kv {
         }
     }
 
-    /** The same calls, returning futures. */
+    /** Returns the asynchronous view of this API, whose methods return futures. */
     public Async async() {
         return async;
     }
 
-    /** Reads one key. */
+    /** Reads one key. Returns empty if the key does not exist. */
     public Optional<KeyValue> get(String key) {
         return Calls.await(async.get(key));
     }
 
-    /** Reads one key. */
+    /** Reads one key. Returns empty if the key does not exist. */
     public Optional<KeyValue> get(Bytes key) {
         return Calls.await(async.get(key));
     }
@@ -228,20 +242,21 @@ public final class Kv {
     }
 
     /**
-     * Reads a range of any size in ascending order, fetching pages as the stream is consumed. The first page is read
-     * immediately and fixes the revision for the rest; the stream fails with COMPACTED if that revision is compacted
-     * during the scan. The stream is not thread-safe.
+     * Reads a range of any size in ascending order, and fetches pages as the stream is consumed. The first page is read
+     * immediately, and all later pages are read at the same revision. The stream fails with COMPACTED if that revision
+     * is compacted during the scan. The stream is not thread-safe.
      *
-     * @param pageSize keys per request, at least 1
+     * @param pageSize the number of keys per request, at least 1
      */
     public Stream<KeyValue> scan(KeyRange range, int pageSize) {
         return Pages.of(this, range, pageSize);
     }
 
     /**
-     * Returns the revision that holds the store's state as of the given time: the newest revision created before the
-     * start of that second, by the cluster's clock. For a time in the future, returns the current revision. Fails with
-     * FAILED_PRECONDITION if the revision is compacted or not known, and with UNIMPLEMENTED against etcd.
+     * Returns the revision that represents the store's state at the given time. This is the newest revision created
+     * before the start of that second, according to the cluster's clock. For a time in the future, the result is the
+     * current revision. Fails with FAILED_PRECONDITION if the revision is compacted or not known, and with
+     * UNIMPLEMENTED against etcd.
      */
     public long revisionAt(Instant time) {
         return Calls.await(async.revisionAt(time));
@@ -260,17 +275,17 @@ public final class Kv {
         return new TypedKv<>(this, Objects.requireNonNull(codec, "codec"));
     }
 
-    /** Writes one key. */
+    /** Writes one key, replacing its value if the key exists. */
     public PutResult put(String key, String value) {
         return Calls.await(async.put(key, value));
     }
 
-    /** Writes one key. */
+    /** Writes one key, replacing its value if the key exists. */
     public PutResult put(Bytes key, Bytes value) {
         return Calls.await(async.put(key, value));
     }
 
-    /** Writes one key. */
+    /** Writes one key with the given options, for example to attach it to a lease. */
     public PutResult put(Bytes key, Bytes value, PutOptions options) {
         return Calls.await(async.put(key, value, options));
     }
@@ -281,27 +296,31 @@ public final class Kv {
     }
 
     /**
-     * Deletes a range of keys in one revision, if the cluster has the memory for that. Otherwise deletes it in
-     * ascending parts, which needs permission to read the range. Each part has its own revision and request timeout. If
-     * a part fails, the earlier parts stay deleted and the exception's {@code applied()} is UNKNOWN. For an atomic
-     * delete, use a {@link Txn}.
+     * Deletes a range of keys. The delete uses a single revision if the cluster has enough memory for that.
+     *
+     * <p>Otherwise the client deletes the range in parts, in ascending order, which requires permission to read the
+     * range. Each part has its own revision and its own request timeout. If a part fails, the earlier parts stay
+     * deleted, and the exception's {@code applied()} is UNKNOWN. For a delete that is always atomic, use a {@link Txn}.
      */
     public DeleteResult delete(KeyRange range, DeleteOptions options) {
         return Calls.await(async.delete(range, options));
     }
 
-    /** Runs a transaction. */
+    /** Runs a transaction atomically. {@link TxnResult#succeeded()} reports whether its conditions were true. */
     public TxnResult commit(Txn txn) {
         return Calls.await(async.commit(txn));
     }
 
-    /** Drops the history below {@code revision}. Disk space is freed in the background. */
+    /**
+     * Compacts the history of the keys, which discards revisions below {@code revision}. Disk space is freed in the
+     * background.
+     */
     public Header compact(long revision) {
         return Calls.await(async.compact(revision));
     }
 
     /**
-     * Drops the history below {@code revision}.
+     * Compacts the history of the keys, which discards revisions below {@code revision}.
      *
      * @param physical whether to wait until disk space is freed
      */
@@ -310,16 +329,18 @@ public final class Kv {
     }
 
     /**
-     * The calls of {@link Kv} without blocking. This contract holds for every {@code Async} class of the client:
+     * The asynchronous variant of {@link Kv}. The following contract applies to every {@code Async} class of the
+     * client:
      *
      * <ul>
      *   <li>A future completes within the request timeout. It fails only with a {@link CairnException}, except that a
      *       closed client causes an {@link IllegalStateException}.
-     *   <li>Callbacks run on the client's callback thread, or on a thread that waits for the future, and never on a network thread. They may
-     *       block, call the client and close it. Short callbacks run one at a time; while one blocks, another thread runs the next.
-     *       If 65,536 callbacks are waiting, a new call blocks its caller until they have caught up.
-     *   <li>Cancelling a future abandons the call; a write may still be applied. Cancelling a future derived from it,
-     *       for example by {@code thenApply}, does not cancel the call.
+     *   <li>Callbacks run on the client's callback thread, or on a thread that waits for the future. They never run on
+     *       a network thread, so they may block, call the client and close it.
+     *   <li>Short callbacks run one at a time. While a callback blocks, another thread runs the next callback. If
+     *       65,536 callbacks are waiting, a new call blocks its caller until they have caught up.
+     *   <li>Cancelling a future abandons the call, but a write may still be applied. Cancelling a derived future, such
+     *       as the result of {@code thenApply}, does not cancel the call.
      * </ul>
      */
     public static final class Async {

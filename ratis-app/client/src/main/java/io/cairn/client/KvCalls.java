@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the reads and writes of {@link Kv} and {@link Log} with back-pressure. Writes use a session if the cluster
+ * Sends the reads and writes of {@link Kv} and {@link Log} with backpressure. Writes use a session if the cluster
  * supports sessions.
  */
 final class KvCalls {
@@ -167,8 +167,8 @@ final class KvCalls {
         }
 
         /**
-         * Whether the write has no separate session RPC. A cluster that implements such a write supports sessions; a
-         * cluster that does not implement it may still support them.
+         * Returns whether the write has no separate session RPC. A cluster that implements such a write supports
+         * sessions. A cluster that does not implement it may still support them.
          */
         private boolean impliesSessions() {
             return plain == inSession;
@@ -219,8 +219,8 @@ final class KvCalls {
         }
 
         /**
-         * Whether the write failed with this kind and was certainly not applied. Only then may it be retried outside
-         * its session, where the cluster cannot deduplicate it.
+         * Returns whether the write failed with this kind and was certainly not applied. Only then may it be retried
+         * outside its session, where the cluster cannot deduplicate it.
          */
         private static boolean neverApplied(@Nullable Throwable failure, Kind kind) {
             return failure instanceof CairnException known && known.kind() == kind && known.applied() == Applied.NO;

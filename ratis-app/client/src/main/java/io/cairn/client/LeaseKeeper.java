@@ -16,8 +16,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one lease alive by renewing it three times per TTL, on the client's threads. Stops when the lease is lost:
- * either the cluster reports it gone, or the TTL elapses while the cluster is unreachable. Thread-safe.
+ * Keeps one lease alive by renewing it three times per TTL (time to live), on the client's threads. The keeper stops
+ * when the lease is lost. A lease is lost if the cluster reports that it no longer exists, or if the TTL elapses while
+ * the cluster is unreachable. {@link Leases#keepAlive(Leases.Lease)} creates a keeper. Thread-safe.
  */
 public final class LeaseKeeper implements AutoCloseable {
     /** Renewals per TTL. Three leave room for one failed renewal and one late renewal. */
@@ -32,9 +33,9 @@ public final class LeaseKeeper implements AutoCloseable {
     private volatile long renewedAt;
     private volatile boolean closed;
 
-    /** Clock and timer. */
+    /** The clock and the timer, which tests can replace. */
     interface Time {
-        /** As {@link System#nanoTime()}. */
+        /** Returns the current time, like {@link System#nanoTime()}. */
         long nanos();
 
         /** Schedules a non-blocking {@code task} on another thread. */
@@ -54,7 +55,7 @@ public final class LeaseKeeper implements AutoCloseable {
         }
     }
 
-    /** @param requestedNanos {@link System#nanoTime()} before the lease was requested; the TTL cannot start earlier */
+    /** @param requestedNanos {@link System#nanoTime()} before the lease was requested. The TTL cannot start earlier. */
     LeaseKeeper(Supplier<CompletableFuture<Lease>> renewal, Lease lease, long requestedNanos, Executor callbacks) {
         this(renewal, lease.id(), lease.ttlSeconds(), requestedNanos, new RealTime(), callbacks);
     }
@@ -75,14 +76,15 @@ public final class LeaseKeeper implements AutoCloseable {
         pause();
     }
 
-    /** The id of the lease. */
+    /** Returns the ID of the lease. */
     public long id() {
         return id;
     }
 
     /**
-     * Whether the lease is known to be alive: it was renewed within its TTL and this keeper is open. Once false, stays
-     * false. Checks the clock, so the result is correct even right after a process pause.
+     * Returns whether the lease is known to be alive, which means that it was renewed within its TTL and that this
+     * keeper is open. Once the result is false, it stays false. This method checks the clock, so the result is correct
+     * even immediately after a process pause.
      */
     public boolean isAlive() {
         if (left(time.nanos()) == 0) {
@@ -92,8 +94,9 @@ public final class LeaseKeeper implements AutoCloseable {
     }
 
     /**
-     * Completes with the reason once the lease is, or must be assumed, lost. The reason's kind is CANCELLED if the
-     * client was closed. Never completes after {@link #close()}. Callbacks run as described in {@link Kv.Async}.
+     * Returns a future that completes with the reason when the lease is lost or must be presumed lost. The reason's
+     * kind is CANCELLED if the client was closed. The future never completes after {@link #close()}. Callbacks run as
+     * described in {@link Kv.Async}.
      */
     public CompletableFuture<CairnException> lost() {
         return CallbackFuture.of(lost.copy(), callbacks);
@@ -152,7 +155,7 @@ public final class LeaseKeeper implements AutoCloseable {
         }
     }
 
-    /** Stops renewing. The lease lives on until it expires or is revoked. */
+    /** Stops renewing. The lease remains valid until it expires or is revoked. */
     @Override
     public void close() {
         closed = true;

@@ -20,7 +20,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Leases. When a lease expires or is revoked, the keys attached to it are deleted. Blocks and fails like {@link Kv}.
+ * Grants, renews and revokes leases. When a lease expires or is revoked, the cluster deletes the keys that are attached
+ * to it. Methods block and report failures as described in {@link Kv}. Thread-safe.
+ *
+ * <pre>{@code
+ * Leases.Lease lease = client.leases().grant(10);
+ * try (LeaseKeeper keeper = client.leases().keepAlive(lease)) {
+ *     client.kv().put(Bytes.utf8("workers/w1"), Bytes.utf8("up"), PutOptions.DEFAULTS.lease(lease.id()));
+ *     doWork();
+ * }
+ * }</pre>
  */
 public final class Leases {
     private final Async async;
@@ -32,17 +41,17 @@ public final class Leases {
     /**
      * A lease that was granted or renewed.
      *
-     * @param id the lease's ID; never 0
-     * @param ttlSeconds time until the lease expires unless it is renewed
+     * @param id the lease's ID, which is never 0
+     * @param ttlSeconds the number of seconds until the lease expires unless it is renewed
      */
     public record Lease(Header header, long id, long ttlSeconds) {}
 
     /**
      * The state of a lease.
      *
-     * @param ttlSeconds time left; negative if there is no such lease
-     * @param grantedSeconds the lease's full time to live
-     * @param keys the keys attached to the lease; empty unless requested
+     * @param ttlSeconds the remaining time to live in seconds, which is negative if there is no such lease
+     * @param grantedSeconds the lease's full time to live in seconds
+     * @param keys the keys attached to the lease, or an empty list unless they were requested
      */
     public record LeaseInfo(Header header, long id, long ttlSeconds, long grantedSeconds, List<Bytes> keys) {
         public LeaseInfo {
@@ -51,7 +60,7 @@ public final class Leases {
     }
 
     /**
-     * All leases.
+     * The list of all leases.
      *
      * @param ids the lease IDs, in no particular order
      */
@@ -61,31 +70,33 @@ public final class Leases {
         }
     }
 
-    /** The same calls, returning futures. */
+    /** Returns the asynchronous view of this API, whose methods return futures. */
     public Async async() {
         return async;
     }
 
     /**
-     * Grants a lease with an id chosen by the cluster.
+     * Grants a lease with an ID that the cluster chooses.
      *
-     * @param ttlSeconds time to live without being renewed; the cluster may grant more
+     * @param ttlSeconds the number of seconds after which the lease expires unless it is renewed. The cluster may grant
+     *     more.
      */
     public Lease grant(long ttlSeconds) {
         return Calls.await(async.grant(ttlSeconds));
     }
 
     /**
-     * Grants a lease with an id of your own.
+     * Grants a lease with the given ID. Fails with FAILED_PRECONDITION if the ID is in use.
      *
-     * @param ttlSeconds time to live without being renewed; the cluster may grant more
-     * @param id a positive lease ID; the call fails with FAILED_PRECONDITION if the ID is in use
+     * @param ttlSeconds the number of seconds after which the lease expires unless it is renewed. The cluster may grant
+     *     more.
+     * @param id a positive lease ID
      */
     public Lease grant(long ttlSeconds, long id) {
         return Calls.await(async.grant(ttlSeconds, id));
     }
 
-    /** Ends a lease and deletes its keys. Fails with NOT_FOUND if there is no such lease. */
+    /** Revokes a lease and deletes its keys. Fails with NOT_FOUND if there is no such lease. */
     public Header revoke(long id) {
         return Calls.await(async.revoke(id));
     }
@@ -128,7 +139,7 @@ public final class Leases {
                 async.calls.connections().callbacks());
     }
 
-    /** The calls of {@link Leases} without blocking. Futures behave like those of {@link Kv.Async}. */
+    /** The asynchronous variant of {@link Leases}. Its futures follow the contract of {@link Kv.Async}. */
     public static final class Async {
         private static final String NO_LEASE = "etcdserver: requested lease not found";
 

@@ -14,22 +14,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * An append-only sequence of records; see {@link LogRecord} for their numbers. A log needs the permissions of the key with
- * the same name: read to read it, write to append, and both to remove records. Thread-safe; blocks and fails like {@link Kv}.
- *
- * <p>A client sends one request at a time to each log, with all the appends that have queued up meanwhile, in call
- * order. Each append succeeds or fails as it would alone, and those queued behind a failure are still sent. An append whose outcome
- * is {@link CairnException.Applied#UNKNOWN UNKNOWN} is applied at most once, and never after a later append of this
- * client to the same log, unless the later append is part of a transaction. This ordering guarantee requires
- * {@link CairnClient.Builder#exactlyOnce}, which is the default. Closing the client waits for the appends that are still queued.
+ * An append-only sequence of records. {@link LogRecord} explains how records are numbered. Methods block and report
+ * failures as described in {@link Kv}. Thread-safe.
  *
  * <pre>{@code
  * Log orders = client.log("orders");
  * long position = orders.append("two pizzas");
- * try (Follower follower = orders.follow(Start.position(position))) {
- *     System.out.println(follower.next().value().text());
+ * try (Follower subscriber = orders.follow(Start.position(position))) {
+ *     System.out.println(subscriber.next().value().text());
  * }
  * }</pre>
+ *
+ * <p>A log uses the permissions of the key with the same name. Reading requires read permission, appending requires
+ * write permission, and removing records requires both.
+ *
+ * <p>A client has at most one request in flight per log. Appends that are made in the meantime are queued, and sent in
+ * call order as the next batch. Each append succeeds or fails as if it had been sent alone, and the appends that are
+ * queued behind a failed append are still sent. Closing the client waits for the queued appends.
+ *
+ * <p>An append whose outcome is {@link CairnException.Applied#UNKNOWN UNKNOWN} is applied at most once. It is never
+ * applied after a later append by this client to the same log, unless the later append is part of a transaction. This
+ * ordering guarantee requires {@link CairnClient.Builder#exactlyOnce}, which is enabled by default.
  */
 public final class Log extends LogSource {
     private final Async async = new Async();
@@ -39,11 +44,13 @@ public final class Log extends LogSource {
     }
 
     /**
-     * The extent of a log.
+     * The state of a log, which consists of its range of positions, its size and its retention.
      *
-     * @param first position of the oldest record that is not trimmed; equal to {@code next} if there is none
-     * @param next position that the next record gets
-     * @param bytes sum of the lengths of the records from {@code first} on
+     * @param name the log's name
+     * @param first the position of the oldest record that is not trimmed, or {@code next} if the log is empty
+     * @param next the position that the next appended record will get
+     * @param bytes the total length of the records that are not trimmed
+     * @param retention the log's retention
      */
     public record Info(String name, long first, long next, long bytes, Retention retention) {
         static Info of(LogSummary wire) {
@@ -58,7 +65,12 @@ public final class Log extends LogSource {
     }
 
     /**
-     * How much of a log is kept. The cluster trims the oldest records while any bound is exceeded; zero means no bound.
+     * The retention policy of a log. The cluster trims the oldest records while any bound is exceeded. A bound of zero
+     * means no bound.
+     *
+     * <pre>{@code
+     * client.log("events").retain(Log.Retention.NONE.age(Duration.ofDays(7)).bytes(1L << 30));
+     * }</pre>
      *
      * @param records the maximum number of records
      * @param bytes the maximum total length of the records
@@ -66,32 +78,36 @@ public final class Log extends LogSource {
      * @param waitsForCursors whether a record is kept beyond the bounds until all cursors on its log have passed it
      */
     public record Retention(long records, long bytes, Duration age, boolean waitsForCursors) {
-        /** Keeps everything. */
+        /** The retention without bounds, which keeps all records. */
         public static final Retention NONE = new Retention(0, 0, Duration.ZERO, false);
 
-        /** @throws IllegalArgumentException if a bound is negative */
+        /**
+         * Creates a retention.
+         *
+         * @throws IllegalArgumentException if a bound is negative
+         */
         public Retention {
             if (records < 0 || bytes < 0 || age.isNegative()) {
                 throw new IllegalArgumentException("a retention bound must not be negative");
             }
         }
 
-        /** A copy that keeps at most this many records. */
+        /** Returns a copy that keeps at most the given number of records. */
         public Retention records(long atMost) {
             return new Retention(atMost, bytes, age, waitsForCursors);
         }
 
-        /** A copy that keeps at most this many bytes. */
+        /** Returns a copy that keeps at most the given number of bytes. */
         public Retention bytes(long atMost) {
             return new Retention(records, atMost, age, waitsForCursors);
         }
 
-        /** A copy that keeps records for this long. */
+        /** Returns a copy that keeps records for at most the given time. */
         public Retention age(Duration atMost) {
             return new Retention(records, bytes, atMost, waitsForCursors);
         }
 
-        /** A copy that waits for cursors. */
+        /** Returns a copy that keeps each record until all cursors on the log have passed it. */
         public Retention waitingForCursors() {
             return new Retention(records, bytes, age, true);
         }
@@ -107,17 +123,17 @@ public final class Log extends LogSource {
         }
     }
 
-    /** The log's name. */
+    /** Returns the log's name. */
     public String name() {
         return text();
     }
 
-    /** Returns a view whose records have one type. */
+    /** Returns a typed view of this log that converts records with {@code codec}. */
     public <V> TypedLog<V> typed(Codec<V> codec) {
         return new TypedLog<>(this, codec);
     }
 
-    /** The same calls, returning futures. */
+    /** Returns the asynchronous view of this log, whose methods return futures. */
     public Async async() {
         return async;
     }
@@ -133,8 +149,9 @@ public final class Log extends LogSource {
     }
 
     /**
-     * Appends all records atomically at consecutive positions and returns the first position. Together the records must
-     * fit in one request, or the call fails with TOO_LARGE. It fails with REJECTED if a record is larger than the log's retention.
+     * Appends all records atomically at consecutive positions and returns the first position. Together, the records
+     * must fit in one request, or the call fails with TOO_LARGE. The call fails with REJECTED if a record is larger
+     * than the log's retention allows.
      *
      * @throws IllegalArgumentException if there are no records
      */
@@ -143,10 +160,13 @@ public final class Log extends LogSource {
     }
 
     /**
-     * Appends once for each key, even across clients and their restarts. For 24 hours after it has succeeded, the same
-     * records with the same key, log and user return the first position, and other records are REJECTED.
+     * Like {@link #append(List)}, but appends at most once per idempotency key, even across clients and restarts.
      *
-     * @param idempotencyKey at most 128 bytes of UTF-8; empty for none
+     * <p>After a successful append, the cluster remembers the key for 24 hours, unless an operator has set a shorter
+     * retention. During this time, a call with the same key, log, user and records returns the original position. A
+     * call with the same key, log and user but different records fails with REJECTED.
+     *
+     * @param idempotencyKey at most 128 bytes of UTF-8, or an empty string for no key
      */
     public long append(List<Bytes> records, String idempotencyKey) {
         return Calls.await(calls.append(name(), new Append(records, 0, 0, idempotencyKey), true));
@@ -159,7 +179,7 @@ public final class Log extends LogSource {
     }
 
     /**
-     * Like {@link #append(List)}, but fails with WRONG_POSITION unless the first record gets this position.
+     * Like {@link #append(List)}, but fails with WRONG_POSITION unless the first record gets the given position.
      *
      * @throws IllegalArgumentException if there are no records, or the position is less than 1
      */
@@ -168,40 +188,47 @@ public final class Log extends LogSource {
     }
 
     /**
-     * Like {@link #append(List)}, but fails with WRONG_POSITION unless this is the log's last record. Unlike
-     * {@link #appendAt}, it also notices a deletion or a restore since the record was read.
+     * Like {@link #append(List)}, but fails with WRONG_POSITION unless {@code last} is still the log's last record.
+     * Unlike {@link #appendAt}, this method also detects a deletion or a restore since the record was read.
      */
     public long appendAfter(LogRecord last, List<Bytes> records) {
         return Calls.await(calls.append(name(), new Append(records, 0, last.sequence(), ""), true));
     }
 
     /**
-     * Removes the records before a position, if they are still there, and returns the log's remaining extent. Fails
-     * with WRONG_POSITION if the position is beyond the log's next position.
+     * Removes the records before a position, and returns the state of the log afterwards. It is not an error if the
+     * records are already trimmed. Fails with WRONG_POSITION if the position is beyond the log's next position.
      */
     public Info trim(long before) {
         return Calls.await(async.trim(before));
     }
 
-    /** Replaces the log's retention, which takes effect at once, and returns the log's remaining extent. */
+    /**
+     * Replaces the log's retention, and returns the state of the log afterwards. The new retention takes effect
+     * immediately.
+     */
     public Info retain(Retention retention) {
         return Calls.await(async.retain(retention));
     }
 
     /**
-     * Removes the log with its records and its retention, and returns its extent before that. Its readers fail with DELETED.
-     * Fails with REJECTED while a cursor has not passed the log's last record.
+     * Deletes the log with its records and its retention, and returns the state of the log before the deletion. The
+     * log's readers fail with DELETED. The call fails with REJECTED if a cursor has not yet passed the log's last
+     * record.
      */
     public Info delete() {
         return Calls.await(async.delete());
     }
 
-    /** Like {@link #delete}, whatever cursors have not passed. Those must be reset afterwards. */
+    /**
+     * Like {@link #delete}, but deletes the log even if cursors have not passed all of its records. Those cursors must
+     * be reset afterwards.
+     */
     public Info forceDelete() {
         return Calls.await(calls.delete(name(), true));
     }
 
-    /** The log's extent, including every write acknowledged before this call. */
+    /** Returns the state of the log, which reflects every write that was acknowledged before this call. */
     public Info info() {
         return Calls.await(async.info());
     }
@@ -214,8 +241,9 @@ public final class Log extends LogSource {
     }
 
     /**
-     * The calls of {@link Log} under the contract of {@link Kv.Async}, with one exception: while the client's queue of
-     * appends is full, an append blocks its caller. The append fails with OVERLOADED if the queue is still full after the request timeout.
+     * The asynchronous variant of {@link Log}. Its futures follow the contract of {@link Kv.Async}, with one exception.
+     * An append blocks its caller while the client's append queue is full, and fails with OVERLOADED if the queue is
+     * still full after the request timeout.
      */
     public final class Async {
         private Async() {}

@@ -44,7 +44,7 @@ final class LogCalls implements AutoCloseable {
         this.appends = new AppendQueues(calls.requestTimeout(), keys::newSeries, this::send);
     }
 
-    /** Several requests go as one transaction. */
+    /** Sends append requests. Several requests are combined into one transaction. */
     private CompletableFuture<List<AppendResponse>> send(
             List<AppendRequest> requests, SessionPool.Series series, Deadline deadline) {
         if (requests.size() == 1) {
@@ -90,7 +90,7 @@ final class LogCalls implements AutoCloseable {
         return consumer;
     }
 
-    /** Lets all consumers finish their current records at the same time. */
+    /** Stops all consumers, and lets them finish their current records concurrently. */
     void closeConsumers() {
         consumers.forEach(CursorConsumer::stop);
         consumers.forEach(CursorConsumer::close);

@@ -18,11 +18,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The records of one {@link Log}, or of all {@link Logs} with a prefix, in the order of their commits. Thread-safe;
- * blocks and fails like {@link Kv}.
+ * A source of records in commit order, which is either one {@link Log} or all {@link Logs} with a prefix. Methods block
+ * and report failures as described in {@link Kv}. Thread-safe.
+ *
+ * <p>Use {@link #read(Start)} for the existing records, {@link #follow} to receive new records as well, and
+ * {@link #cursor} or {@link #consume(String, CursorConsumer.RecordHandler)} to store the reader's position in the
+ * cluster.
  */
 public abstract sealed class LogSource permits Log, Logs {
-    /** Most waits are for one commit, and end before the interval has grown this long. */
+    /** The longest interval between polls of a cursor. Most waits are for one commit and finish earlier. */
     private static final Duration CURSOR_POLL_INTERVAL_MAX = Duration.ofMillis(200);
 
     final LogCalls calls;
@@ -36,15 +40,19 @@ public abstract sealed class LogSource permits Log, Logs {
     }
 
     /**
-     * Reads up to the end as of this call, which includes every append acknowledged before it. Further pages are fetched
-     * as the stream is consumed, and it fails as a {@link Follower} does if records are removed meanwhile. The stream is
-     * not thread-safe.
+     * Reads the records from {@code start} to the current end, which includes every append that was acknowledged before
+     * this call. The stream fetches further pages as it is consumed. If records are removed in the meantime, the stream
+     * fails as a {@link Follower} does. The stream is not thread-safe.
      */
     public final Stream<LogRecord> read(Start start) {
         return read(start, Long.MAX_VALUE);
     }
 
-    /** Like {@link #read(Start)}, but fetches at most this many records. */
+    /**
+     * Like {@link #read(Start)}, but fetches at most {@code limit} records.
+     *
+     * @throws IllegalArgumentException if the limit is negative
+     */
     public final Stream<LogRecord> read(Start start, long limit) {
         if (limit < 0) {
             throw new IllegalArgumentException("the limit must not be negative: " + limit);
@@ -53,20 +61,23 @@ public abstract sealed class LogSource permits Log, Logs {
     }
 
     /**
-     * Returns a follower that gets the existing records and then each new one, which the cluster pushes. This blocks only
-     * for {@link Start#last}, so that no later append is missed.
+     * Returns a subscriber that receives the existing records from {@code start} on, and then each new record as the
+     * cluster pushes it. This method blocks only for {@link Start#last} and {@link Start#END}, where it looks up the
+     * current end so that no later append is missed.
      */
     public final Follower follow(Start start) {
         return calls.follow(this, start.isRelativeToEnd() ? resolve(start) : start);
     }
 
     /**
-     * Becomes the only consumer of a named cursor, and follows from where it is. A new cursor is before the oldest
-     * record. A previous consumer is fenced: none of its commits succeeds from now on.
+     * Acquires a named cursor exclusively, and subscribes from its stored position. If the cursor does not exist, it is
+     * created before the oldest record. Any previous consumer is fenced, which means that all of its later commits
+     * fail.
      *
-     * @param name follows the rules for the name of a log; the user must be allowed to write the key with this name
-     * @throws CairnException TRIMMED or DELETED if records that the cursor has not passed were removed; see
-     *     {@link #resetCursor}
+     * @param name the cursor's name, which follows the rules for log names. The user needs write permission on the key
+     *     with this name.
+     * @throws CairnException with TRIMMED or DELETED if records were removed before the cursor passed them. Use
+     *     {@link #resetCursor} to recover.
      */
     public final Cursor cursor(String name) {
         CursorResponse acquired =
@@ -75,8 +86,8 @@ public abstract sealed class LogSource permits Log, Logs {
     }
 
     /**
-     * Starts a thread that passes each record to the handler, and commits the operations that it returns together with the named cursor.
-     * See {@link CursorConsumer} for retries, dead letters and takeover.
+     * Starts a thread that passes each record to the handler. The thread commits the operations that the handler
+     * returns together with the named cursor. See {@link CursorConsumer} for retries, dead letters and takeover.
      *
      * <pre>{@code
      * client.logs("order/").consume("billing", order -> List.of(Op.append("invoices", invoiceFor(order))));
@@ -103,7 +114,10 @@ public abstract sealed class LogSource permits Log, Logs {
                         handler.handle(records.get(0)), "the handler returned null instead of List.of()")));
     }
 
-    /** Like {@link #consume(String, ConsumerOptions, CursorConsumer.RecordHandler)}, but with one commit for many records, which is much faster. */
+    /**
+     * Like {@link #consume(String, ConsumerOptions, CursorConsumer.RecordHandler)}, but passes records to the handler
+     * in batches and commits once per batch, which is much faster.
+     */
     @Preview
     public final CursorConsumer consumeBatches(
             String cursor, ConsumerOptions options, CursorConsumer.BatchHandler handler) {
@@ -111,11 +125,12 @@ public abstract sealed class LogSource permits Log, Logs {
     }
 
     /**
-     * Waits until the named cursor has committed all of its records up to a sequence number, so that what its consumer wrote for them can
-     * be read. The write that has this number may have appended to other logs, too.
+     * Waits until the named cursor has committed all of its records up to a sequence number. Afterwards, the caller can
+     * read what the cursor's consumer wrote for those records. The sequence number may come from a write that also
+     * appended to other logs.
      *
      * @param sequence a {@link Sequenced#sequence} or a {@link LogRecord#sequence}
-     * @return false if that has not happened within the timeout
+     * @return true if the cursor has committed the records, or false if the timeout expired first
      * @throws IllegalArgumentException if the sequence number is {@link Sequenced#UNKNOWN}
      */
     @Preview
@@ -149,7 +164,7 @@ public abstract sealed class LogSource permits Log, Logs {
             if (e.kind() != CairnException.Kind.TRIMMED && e.kind() != CairnException.Kind.DELETED) {
                 throw e;
             }
-            // The cursor has moved on since it was listed, and the records behind it are gone.
+            // The cursor has advanced since it was listed, and the records that it passed have been removed.
             return false;
         }
     }
@@ -166,9 +181,11 @@ public abstract sealed class LogSource permits Log, Logs {
     }
 
     /**
-     * Creates a cursor or puts it elsewhere, and fences its consumer. Records that are gone by now are passed over.
+     * Creates a cursor at the given start, or moves an existing cursor there, and fences the cursor's consumer. The
+     * cursor skips records that have already been removed.
      *
-     * @throws IllegalArgumentException if the start is a time in the future, since a cursor is always between two records
+     * @throws IllegalArgumentException if the start is a time in the future, because a cursor always points between two
+     *     records
      */
     public final void resetCursor(String name, Start start) {
         if (start.isAfter(Instant.now())) {
@@ -179,18 +196,21 @@ public abstract sealed class LogSource permits Log, Logs {
                 AcquireCursorRequest.newBuilder().setCursor(cursorName(name)).setResetAfter(after));
     }
 
-    /** Deletes a cursor, and fences its consumer. Returns whether it existed. */
+    /** Deletes a cursor, and fences its consumer. Returns whether the cursor existed. */
     public final boolean deleteCursor(String name) {
         return calls.deleteCursor(cursorName(name));
     }
 
-    /** The cursors that may get some of these records, and all of whose logs this user may read. */
+    /**
+     * Lists the cursors that may receive records from this source. The list includes a cursor only if the user may read
+     * all of that cursor's logs.
+     */
     public final List<Cursor.Info> cursors() {
         ListCursorsRequest.Builder request = ListCursorsRequest.newBuilder();
         return calls.cursors(isPrefix ? request.setPrefix(text) : request.setLog(text));
     }
 
-    /** Returns the same place in a form that does not depend on when it is used. */
+    /** Converts a start to an absolute form, which does not depend on when it is used. */
     private Start resolve(Start start) {
         ReadResponse page = calls.read(request(start).setLimit(1));
         return Start.resume(
@@ -204,7 +224,7 @@ public abstract sealed class LogSource permits Log, Logs {
         return isPrefix ? start.request().setPrefix(text) : start.request().setLog(text);
     }
 
-    /** The name of the log, or the prefix. */
+    /** Returns the name of the log, or the prefix. */
     final String text() {
         return text;
     }

@@ -8,7 +8,10 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.Optional;
 
-/** A follower on its client's {@link FollowStream}. The next page is under way while the caller consumes one. */
+/**
+ * A subscriber on its client's {@link FollowStream}. It prefetches the next page while the caller consumes the current
+ * page.
+ */
 final class LogSubscriber implements Follower {
     private final FollowStream.Subscription subscription;
     private final String log;

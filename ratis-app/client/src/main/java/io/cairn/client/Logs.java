@@ -21,14 +21,14 @@ public final class Logs extends LogSource {
     }
 
     /**
-     * The logs that this user may read, by name. Pages of 1,000 are fetched as the stream is consumed, and each is
-     * linearizable by itself. The stream is not thread-safe.
+     * Lists the logs with this prefix that the user may read, ordered by name. The stream fetches pages of 1,000 logs
+     * as it is consumed. Each page is a separate linearizable read. The stream is not thread-safe.
      */
     public Stream<Log.Info> list() {
         return listAfter("");
     }
 
-    /** Like {@link #list}, for the logs whose names come after this one. */
+    /** Like {@link #list}, but lists only the logs whose names sort after {@code name}. */
     public Stream<Log.Info> listAfter(String name) {
         return Stream.iterate(calls.list(text(), name), Objects::nonNull, this::next)
                 .flatMap(page -> page.getLogsList().stream())

@@ -15,18 +15,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The cluster's state machine, which peers load with {@code --state-machine}. Thread-safe.
- *
- * <p>A call that the state machine rejects fails with {@link CairnException.Kind#REJECTED}, and the exception's message
- * is the reason for the rejection. If the state machine throws anything else, the kind is
- * {@link CairnException.Kind#MACHINE_FAILED}. In both cases, the call changes nothing.
- *
- * <p>The commands of one client run in the order of their calls, which the client joins into batches.
+ * Sends commands and queries to the cluster's state machine, which peers load with {@code --state-machine}. Methods
+ * block and report failures as described in {@link Kv}. Thread-safe.
  *
  * <pre>{@code
  * client.machine().submit("add job-17");
  * String job = client.machine().query("next").text();
  * }</pre>
+ *
+ * <p>A call that the state machine rejects fails with {@link CairnException.Kind#REJECTED}, and the exception's message
+ * is the reason for the rejection. If the state machine throws anything else, the kind is
+ * {@link CairnException.Kind#MACHINE_FAILED}. In both cases, the call changes nothing.
+ *
+ * <p>The client sends commands in batches. The commands of one client run in the order in which they were submitted.
  */
 public final class Machine {
     private final Async async;
@@ -43,35 +44,40 @@ public final class Machine {
         this.async = async;
     }
 
-    /** Returns a view that sends commands or queries of one type, and decodes their results. */
+    /** Returns a typed view that sends commands or queries of one type, and decodes their results. */
     public <C, R> TypedMachine<C, R> typed(Codec<C> requests, Codec<R> results) {
         return new TypedMachine<>(this, requests, results);
     }
 
-    /** The same calls, returning futures. */
+    /** Returns the asynchronous view of this API, whose methods return futures. */
     public Async async() {
         return async;
     }
 
-    /** Runs a command exactly once, and returns its result. {@link Op#submit} does so within a transaction. */
+    /**
+     * Runs a command exactly once, and returns its result. To run a command within a transaction, use
+     * {@link Op#submit}.
+     */
     public Bytes submit(Bytes command) {
         return submit(command, "");
     }
 
     /**
-     * Runs a command once for each key, even across clients and their restarts. For 24 hours after it has succeeded, or the retention that an operator has set,
-     * the same command with the same key and user returns the first result, and another command with that key is
-     * rejected. A command that fails does not use up its key.
+     * Runs a command at most once per idempotency key, even across clients and restarts, and returns its result.
      *
-     * @param idempotencyKey at most 128 bytes of UTF-8; empty for none
+     * <p>After a command has succeeded, the cluster remembers its key for 24 hours, or for the retention that an
+     * operator has set. During this time, the same command with the same key and user returns the original result, and
+     * a different command with that key is rejected. The key of a failed command can be used again.
+     *
+     * @param idempotencyKey at most 128 bytes of UTF-8, or an empty string for no key
      */
     public Bytes submit(Bytes command, String idempotencyKey) {
         return Calls.await(async.submit(command, idempotencyKey, true, Sequenced::value));
     }
 
     /**
-     * Like {@link #submit(Bytes)}, for a command that knows the type of its result. If the result cannot be decoded, the call fails with
-     * INTERNAL, and {@link CairnException#applied()} is YES.
+     * Like {@link #submit(Bytes)}, but takes a typed command and decodes its result. If the result cannot be decoded,
+     * the call fails with INTERNAL, and {@link CairnException#applied()} is YES.
      */
     @Preview
     public <R> R submit(Request<R> command) {
@@ -84,13 +90,19 @@ public final class Machine {
         return submitSequenced(command, idempotencyKey).value();
     }
 
-    /** Like {@link #submit(Request, String)}, but also returns the sequence number of the last record that the command appended. */
+    /**
+     * Like {@link #submit(Request, String)}, but also returns the sequence number of the last record that the command
+     * appended.
+     */
     @Preview
     public <R> Sequenced<R> submitSequenced(Request<R> command, String idempotencyKey) {
         return Calls.await(async.submit(command.encoded(), idempotencyKey, true, applied -> decoded(applied, command)));
     }
 
-    /** Like {@link #submit(Bytes, String)}, but also returns the sequence number of the last record that the command appended. */
+    /**
+     * Like {@link #submit(Bytes, String)}, but also returns the sequence number of the last record that the command
+     * appended.
+     */
     @Preview
     public Sequenced<Bytes> submitSequenced(Bytes command, String idempotencyKey) {
         return Calls.await(async.submit(command, idempotencyKey, true, Function.identity()));
@@ -100,44 +112,44 @@ public final class Machine {
         return new Sequenced<>(Results.ofCommand(applied.value(), command::decodeResult), applied.sequence());
     }
 
-    /** Like {@link #submit(Bytes)}, with the text as UTF-8. */
+    /** Like {@link #submit(Bytes)}, but encodes the text as UTF-8. */
     public Bytes submit(String command) {
         return submit(Bytes.utf8(command));
     }
 
     /**
-     * Runs a query on one peer, without writing to the Raft log. The query is linearizable, unless this is a
-     * {@link #serializable()} copy.
+     * Runs a query on one peer, and returns its result. A query writes nothing to the Raft log. It is linearizable,
+     * unless this object was returned by {@link #serializable()} or {@link #serializable(Duration)}.
      */
     public Bytes query(Bytes query) {
         return Calls.await(async.query(query));
     }
 
-    /** Like {@link #query(Bytes)}, with the text as UTF-8. */
+    /** Like {@link #query(Bytes)}, but encodes the text as UTF-8. */
     public Bytes query(String query) {
         return query(Bytes.utf8(query));
     }
 
-    /** Like {@link #query(Bytes)}, for a query that knows the type of its result. */
+    /** Like {@link #query(Bytes)}, but takes a typed query and decodes its result. */
     @Preview
     public <R> R query(Request<R> query) {
         return query.decodeResult(query(query.encoded()));
     }
 
-    /** Returns a copy whose queries read as with {@link GetOptions#serializable()}. */
+    /** Returns a view whose queries may return stale results, as with {@link GetOptions#serializable()}. */
     public Machine serializable() {
         return new Machine(new Async(async.calls, async.keys, async.commands, GetOptions.DEFAULTS.serializable()));
     }
 
-    /** Returns a copy whose queries read as with {@link GetOptions#serializable(Duration)}. */
+    /** Returns a view whose queries have bounded staleness, as with {@link GetOptions#serializable(Duration)}. */
     public Machine serializable(Duration maxStaleness) {
         return new Machine(
                 new Async(async.calls, async.keys, async.commands, GetOptions.DEFAULTS.serializable(maxStaleness)));
     }
 
     /**
-     * The calls of {@link Machine} without blocking. Futures behave like those of {@link Kv.Async}. Like an append, a
-     * command blocks while the client's queue is full.
+     * The asynchronous variant of {@link Machine}. Its futures follow the contract of {@link Kv.Async}, except that
+     * submitting a command blocks while the client's command queue is full.
      */
     public static final class Async {
         private final Calls calls;

@@ -16,11 +16,18 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** An operation of a {@link Txn}. Operations run in order, and each sees the effects of those before it. */
+/**
+ * An operation of a {@link Txn}. The factory methods only create the operation, which runs when its transaction is
+ * committed. Operations run in order, and each operation sees the effects of the earlier ones. Immutable.
+ *
+ * <pre>{@code
+ * client.kv().commit(Txn.when().then(Op.put("order/17", "paid"), Op.append("payments", "order 17")));
+ * }</pre>
+ */
 public final class Op {
     private final RequestOp wire;
 
-    /** Finds the moves of cursors in this operation; see {@link Txn#moves}. */
+    /** Finds the moves of cursors in this operation. See {@link Txn#moves}. */
     private final Function<@Nullable TxnResponse, List<Cursor.Move>> moves;
 
     private Op(RequestOp.Builder wire) {
@@ -33,9 +40,10 @@ public final class Op {
     }
 
     /**
-     * Reads a range of keys; returns a {@link Kv.GetResult}.
+     * Reads a range of keys. The result is a {@link Kv.GetResult}.
      *
-     * @throws IllegalArgumentException if the options bound staleness, which works only outside a transaction
+     * @throws IllegalArgumentException if the options limit the staleness of the read, which is supported only outside
+     *     a transaction
      */
     public static Op get(KeyRange range, GetOptions options) {
         if (options.boundsStaleness()) {
@@ -44,56 +52,56 @@ public final class Op {
         return new Op(RequestOp.newBuilder().setRequestRange(options.request(range)));
     }
 
-    /** Reads one key; returns a {@link Kv.GetResult}. */
+    /** Reads one key. The result is a {@link Kv.GetResult}. */
     public static Op get(String key) {
         return get(KeyRange.key(key), GetOptions.DEFAULTS);
     }
 
-    /** Writes one key; returns a {@link Kv.PutResult}. */
+    /** Writes one key. The result is a {@link Kv.PutResult}. */
     public static Op put(Bytes key, Bytes value, PutOptions options) {
         return new Op(RequestOp.newBuilder().setRequestPut(options.request(key, value)));
     }
 
-    /** Writes one key; returns a {@link Kv.PutResult}. */
+    /** Writes one key. The result is a {@link Kv.PutResult}. */
     public static Op put(String key, String value) {
         return put(Bytes.utf8(key), Bytes.utf8(value), PutOptions.DEFAULTS);
     }
 
-    /** Writes one key; returns a {@link Kv.PutResult}. */
+    /** Writes one key, whose value is encoded with {@code codec}. The result is a {@link Kv.PutResult}. */
     @Preview
     public static <V> Op put(String key, V value, Codec<V> codec) {
         return put(Bytes.utf8(key), codec.encode(value), PutOptions.DEFAULTS);
     }
 
-    /** Deletes a range of keys; returns a {@link Kv.DeleteResult}. */
+    /** Deletes a range of keys. The result is a {@link Kv.DeleteResult}. */
     public static Op delete(KeyRange range, DeleteOptions options) {
         return new Op(RequestOp.newBuilder().setRequestDeleteRange(options.request(range)));
     }
 
-    /** Deletes one key; returns a {@link Kv.DeleteResult}. */
+    /** Deletes one key. The result is a {@link Kv.DeleteResult}. */
     public static Op delete(String key) {
         return delete(KeyRange.key(key), DeleteOptions.DEFAULTS);
     }
 
-    /** Appends one record to a log; returns a {@link Kv.AppendResult}. */
+    /** Appends one record to a log. The result is a {@link Kv.AppendResult}. */
     public static Op append(String log, String record) {
         return append(log, Bytes.utf8(record));
     }
 
-    /** Appends one record to a log; returns a {@link Kv.AppendResult}. */
+    /** Appends one record to a log. The result is a {@link Kv.AppendResult}. */
     public static Op append(String log, Bytes record) {
         return append(log, List.of(record));
     }
 
-    /** Appends at least one record to a log; returns a {@link Kv.AppendResult}. */
+    /** Appends at least one record to a log. The result is a {@link Kv.AppendResult}. */
     public static Op append(String log, List<Bytes> records) {
         return new Op(RequestOp.newBuilder()
                 .setRequestAppend(AppendQueues.Append.at(0, records).request(log)));
     }
 
     /**
-     * Like {@link #append(String, List)}, but the whole transaction fails with WRONG_POSITION unless the first record gets
-     * this position.
+     * Like {@link #append(String, List)}, but the whole transaction fails with WRONG_POSITION unless the first record
+     * gets the given position.
      *
      * @throws IllegalArgumentException if the position is less than 1
      */
@@ -103,13 +111,13 @@ public final class Op {
                         .request(log)));
     }
 
-    /** See {@link Log#trim}; returns a {@link Kv.TrimResult}. */
+    /** Removes the records before a position, as {@link Log#trim} does. The result is a {@link Kv.TrimResult}. */
     public static Op trim(String log, long before) {
         return new Op(RequestOp.newBuilder()
                 .setRequestTrim(TrimRequest.newBuilder().setLog(log).setBefore(before)));
     }
 
-    /** See {@link Log#delete}; returns a {@link Kv.TrimResult}. */
+    /** Deletes a log, as {@link Log#delete} does. The result is a {@link Kv.TrimResult}. */
     public static Op deleteLog(String log) {
         return new Op(RequestOp.newBuilder()
                 .setRequestDeleteLog(DeleteLogRequest.newBuilder().setLog(log)));
@@ -119,24 +127,27 @@ public final class Op {
         return new Op(RequestOp.newBuilder().setRequestMoveCursor(request), response -> List.of(move));
     }
 
-    /** Runs a command of the cluster's {@link Machine}; returns a {@link Kv.SubmitResult}. A rejection undoes the whole transaction. */
+    /**
+     * Runs a command of the cluster's {@link Machine}. The result is a {@link Kv.SubmitResult}. If the state machine
+     * rejects the command, the whole transaction is rolled back.
+     */
     public static Op submit(Bytes command) {
         return new Op(RequestOp.newBuilder()
                 .setRequestSubmit(SubmitRequest.newBuilder().setCommand(Wire.toWire(command))));
     }
 
-    /** Like {@link #submit(Bytes)}, with the text as UTF-8. */
+    /** Like {@link #submit(Bytes)}, but encodes the text as UTF-8. */
     public static Op submit(String command) {
         return submit(Bytes.utf8(command));
     }
 
-    /** Like {@link #submit(Bytes)}, for a typed command. */
+    /** Like {@link #submit(Bytes)}, but takes a typed command. */
     @Preview
     public static Op submit(Request<?> command) {
         return submit(command.encoded());
     }
 
-    /** Nests a transaction; returns a {@link Kv.TxnResult}. */
+    /** Nests a transaction. The result is a {@link Kv.TxnResult}. */
     public static Op txn(Txn txn) {
         return new Op(RequestOp.newBuilder().setRequestTxn(txn.request()), txn::moves);
     }

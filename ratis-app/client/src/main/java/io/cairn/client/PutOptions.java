@@ -4,9 +4,9 @@ import io.cairn.api.etcd.PutRequest;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
 
-/** Options of a put. Immutable: every method returns a changed copy. */
+/** The options of a put. Instances are immutable, and every method returns a modified copy. */
 public final class PutOptions {
-    /** The default options: the key gets no lease, and its previous value is not returned. */
+    /** The default options, with which the key has no lease and its previous value is not returned. */
     public static final PutOptions DEFAULTS = new PutOptions(PutRequest.getDefaultInstance());
 
     private final PutRequest template;
@@ -15,22 +15,28 @@ public final class PutOptions {
         this.template = template;
     }
 
-    /** Returns the key before the put in {@link Kv.PutResult#previous()}. */
+    /** Makes the put return the previous state of the key in {@link Kv.PutResult#previous()}. */
     public PutOptions prevKv() {
         return with(template.toBuilder().setPrevKv(true));
     }
 
-    /** Attaches the key to a lease, with which it expires. Fails with NOT_FOUND if there is no such lease. */
+    /**
+     * Attaches the key to a lease, so that the key is deleted when the lease expires. The put fails with NOT_FOUND if
+     * there is no such lease.
+     */
     public PutOptions lease(long id) {
         return with(template.toBuilder().setLease(id));
     }
 
-    /** Keeps the current value; the value given must be empty. Fails with INVALID_REQUEST if the key does not exist. */
+    /**
+     * Keeps the key's current value. The value passed to the put must be empty. The put fails with INVALID_REQUEST if
+     * the key does not exist.
+     */
     public PutOptions ignoreValue() {
         return with(template.toBuilder().setIgnoreValue(true));
     }
 
-    /** Keeps the current lease. Fails with INVALID_REQUEST if the key does not exist. */
+    /** Keeps the key's current lease. The put fails with INVALID_REQUEST if the key does not exist. */
     public PutOptions ignoreLease() {
         return with(template.toBuilder().setIgnoreLease(true));
     }

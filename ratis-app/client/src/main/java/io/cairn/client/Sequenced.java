@@ -3,16 +3,22 @@ package io.cairn.client;
 import io.cairn.common.Preview;
 
 /**
- * The result of a write, together with its place in the logs. Pass the sequence number to {@link LogSource#awaitCursor} to wait until a
- * consumer has processed what the write appended.
+ * The result of a write, together with the sequence number of the last record that it appended. Pass the sequence
+ * number to {@link LogSource#awaitCursor} to wait until a consumer has processed the write's records.
+ *
+ * <pre>{@code
+ * Log orders = client.log("orders");
+ * Sequenced<Long> order = orders.appendSequenced(List.of(Bytes.utf8("two pizzas")), "order-17");
+ * boolean billed = orders.awaitCursor("billing", order.sequence(), Duration.ofSeconds(5));
+ * }</pre>
  *
  * @param value the position of an append's first record, or the result of a command
- * @param sequence the {@link LogRecord#sequence} of the last record that the write appended; 0 if a command appended none. It is
- *     {@link #UNKNOWN} until the cluster's upgrade to Cairn 1.1 is finalized
+ * @param sequence the {@link LogRecord#sequence} of the last record that the write appended, or 0 if a command appended
+ *     none. It is {@link #UNKNOWN} until the cluster's upgrade to Cairn 1.1 is finalized.
  */
 @Preview
 public record Sequenced<T>(T value, long sequence) {
-    /** Takes the place of the sequence number if the cluster does not report one. */
+    /** The value of the sequence number if the cluster does not report one. */
     public static final long UNKNOWN = -1;
 
     static long orUnknown(boolean present, long sequence) {

@@ -4,12 +4,15 @@ import io.cairn.api.log.ReadRequest;
 import io.cairn.common.Preview;
 import java.time.Instant;
 
-/** Where a read or a follower begins. Immutable. */
+/**
+ * The starting point of a read or a subscription. For example, {@code log.read(Start.last(10))} reads the last ten
+ * records of a log. Immutable.
+ */
 public final class Start {
-    /** At the oldest record that exists. */
+    /** Starts at the oldest record that exists. */
     public static final Start OLDEST = new Start(ReadRequest.newBuilder());
 
-    /** At the next record that is appended. */
+    /** Starts at the next record to be appended. */
     public static final Start END = last(0);
 
     private final ReadRequest wire;
@@ -19,21 +22,25 @@ public final class Start {
     }
 
     /**
-     * At the record after a {@link LogRecord#sequence}. This is the way to resume: it fails with TRIMMED or DELETED if
-     * later records were removed, and with OTHER_HISTORY if a restore has lost the record.
+     * Starts at the record after the given {@link LogRecord#sequence}. Use this method to resume reading, because it
+     * detects lost records. The read fails with TRIMMED or DELETED if later records were removed, and with
+     * OTHER_HISTORY if the record was lost in a restore.
+     *
+     * @throws IllegalArgumentException if the sequence number is negative
      */
     public static Start after(long sequence) {
         return new Start(ReadRequest.newBuilder().setAfter(nonNegative(sequence)));
     }
 
-    /** Like {@link #after}, but passes over the records that have been trimmed or deleted so far. */
+    /** Like {@link #after}, but skips the records that have been trimmed or deleted so far. */
     public static Start skippingRemovedAfter(long sequence) {
         return resume(nonNegative(sequence), Long.MAX_VALUE);
     }
 
     /**
-     * At a position of a single log. It fails with TRIMMED before the log's first position, and with WRONG_POSITION
-     * beyond its next one. After a deletion or a restore, the position may hold another record than before.
+     * Starts at a position of a single log. The read fails with TRIMMED if the position is before the log's first
+     * position, and with WRONG_POSITION if it is beyond the log's next position. After a deletion or a restore, the
+     * position may refer to a different record than before.
      *
      * @throws IllegalArgumentException if the position is less than 1
      */
@@ -42,21 +49,22 @@ public final class Start {
     }
 
     /**
-     * At the first record whose {@link LogRecord#time} is not before this time, which may be in the future. It fails with TRIMMED or DELETED if
-     * such records were removed; see {@link #skippingRemovedSince}.
+     * Starts at the first record whose {@link LogRecord#time} is at or after the given time, which may be in the
+     * future. The read fails with TRIMMED or DELETED if such records were removed. To skip them instead, use
+     * {@link #skippingRemovedSince}.
      */
     public static Start time(Instant time) {
         long millis = time.isAfter(Instant.EPOCH) ? time.minusNanos(1).toEpochMilli() + 1 : 0;
         return new Start(ReadRequest.newBuilder().setSinceMs(millis).setNotBeforeMs(millis));
     }
 
-    /** Like {@link #time}, but passes over the records that have been trimmed or deleted so far. */
+    /** Like {@link #time}, but skips the records that have been trimmed or deleted so far. */
     @Preview
     public static Start skippingRemovedSince(Instant time) {
         return time(time).skippingRemoved();
     }
 
-    /** Only for a start at a time; other starts are returned as they are. */
+    /** Makes a time-based start skip removed records. Returns any other start unchanged. */
     Start skippingRemoved() {
         return wire.hasSinceMs() ? new Start(request().setChecked(Long.MAX_VALUE)) : this;
     }
@@ -65,7 +73,11 @@ public final class Start {
         return wire.getSinceMs() > time.toEpochMilli() + 1;
     }
 
-    /** This many records before the end, or at the oldest record if there are fewer. */
+    /**
+     * Starts the given number of records before the end, or at the oldest record if there are fewer records.
+     *
+     * @throws IllegalArgumentException if the number is negative
+     */
     public static Start last(long records) {
         return new Start(ReadRequest.newBuilder().setLast(nonNegative(records)));
     }
@@ -75,7 +87,7 @@ public final class Start {
         return new Start(ReadRequest.newBuilder().setAfter(after).setChecked(checked));
     }
 
-    /** Whether its meaning changes with each append. */
+    /** Returns whether this start is relative to the end, so that its meaning changes with each append. */
     boolean isRelativeToEnd() {
         return wire.hasLast();
     }

@@ -10,11 +10,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction: runs one list of operations if all conditions hold, otherwise another, atomically and in one revision.
- * At most 128 conditions and 128 operations per list. Immutable: every method returns an extended copy.
+ * A transaction. It runs one list of operations if all of its conditions are true, and another list otherwise. The
+ * transaction is atomic and uses a single revision. It may have at most 128 conditions, and at most 128 operations per
+ * list. Instances are immutable, and every method returns an extended copy.
  *
  * <pre>{@code
- * Txn.when(Compare.missing("lock")).then(Op.put("lock", "me")).otherwise(Op.get("lock"))
+ * Txn claim = Txn.when(Compare.missing("owner")).then(Op.put("owner", "me")).otherwise(Op.get("owner"));
+ * boolean claimed = client.kv().commit(claim).succeeded();
  * }</pre>
  */
 public final class Txn {
@@ -29,7 +31,10 @@ public final class Txn {
         this.failure = failure;
     }
 
-    /** Starts a transaction. Without conditions, it runs the operations of {@link #then}. */
+    /**
+     * Creates a transaction with the given conditions. Without conditions, it always runs the operations of
+     * {@link #then}.
+     */
     public static Txn when(Compare... conditions) {
         TxnRequest.Builder request = TxnRequest.newBuilder();
         for (Compare condition : conditions) {
@@ -38,7 +43,7 @@ public final class Txn {
         return new Txn(request, List.of(), List.of());
     }
 
-    /** Adds operations to run if all conditions hold. */
+    /** Returns a copy with additional operations that run if all conditions are true. */
     public Txn then(Op... ops) {
         TxnRequest.Builder more = request.toBuilder();
         for (Op op : ops) {
@@ -47,7 +52,7 @@ public final class Txn {
         return new Txn(more, concat(success, ops), failure);
     }
 
-    /** Adds operations to run if a condition does not hold. */
+    /** Returns a copy with additional operations that run if any condition is false. */
     public Txn otherwise(Op... ops) {
         TxnRequest.Builder more = request.toBuilder();
         for (Op op : ops) {
@@ -61,9 +66,9 @@ public final class Txn {
     }
 
     /**
-     * The moves of cursors.
+     * Returns the cursor moves in this transaction.
      *
-     * @param response selects those in the branches that have run; null for those in all branches
+     * @param response the response, to select only the branches that ran, or null to select all branches
      */
     List<Cursor.Move> moves(@Nullable TxnResponse response) {
         List<Op> ops = response == null
@@ -85,8 +90,8 @@ public final class Txn {
     }
 
     /**
-     * Whether a "key not found" error for this transaction can only mean that the server, such as etcd, does not
-     * support one of its operations.
+     * Returns whether a "key not found" error for this transaction can only mean that the server, such as etcd, does
+     * not support one of its operations.
      */
     boolean needsCairn() {
         return contains(request, op -> op.getRequestCase().getNumber() > RequestOp.REQUEST_TXN_FIELD_NUMBER)

@@ -9,7 +9,17 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Keys whose values have one type. Blocks and fails like {@link Kv}. Thread-safe if its {@link Codec} is. */
+/**
+ * A view of the keys whose values have one type. {@link Kv#typed} creates the view. Methods block and report failures
+ * as described in {@link Kv}. Thread-safe if its {@link Codec} is.
+ *
+ * <pre>{@code
+ * TypedKv<Long> counters = client.kv().typed(Codec.LONG);
+ * long visits = counters.update("visits", 0L, count -> count + 1);
+ * }</pre>
+ *
+ * @param <V> the type of the values
+ */
 public final class TypedKv<V> {
     /** A key that is too contended to update in this many attempts needs a lock or a state machine. */
     private static final int UPDATE_ATTEMPTS = 1000;
@@ -22,27 +32,28 @@ public final class TypedKv<V> {
         this.codec = codec;
     }
 
-    /** Reads one key. */
+    /** Reads one key and decodes its value. Returns empty if the key does not exist. */
     public Optional<V> get(String key) {
         return kv.get(key).map(this::decode);
     }
 
-    /** Writes one key. */
+    /** Encodes the value and writes it to the key. */
     public Kv.PutResult put(String key, V value) {
         return kv.put(Bytes.utf8(key), codec.encode(value));
     }
 
-    /** Streams keys with their decoded values; see {@link Kv#scan}. */
+    /** Streams keys with their decoded values, fetching pages as {@link Kv#scan} does. */
     public Stream<Map.Entry<String, V>> scan(KeyRange range, int pageSize) {
         return kv.scan(range, pageSize).map(found -> Map.entry(found.key().text(), decode(found)));
     }
 
     /**
-     * Updates a value atomically, keeping the key's lease. Retries on a concurrent write and fails with OVERLOADED
-     * after 1,000 attempts. The request timeout applies to each read and write separately.
+     * Updates a value atomically, keeping the key's lease. If another write changes the key concurrently, this method
+     * retries. It fails with OVERLOADED after 1,000 attempts. The request timeout applies to each read and write
+     * separately.
      *
      * @param initial the value passed to {@code change} if the key does not exist
-     * @param change the function that computes the new value; may be called several times
+     * @param change the function that computes the new value. It may be called several times.
      * @return the value that was written
      */
     public V update(String key, V initial, UnaryOperator<V> change) {

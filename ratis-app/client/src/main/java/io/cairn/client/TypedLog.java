@@ -7,14 +7,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * A log whose records have one type. Blocks and fails like {@link Log}. Thread-safe if its codec is. Followers and cursors
- * return records with their places, which {@link LogRecord#value(Codec)} decodes.
+ * A view of a log whose records have one type. Methods block and report failures like those of {@link Log}. Thread-safe
+ * if its codec is. Subscribers and cursors return {@link LogRecord} objects, whose values you can decode with
+ * {@link LogRecord#value(Codec)}.
  *
  * <pre>{@code
  * TypedLog<Event> order = client.log("order/17").typed(JsonCodec.of(Event.class));
  * List<Event> history = order.read(Start.OLDEST).toList();
  * order.appendAt(history.size() + 1, new Paid(25));
  * }</pre>
+ *
+ * @param <V> the type of the records
  */
 public final class TypedLog<V> {
     private final Log log;
@@ -25,38 +28,41 @@ public final class TypedLog<V> {
         this.codec = codec;
     }
 
-    /** See {@link Log#append(io.cairn.common.Bytes)}. */
+    /** Appends one record and returns its position. See {@link Log#append(io.cairn.common.Bytes)}. */
     public long append(V record) {
         return log.append(codec.encode(record));
     }
 
-    /** See {@link Log#append(List, String)}. */
+    /** Appends one record at most once per idempotency key. See {@link Log#append(List, String)}. */
     public long append(V record, String idempotencyKey) {
         return log.append(List.of(codec.encode(record)), idempotencyKey);
     }
 
-    /** See {@link Log#appendSequenced}. */
+    /** Appends one record, and returns its position and sequence number. See {@link Log#appendSequenced}. */
     @Preview
     public Sequenced<Long> appendSequenced(V record, String idempotencyKey) {
         return log.appendSequenced(List.of(codec.encode(record)), idempotencyKey);
     }
 
-    /** See {@link Log#appendAt}. */
+    /** Appends one record only if it gets the given position. See {@link Log#appendAt}. */
     public long appendAt(long position, V record) {
         return log.appendAt(position, List.of(codec.encode(record)));
     }
 
-    /** Like {@link #append(Object)}, as a call of {@link Log.Async}. */
+    /** Like {@link #append(Object)}, but returns a future as described in {@link Log.Async}. */
     public CompletableFuture<Long> appendAsync(V record) {
         return log.async().append(codec.encode(record));
     }
 
-    /** See {@link Op#append(String, io.cairn.common.Bytes)}. */
+    /**
+     * Returns an operation that appends the record in a transaction. See
+     * {@link Op#append(String, io.cairn.common.Bytes)}.
+     */
     public Op appendOp(V record) {
         return Op.append(log.name(), codec.encode(record));
     }
 
-    /** See {@link LogSource#read(Start)}. */
+    /** Reads and decodes the records from {@code start} to the current end. See {@link LogSource#read(Start)}. */
     public Stream<V> read(Start start) {
         return log.read(start).map(record -> record.value(codec));
     }

@@ -7,16 +7,18 @@ import io.cairn.common.Codec;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The cluster's state machine, for commands or queries of one type. Blocks and fails like {@link Machine}. Thread-safe
- * if its codecs are. If a command's result cannot be decoded, the call fails with INTERNAL, and {@link CairnException#applied()} is YES.
+ * A view of the cluster's state machine for commands or queries of one type. Methods block and report failures like
+ * those of {@link Machine}. If a command's result cannot be decoded, the call fails with INTERNAL, and
+ * {@link CairnException#applied()} is YES. Thread-safe if its codecs are.
  *
  * <pre>{@code
- * TypedMachine<Command, Balance> bank = client.machine().typed(JsonCodec.of(Command.class), JsonCodec.of(Balance.class));
+ * TypedMachine<Command, Balance> bank =
+ *         client.machine().typed(JsonCodec.of(Command.class), JsonCodec.of(Balance.class));
  * Balance left = bank.submit(new Transfer("ana", "bo", 5));
  * }</pre>
  *
- * @param <C> the commands or queries
- * @param <R> their results
+ * @param <C> the type of the commands or queries
+ * @param <R> the type of their results
  */
 public final class TypedMachine<C, R> {
     private final Machine machine;
@@ -29,22 +31,22 @@ public final class TypedMachine<C, R> {
         this.results = results;
     }
 
-    /** See {@link Machine#submit(io.cairn.common.Bytes)}. */
+    /** Runs a command and returns its result. See {@link Machine#submit(io.cairn.common.Bytes)}. */
     public R submit(C command) {
         return submit(command, "");
     }
 
-    /** See {@link Machine#submit(io.cairn.common.Bytes, String)}. */
+    /** Runs a command at most once per idempotency key. See {@link Machine#submit(io.cairn.common.Bytes, String)}. */
     public R submit(C command, String idempotencyKey) {
         return decodeApplied(machine.submit(requests.encode(command), idempotencyKey));
     }
 
-    /** Like {@link #submit(Object)}, as a call of {@link Machine.Async}. */
+    /** Like {@link #submit(Object)}, but returns a future as described in {@link Machine.Async}. */
     public CompletableFuture<R> submitAsync(C command) {
         return submitAsync(command, "");
     }
 
-    /** Like {@link #submit(Object, String)}, as a call of {@link Machine.Async}. */
+    /** Like {@link #submit(Object, String)}, but returns a future as described in {@link Machine.Async}. */
     public CompletableFuture<R> submitAsync(C command, String idempotencyKey) {
         return Calls.mapped(machine.async().submit(requests.encode(command), idempotencyKey), this::decodeApplied);
     }
@@ -53,12 +55,12 @@ public final class TypedMachine<C, R> {
         return Results.ofCommand(result, results::decode);
     }
 
-    /** See {@link Machine#query(io.cairn.common.Bytes)}. */
+    /** Runs a query and returns its result. See {@link Machine#query(io.cairn.common.Bytes)}. */
     public R query(C query) {
         return results.decode(machine.query(requests.encode(query)));
     }
 
-    /** Like {@link #query}, as a call of {@link Machine.Async}. */
+    /** Like {@link #query}, but returns a future as described in {@link Machine.Async}. */
     public CompletableFuture<R> queryAsync(C query) {
         return Calls.mapped(machine.async().query(requests.encode(query)), results::decode);
     }

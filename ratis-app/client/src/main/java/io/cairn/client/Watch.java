@@ -22,16 +22,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A running watch. Thread-safe. */
+/**
+ * A handle to a running watch, which {@link Watches#start} returns. Close the handle to cancel the watch. Thread-safe.
+ */
 public final class Watch implements AutoCloseable {
-    /** Retry delay: short compared with an election, long compared with connecting. */
+    /** The retry delay, which is short compared with an election and long compared with connecting. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     /** Runs tasks on the timer thread, so they must not block. The common pool could be starved by other code. */
     private static final Executor AFTER_PAUSE = Delays.after(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
 
     /**
-     * This header makes a peer that is cut off from the majority end the stream, so that the watch moves to another
+     * This header makes a peer that is cut off from the majority close the stream, so that the watch moves to another
      * peer.
      */
     private static final Metadata.Key<String> REQUIRE_LEADER =
@@ -39,9 +41,9 @@ public final class Watch implements AutoCloseable {
 
     private final Connections connections;
     private final WatchCreateRequest request;
-    /** Runs on a network thread. It gets further events only after {@link #requestNext}. */
+    /** The listener, which runs on a network thread and receives further events only after {@link #requestNext}. */
     private final WatchListener listener;
-    /** First revision not delivered yet; 0 until the cluster has reported where the watch starts. */
+    /** The first revision that is not delivered yet, or 0 until the cluster has reported where the watch starts. */
     private volatile long next;
 
     private volatile boolean closed;
@@ -120,7 +122,7 @@ public final class Watch implements AutoCloseable {
         return closedByApplication;
     }
 
-    /** Ends the watch. A call to the listener in progress still completes. */
+    /** Cancels the watch. A listener call that is already in progress still completes. */
     @Override
     public void close() {
         closedByApplication = true;

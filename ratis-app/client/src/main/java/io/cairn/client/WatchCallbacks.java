@@ -5,7 +5,9 @@ import io.cairn.client.Watches.WatchListener;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Calls an application's listener as a callback, one call at a time, and requests the next events when it has returned. */
+/**
+ * Calls an application's listener as a callback, one call at a time, and requests the next events when it has returned.
+ */
 final class WatchCallbacks implements WatchListener {
     private final Watch watch;
     private final WatchListener listener;

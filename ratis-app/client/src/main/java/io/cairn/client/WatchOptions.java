@@ -3,21 +3,23 @@ package io.cairn.client;
 import io.cairn.api.etcd.WatchCreateRequest;
 
 /**
- * Options of a watch.
+ * The options of a watch.
  *
- * @param fromRevision the first revision to report; 0 for changes from now on
- * @param prevKv whether events include the key before the change
+ * @param fromRevision the first revision to report, or 0 to report only new changes
+ * @param prevKv whether events include the previous state of the key
  */
 public record WatchOptions(long fromRevision, boolean prevKv) {
-    /** Changes from now on, without previous values. */
+    /** The default options, which report only new changes and omit previous values. */
     public static final WatchOptions DEFAULTS = new WatchOptions(0, false);
 
-    /** Starts at {@code revision}, which may be in the past if it is not compacted. */
+    /**
+     * Returns a copy that starts at {@code revision}. The revision may be in the past, as long as it is not compacted.
+     */
     public WatchOptions fromRevision(long revision) {
         return new WatchOptions(revision, prevKv);
     }
 
-    /** Includes the key before each change. */
+    /** Returns a copy whose events include the previous state of the key. */
     public WatchOptions withPrevKv() {
         return new WatchOptions(fromRevision, true);
     }

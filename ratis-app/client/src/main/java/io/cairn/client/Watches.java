@@ -9,7 +9,17 @@ import io.cairn.client.internal.Wire;
 import java.util.List;
 import java.util.Optional;
 
-/** Streams of changes to keys. */
+/**
+ * Watches keys for changes. {@link #start} pushes the changes to a listener, and {@link #tail} returns a stream from
+ * which the application pulls them. Thread-safe.
+ *
+ * <pre>{@code
+ * Watch watch = client.watches().start(KeyRange.prefix("config/"), WatchOptions.DEFAULTS, new WatchListener() {
+ *     public void events(WatchEvents batch) { batch.events().forEach(System.out::println); }
+ *     public void ended(CairnException why) { log.error("the watch failed", why); }
+ * });
+ * }</pre>
+ */
 public final class Watches {
     private final Connections connections;
 
@@ -18,32 +28,34 @@ public final class Watches {
     }
 
     /**
-     * Receives the events of a watch. Called by one thread at a time, like the callbacks of {@link Kv.Async}, so it may block and call the client. The next events arrive only after it returns.
+     * A listener for the events of a watch. One thread at a time calls the listener, under the same rules as the
+     * callbacks of {@link Kv.Async}, so the listener may block and call the client. The next events arrive only after
+     * the listener has returned.
      */
     public interface WatchListener {
-        /** Called with changes. All changes of one revision come in one call. */
+        /** Called with the next changes. All changes of one revision arrive in the same call. */
         void events(WatchEvents events);
 
         /**
-         * Called once if the watch ends without being closed.
+         * Called once if the watch terminates without being closed by the application.
          *
-         * @param why the reason; its kind is COMPACTED if events that the watch still needed are gone, and CANCELLED if
-         *     the client was closed
+         * @param why the reason. Its kind is COMPACTED if undelivered events were compacted, and CANCELLED if the
+         *     client was closed or {@link #events} threw an exception.
          */
         void ended(CairnException why);
     }
 
     /**
-     * Changes in the order of their revisions.
+     * A batch of changes, in revision order.
      *
-     * @param events the events; never empty
+     * @param events the events. The list is never empty.
      */
     public record WatchEvents(Header header, List<WatchEvent> events) {
         public WatchEvents {
             events = List.copyOf(events);
         }
 
-        /** The revision at which to resume a watch after these events. */
+        /** Returns the revision at which to resume a watch after these events. */
         public long nextRevision() {
             return events.get(events.size() - 1).kv().modRevision() + 1;
         }
@@ -58,9 +70,9 @@ public final class Watches {
     /**
      * A put or delete of one key.
      *
-     * @param deleted false for a put
-     * @param kv the key after the change; for a deleted key, only the key and the modification revision are set
-     * @param previous the key before the change, if requested and not compacted
+     * @param deleted true for a delete, false for a put
+     * @param kv the key after the change. For a delete, only the key and the modification revision are set.
+     * @param previous the key before the change, if it was requested and is not compacted
      */
     public record WatchEvent(boolean deleted, KeyValue kv, Optional<KeyValue> previous) {
         private static WatchEvent of(Event wire) {
@@ -72,8 +84,8 @@ public final class Watches {
     }
 
     /**
-     * Starts a watch. When its connection breaks, it continues on another endpoint without missing an event, until it
-     * is closed or the cluster ends it.
+     * Starts a watch that passes changes to a listener. If the connection breaks, the watch resumes on another endpoint
+     * without missing an event. The watch runs until the application closes it or the cluster cancels it.
      */
     public Watch start(KeyRange range, WatchOptions options, WatchListener listener) {
         Watch watch = new Watch(
@@ -86,8 +98,9 @@ public final class Watches {
     }
 
     /**
-     * Starts a pull-based stream of changes; with {@link KeyRange#all()}, a stream of all committed changes. Persist
-     * {@link WatchEvents#nextRevision()} together with the result of processing them, and resume there after a restart.
+     * Opens a pull-based stream of changes. With {@link KeyRange#all()}, the stream contains all committed changes to
+     * keys. To resume after a restart, store {@link WatchEvents#nextRevision()} together with the result of processing
+     * the events, and start the new stream at that revision.
      */
     public ChangeStream tail(KeyRange range, WatchOptions options) {
         return new ChangeStream(this, range, options).open();

@@ -6,11 +6,17 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * An immutable byte string: a key, a value or a command. Sorts in unsigned lexicographic order, like etcd's keys.
- * Thread-safe.
+ * An immutable byte string, such as a key, a value or a command. Byte strings sort in unsigned lexicographic order,
+ * like etcd's keys. Thread-safe.
  *
- * <p>Only the two methods whose names begin with {@code unsafe} share an array with their caller. They save a copy of
- * a large value; writing to that array corrupts the value, and in a state machine makes the peers diverge.
+ * <pre>{@code
+ * Bytes key = Bytes.utf8("config/limit");
+ * boolean isConfig = key.startsWith(Bytes.utf8("config/"));
+ * String text = key.text();
+ * }</pre>
+ *
+ * <p>Only {@link #unsafeWrap} and {@link #unsafeArray} share an array with their caller, which avoids copying a large
+ * value. Modifying such an array corrupts the value. In a state machine, it also makes the peers diverge.
  */
 public final class Bytes implements Comparable<Bytes> {
     /** The byte string of length 0. */
@@ -22,12 +28,12 @@ public final class Bytes implements Comparable<Bytes> {
         this.array = array;
     }
 
-    /** Encodes the text as UTF-8; the inverse of {@link #text()}. */
+    /** Encodes the text as UTF-8. This is the inverse of {@link #text()}. */
     public static Bytes utf8(String text) {
         return unsafeWrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Copies the bytes; the inverse of {@link #toByteArray()}. */
+    /** Creates a byte string from a copy of the bytes. This is the inverse of {@link #toByteArray()}. */
     public static Bytes copyOf(byte... bytes) {
         return unsafeWrap(bytes.clone());
     }
@@ -47,32 +53,32 @@ public final class Bytes implements Comparable<Bytes> {
         return array.clone();
     }
 
-    /** A read-only view of the bytes, without a copy. */
+    /** Returns a read-only view of the bytes, without copying them. */
     public ByteBuffer asReadOnlyBuffer() {
         return ByteBuffer.wrap(array).asReadOnlyBuffer();
     }
 
-    /** The backing array, without a copy. The caller must never modify it. */
+    /** Returns the backing array without copying it. The caller must never modify the array. */
     public byte[] unsafeArray() {
         return array;
     }
 
-    /** The number of bytes. */
+    /** Returns the number of bytes. */
     public int length() {
         return array.length;
     }
 
-    /** Whether the length is 0. */
+    /** Returns whether the length is 0. */
     public boolean isEmpty() {
         return array.length == 0;
     }
 
-    /** The smallest byte string greater than this one. */
+    /** Returns the smallest byte string that is greater than this one, which is this string followed by a zero byte. */
     public Bytes next() {
         return unsafeWrap(Arrays.copyOf(array, array.length + 1));
     }
 
-    /** Whether this begins with {@code prefix}. */
+    /** Returns whether this byte string begins with {@code prefix}. */
     public boolean startsWith(Bytes prefix) {
         return array.length >= prefix.array.length
                 && Arrays.equals(array, 0, prefix.array.length, prefix.array, 0, prefix.array.length);
@@ -94,8 +100,8 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /**
-     * The text if it is printable ASCII, otherwise {@code 0x} and hexadecimal digits. For log messages, not for
-     * parsing.
+     * Returns the bytes as text if they are all printable ASCII, and otherwise as {@code 0x} followed by hexadecimal
+     * digits. The result is meant for log messages, not for parsing. To decode text, use {@link #text()}.
      */
     @Override
     public String toString() {

@@ -4,14 +4,22 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Converts values to and from bytes, for typed keys, commands and results. Runs on the calling thread; exceptions reach
- * the caller.
+ * Converts values to and from bytes, for typed keys, records, commands and results. Exceptions that a codec throws are
+ * reported to the caller. A codec runs on the calling thread, except that the result of an asynchronous call may be
+ * decoded on a callback thread.
+ *
+ * <pre>{@code
+ * Codec<UUID> ids = Codec.text(UUID::toString, UUID::fromString);
+ * client.kv().typed(ids).put("owner", UUID.randomUUID());
+ * }</pre>
+ *
+ * @param <V> the type of the values
  */
 public interface Codec<V> {
-    /** Stores strings as UTF-8. */
+    /** A codec that stores strings as UTF-8. */
     Codec<String> STRING = text(Function.identity(), Function.identity());
 
-    /** Stores numbers as decimal digits, which {@code etcdctl} can read and write. */
+    /** A codec that stores numbers as decimal digits, which {@code etcdctl} can read and write. */
     Codec<Long> LONG = text(String::valueOf, Long::valueOf);
 
     /** Encodes a value for storage. */

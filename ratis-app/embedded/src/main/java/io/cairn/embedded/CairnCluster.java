@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A complete cluster inside this JVM, on free loopback ports, for tests, demos and development. Peers are named n1, n2
- * and so on. Methods that take a name throw {@link IllegalArgumentException} unless it names a running peer. Only
- * {@link #start(String)} and {@link #wipe} need a stopped peer instead. Several clusters can run at once. Thread-safe.
+ * and so on. Methods that take a name throw {@link IllegalArgumentException} unless it names a running peer. The
+ * exceptions are {@link #start(String)} and {@link #wipe}, which require a stopped peer. Several clusters can run
+ * concurrently. Thread-safe.
  *
  * <p>With Logback or slf4j-simple, a cluster sets the logger {@code org.apache.ratis} to WARN, unless a level is
  * already configured for that logger.
@@ -51,7 +52,7 @@ public final class CairnCluster implements AutoCloseable {
     private final Map<String, CairnPeer> running = new TreeMap<>();
     private final CairnClient client;
 
-    /** Member ids of the peers that are cut off or paused. */
+    /** The member IDs of the peers that are isolated or paused. */
     private final Set<Long> isolated = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
@@ -76,7 +77,10 @@ public final class CairnCluster implements AutoCloseable {
         return new Builder();
     }
 
-    /** The {@code host:port} endpoints of all peers, running or not, for any Cairn or etcd client. */
+    /**
+     * Returns the {@code host:port} endpoints of all peers, including stopped peers. Any Cairn or etcd client can use
+     * them.
+     */
     public List<String> endpoints() {
         return addresses.values().stream()
                 .map(urls ->
@@ -84,12 +88,12 @@ public final class CairnCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** A shared client configured with all peers. It is closed with the cluster. */
+    /** Returns a shared client that is configured with all peers. Closing the cluster closes this client. */
     public CairnClient client() {
         return client;
     }
 
-    /** Names of the running peers. */
+    /** Returns the names of the running peers. */
     public synchronized List<String> running() {
         return List.copyOf(running.keySet());
     }
@@ -104,8 +108,10 @@ public final class CairnCluster implements AutoCloseable {
     }
 
     /**
-     * Returns the leader's name, ignoring cut-off and paused peers. Waits up to two minutes for an election, then
-     * throws {@link IllegalStateException}.
+     * Returns the leader's name, ignoring isolated and paused peers. If there is no leader, this method waits for an
+     * election.
+     *
+     * @throws IllegalStateException if no leader is elected within two minutes, or if the cluster is closed
      */
     public String leader() throws InterruptedException {
         long began = System.nanoTime();
@@ -135,7 +141,11 @@ public final class CairnCluster implements AutoCloseable {
         return peer.stopReason().isEmpty() && !isolated.contains(peer.id());
     }
 
-    /** Submits a command through one of the peers; see {@link CairnPeer#submit}. */
+    /**
+     * Submits a command through a running peer that is not isolated. See {@link CairnPeer#submit}.
+     *
+     * @throws IllegalStateException if there is no such peer
+     */
     public CompletableFuture<Bytes> submit(Bytes command) {
         return peers().stream()
                 .filter(this::isReachable)
@@ -144,7 +154,7 @@ public final class CairnCluster implements AutoCloseable {
                 .submit(command);
     }
 
-    /** Stops a peer. Its files stay, so that it can be started again. */
+    /** Stops a peer. Its files are kept, so that it can be started again. */
     public void stop(String name) {
         CairnPeer peer;
         synchronized (this) {
@@ -165,22 +175,26 @@ public final class CairnCluster implements AutoCloseable {
     }
 
     /**
-     * Simulates a crash: connections break, in-flight calls get no response, and leadership is not transferred. The
-     * peer takes no snapshot and loses what its store held in memory, so {@link #start(String)} replays the Raft log.
+     * Simulates a crash of a peer. Connections break, in-flight calls get no response, and leadership is not
+     * transferred. The peer takes no snapshot and loses what its store held in memory, so {@link #start(String)}
+     * replays the Raft log.
      */
     public void kill(String name) {
         isolate(name);
         stop(name);
     }
 
-    /** Cuts a peer off from all other peers, until {@link #heal}. Clients still reach it. */
+    /**
+     * Simulates a network partition between a peer and all other peers, until {@link #heal} is called. Clients can
+     * still reach the peer.
+     */
     public void isolate(String name) {
         isolated.add(peer(name).id());
     }
 
     /**
-     * Cuts a peer off and stops it from responding to clients until {@link #heal}. Connections stay open and pending
-     * requests are served afterwards, as after a long GC pause. The peer's timers keep running.
+     * Isolates a peer and stops it from responding to clients, until {@link #heal} is called. Connections stay open and
+     * pending requests are served afterwards, as after a long GC pause. The peer's timers keep running.
      */
     public void pause(String name) {
         peer(name).faults().silence(true);
@@ -188,8 +202,8 @@ public final class CairnCluster implements AutoCloseable {
     }
 
     /**
-     * Simulates a full disk on a peer until {@link #heal}, and waits for the peer to notice. No space is actually used.
-     * Once a majority of disks are full, writes soon fail with NO_SPACE.
+     * Simulates a full disk on a peer until {@link #heal} is called, and waits for the peer to notice. No space is
+     * actually used. Once a majority of disks are full, writes soon fail with NO_SPACE.
      */
     public void fillDisk(String name) throws InterruptedException {
         PeerFaults faults = peer(name).faults();
@@ -203,7 +217,10 @@ public final class CairnCluster implements AutoCloseable {
         }
     }
 
-    /** Ends {@link #isolate}, {@link #pause} and {@link #fillDisk}. Does not wait for the peer to catch up. */
+    /**
+     * Reverts {@link #isolate}, {@link #pause} and {@link #fillDisk} for a peer. This method does not wait for the peer
+     * to catch up.
+     */
     public void heal(String name) {
         CairnPeer peer = peer(name);
         isolated.remove(peer.id());
@@ -215,7 +232,7 @@ public final class CairnCluster implements AutoCloseable {
      * Advances a peer's lease clock. Leases that become due expire shortly afterwards, along with their locks and
      * leaderships. Only the {@link #leader} tracks lease expiry. Other timers are unaffected.
      *
-     * @param time how far to advance the clock: 0 or more, in whole milliseconds
+     * @param time how far to advance the clock, in whole milliseconds. It must not be negative.
      */
     public void advanceClock(String name, Duration time) {
         if (time.isNegative()) {
@@ -225,8 +242,10 @@ public final class CairnCluster implements AutoCloseable {
     }
 
     /**
-     * Deletes a stopped peer's files, or throws {@link IllegalStateException} if it is running. On restart, it recovers
-     * all data from the other peers.
+     * Deletes a stopped peer's files, which simulates the loss of its disk. When the peer restarts, it recovers all
+     * data from the other peers.
+     *
+     * @throws IllegalStateException if the peer is running
      */
     public synchronized void wipe(String name) {
         addresses(name);
@@ -273,7 +292,10 @@ public final class CairnCluster implements AutoCloseable {
         return started;
     }
 
-    /** Stops all peers in parallel, since no peer has to take over leadership. Idempotent. */
+    /**
+     * Stops all peers and closes the shared client. The peers stop in parallel, because no peer has to take over
+     * leadership. This method is idempotent.
+     */
     @Override
     public void close() {
         closed = true;
@@ -302,7 +324,7 @@ public final class CairnCluster implements AutoCloseable {
         }
     }
 
-    /** Configures a cluster. Not thread-safe. */
+    /** A builder for a {@link CairnCluster}. Not thread-safe. */
     public static final class Builder {
         /**
          * A short election timeout speeds up tests, and peers in one JVM rarely miss heartbeats. Tests also need no
@@ -317,7 +339,10 @@ public final class CairnCluster implements AutoCloseable {
 
         private Builder() {}
 
-        /** Sets the number of peers. Default: 1. With three, one can be stopped. */
+        /**
+         * Sets the number of peers. The default is 1. A cluster of three peers stays available while one peer is
+         * stopped.
+         */
         public Builder peers(int count) {
             if (count < 1) {
                 throw new IllegalArgumentException("a cluster needs at least one peer: " + count);
@@ -328,25 +353,31 @@ public final class CairnCluster implements AutoCloseable {
 
         /**
          * Sets the data directory. A cluster restarted on it keeps its data and addresses, and must have the same
-         * number of peers. Default: a temporary directory that is deleted on close.
+         * number of peers. The default is a temporary directory that is deleted on close.
          */
         public Builder dataDirectory(Path data) {
             this.directory = data;
             return this;
         }
 
-        /** Applies a setting to all peers; see {@link CairnPeer.Builder#setting}. */
+        /** Applies a setting to all peers. See {@link CairnPeer.Builder#setting}. */
         public Builder setting(String name, String value) {
             settings.put(name, value);
             return this;
         }
 
-        /** Sets the state machine, which all peers call concurrently; see {@link CairnPeer.Builder#stateMachine}. */
+        /**
+         * Sets one state machine instance, which all peers share and call concurrently. See
+         * {@link CairnPeer.Builder#stateMachine}.
+         */
         public Builder stateMachine(StateMachine machine) {
             return stateMachine(() -> machine);
         }
 
-        /** Gives each peer a new state machine at each start, as separate processes would have. */
+        /**
+         * Sets a factory for the state machine. Each peer gets a new instance whenever it starts, as it would in a
+         * separate process.
+         */
         public Builder stateMachine(Supplier<? extends StateMachine> machines) {
             this.userData = machines;
             return this;
@@ -356,7 +387,7 @@ public final class CairnCluster implements AutoCloseable {
          * Starts the cluster and waits until it is ready.
          *
          * @throws IllegalArgumentException if a setting is invalid
-         * @throws IllegalStateException if the cluster cannot start; the message says why
+         * @throws IllegalStateException if the cluster cannot start. The message contains the reason.
          */
         public CairnCluster start() {
             CairnCluster cluster = new CairnCluster(this, directory == null ? temporary() : directory);

@@ -77,49 +77,53 @@ public final class CairnPeer implements AutoCloseable {
      * Returns a builder for a peer.
      *
      * @param name the peer's name, unique within the cluster
-     * @param data the data directory, created if missing; keep it for as long as the peer belongs to the cluster
+     * @param data the data directory, created if missing. Keep it for as long as the peer belongs to the cluster.
      */
     public static Builder builder(String name, Path data) {
         return new Builder(name, data);
     }
 
-    /** This peer's member name. */
+    /** Returns this peer's member name. */
     public String name() {
         return config.consensus().name();
     }
 
-    /** This peer's client endpoints, as {@code host:port}; empty unless {@code listen-client-urls} is set. */
+    /**
+     * Returns this peer's client endpoints as {@code host:port}. The list is empty unless {@code listen-client-urls} is
+     * set.
+     */
     public List<String> endpoints() {
         return config.api().clients().listen().stream().map(HostPort::hostPort).toList();
     }
 
     /**
-     * The registry with this peer's metrics: the one passed to {@link Builder#metrics}, or else a registry of the
-     * peer's own. The metrics are removed from it when the peer closes.
+     * Returns the registry that contains this peer's metrics. This is the registry passed to {@link Builder#metrics},
+     * or else one that the peer has created. The peer removes its metrics from the registry when it closes.
      */
     public MetricRegistry metrics() {
         return metrics.mirror();
     }
 
-    /** Whether this peer has caught up and serves requests. False once it is closed. */
+    /** Returns whether this peer has caught up and serves requests. Returns false once the peer is closed. */
     public boolean isReady() {
         return !lifetime.isOver() && peer.info().status().getReady();
     }
 
-    /** Why this peer stopped itself; empty if it has not. See {@link Builder#onStop}. */
+    /** Returns the reason why this peer stopped itself, or empty if it has not done so. See {@link Builder#onStop}. */
     public Optional<String> stopReason() {
         return lifetime.stopReason();
     }
 
-    /** Whether this peer leads its cluster, as far as it knows. False once it is closed. */
+    /** Returns whether this peer is the leader, as far as it knows. Returns false once the peer is closed. */
     public boolean isLeader() {
         return !lifetime.isOver() && peer.leadingTerm() != 0;
     }
 
     /**
-     * Waits until this peer {@link #isReady}. The first start of a cluster needs all of its initial members.
+     * Waits until this peer {@link #isReady}. Bootstrapping a new cluster requires all of its initial members.
      *
-     * @throws IllegalStateException if this peer is closed, has stopped, or is not ready in time; the message says why
+     * @throws IllegalStateException if this peer is closed, has stopped, or is not ready in time. The message contains
+     *     the reason.
      */
     public void awaitReady(Duration timeout) throws InterruptedException {
         long began = System.nanoTime();
@@ -137,21 +141,26 @@ public final class CairnPeer implements AutoCloseable {
     }
 
     /**
-     * Replicates a command of up to {@code max-request-bytes} (default: 1.5 MiB), which every peer's
-     * {@link StateMachine} applies in Raft log order. The command is applied once, even across leader changes, and
-     * needs no permission. It is refused until the cluster has an active state machine.
+     * Replicates a command, which every peer's {@link StateMachine} applies in Raft log order. The command is applied
+     * once, even across leader changes, and requires no permission. Its size is limited by {@code max-request-bytes},
+     * which defaults to 1.5 MiB. Commands are rejected until the cluster has an active state machine.
      *
-     * @return the local state machine's result. Fails within about 7 seconds with a {@link CairnException}: of kind
-     *     REJECTED with the machine's reason as its message, or MACHINE_FAILED with what the machine threw as its
-     *     cause. {@link CairnException#applied} tells whether it is safe to submit the command again. Callbacks never run on the peer's own threads, so they may block, call the peer and close it
+     * <p>On failure, the future completes with a {@link CairnException} within about 7 seconds. If the state machine
+     * rejected the command, the kind is REJECTED and the message is the reason. If the state machine threw anything
+     * else, the kind is MACHINE_FAILED and the cause is what it threw. {@link CairnException#applied} indicates whether
+     * it is safe to submit the command again.
+     *
+     * <p>Callbacks never run on the peer's own threads, so they may block, call the peer and close it.
+     *
+     * @return a future for the result of the local state machine
      */
     public CompletableFuture<Bytes> submit(Bytes command) {
         return submits.run(() -> open().submit(command));
     }
 
     /**
-     * Like {@link #submit(Bytes)}, for a command that knows the type of its result. If the result cannot be decoded, the future fails with
-     * INTERNAL, and {@link CairnException#applied} is YES.
+     * Like {@link #submit(Bytes)}, but takes a typed command and decodes its result. If the result cannot be decoded,
+     * the future fails with INTERNAL, and {@link CairnException#applied} is YES.
      */
     @Preview
     public <R> CompletableFuture<R> submit(Request<R> command) {
@@ -160,7 +169,9 @@ public final class CairnPeer implements AutoCloseable {
                 () -> open().submit(encoded), applied -> Results.ofCommand(applied.result(), command::decodeResult));
     }
 
-    /** Like {@link #submit(Request)}, but also returns the sequence number of the last record that the command appended. */
+    /**
+     * Like {@link #submit(Request)}, but also returns the sequence number of the last record that the command appended.
+     */
     @Preview
     public <R> CompletableFuture<Sequenced<R>> submitSequenced(Request<R> command) {
         Bytes encoded = command.encoded();
@@ -170,7 +181,7 @@ public final class CairnPeer implements AutoCloseable {
                         Results.ofCommand(applied.result(), command::decodeResult), applied.sequence()));
     }
 
-    /** Like {@link #query(Bytes)}, for a query that knows the type of its result. */
+    /** Like {@link #query(Bytes)}, but takes a typed query and decodes its result. */
     @Preview
     public <R> CompletableFuture<R> query(Request<R> query) {
         Bytes encoded = query.encoded();
@@ -179,7 +190,7 @@ public final class CairnPeer implements AutoCloseable {
 
     /**
      * Runs {@link StateMachine#query} on this peer, once the peer has applied every command that was acknowledged
-     * before this call. Needs a majority, but writes nothing to the Raft log.
+     * before this call. The query requires a majority, but writes nothing to the Raft log.
      *
      * @return a future that completes and fails like the result of {@link #submit(Bytes)}
      */
@@ -188,7 +199,8 @@ public final class CairnPeer implements AutoCloseable {
     }
 
     /**
-     * Like {@link #query(Bytes)}, but on this peer's current local state. Needs no other peer, and may be stale without bound.
+     * Like {@link #query(Bytes)}, but runs on this peer's current local state. The query needs no other peer, and its
+     * result may be arbitrarily stale.
      */
     public CompletableFuture<Bytes> querySerializable(Bytes query) {
         return queries.run(() -> open().querySerializable(query, null));
@@ -210,8 +222,9 @@ public final class CairnPeer implements AutoCloseable {
     }
 
     /**
-     * Refuses new calls, waits until the commands in flight have ended and their callbacks have returned, transfers leadership, and releases
-     * threads, ports and files. Idempotent, and may be called from a callback.
+     * Shuts down the peer gracefully. The peer rejects new calls, and waits until the commands in flight have completed
+     * and their callbacks have returned. It then transfers leadership and releases its threads, ports and files. This
+     * method is idempotent, and a callback may call it.
      */
     @Override
     public void close() {
@@ -250,7 +263,7 @@ public final class CairnPeer implements AutoCloseable {
         return peer.info().memberId();
     }
 
-    /** Configures a peer. */
+    /** A builder for a {@link CairnPeer}. Not thread-safe. */
     public static final class Builder {
         private final Map<String, String> settings = new LinkedHashMap<>();
         private @Nullable StateMachine stateMachine;
@@ -293,11 +306,11 @@ public final class CairnPeer implements AutoCloseable {
         /**
          * Sets a listener that receives true when this peer has become the leader, and false when it no longer is. The
          * two values alternate. Closing a leader waits up to 5 seconds for the listener's last call before transferring
-         * leadership. A leader that is cut off notices only after about two election timeouts, when another peer may
-         * already be the leader; for mutual exclusion, use a lock and its guard.
+         * leadership. A leader that is partitioned from the majority notices only after about two election timeouts,
+         * when another peer may already be the leader. For mutual exclusion, use a lock and its guard.
          *
-         * <p>Listeners run one at a time on a thread of their own, where they may block and call the peer. Exceptions
-         * that they throw are logged.
+         * <p>Listeners run one at a time on a dedicated thread, where they may block and call the peer. Exceptions that
+         * they throw are logged.
          */
         public Builder onLeadership(Consumer<Boolean> listener) {
             this.onLeadership = listener;
@@ -305,10 +318,10 @@ public final class CairnPeer implements AutoCloseable {
         }
 
         /**
-         * Sets a listener that receives the reason when the peer had to stop: a lost disk, corrupt files, removal from
-         * the cluster, a state machine that replays a command with another effect, or a cluster that continues from the
-         * data of another peer. The listener runs on the same thread as the {@link #onLeadership} listener, once the
-         * peer has closed itself or has tried to close for 30 seconds.
+         * Sets a listener that receives the reason when the peer stops itself. Possible reasons are a lost disk,
+         * corrupt files, removal from the cluster, a state machine that replays a command with a different effect, and
+         * a cluster that continues from the data of another peer. The listener runs on the same thread as the
+         * {@link #onLeadership} listener, once the peer has closed itself or has tried to close for 30 seconds.
          */
         public Builder onStop(Consumer<String> listener) {
             this.onStop = listener;
@@ -316,10 +329,11 @@ public final class CairnPeer implements AutoCloseable {
         }
 
         /**
-         * Starts the peer, which then contacts the other peers; see {@link CairnPeer#awaitReady}.
+         * Starts the peer, which then contacts the other peers. Use {@link CairnPeer#awaitReady} to wait until it
+         * serves requests.
          *
-         * @throws IllegalArgumentException if a setting is invalid; the message says which
-         * @throws IllegalStateException if the peer cannot start; the message says why and what to do
+         * @throws IllegalArgumentException if a setting is invalid. The message names the setting.
+         * @throws IllegalStateException if the peer cannot start. The message explains why, and what to do.
          */
         public CairnPeer start() {
             String[] flags = settings.entrySet().stream()

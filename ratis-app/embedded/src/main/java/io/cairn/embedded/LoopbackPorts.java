@@ -29,10 +29,12 @@ final class LoopbackPorts implements AutoCloseable {
     private static final int END = 32_000;
     private static final int ATTEMPTS = 1_000;
 
-    /** The most ports to remember as given out, so that half of the range always stays available. */
+    /** The most ports to remember as allocated, so that half of the range always stays available. */
     private static final int GIVEN_MAX = (END - LOWEST) / 2;
 
-    /** Ports that this JVM gave out recently. New clusters avoid them, because a closed cluster may be opened again. */
+    /**
+     * Ports that this JVM allocated recently. New clusters avoid them, because a closed cluster may be opened again.
+     */
     private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
 
     private final List<DatagramSocket> locks = new CopyOnWriteArrayList<>();

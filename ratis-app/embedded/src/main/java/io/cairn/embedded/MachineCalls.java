@@ -53,7 +53,7 @@ final class MachineCalls {
         return application.start(writes, () -> timed(call), map);
     }
 
-    /** The failure of a call that begins while the peer closes. */
+    /** Returns the failure for a call that starts while the peer is closing. */
     static CairnException closed() {
         return new CairnException(
                 Kind.UNAVAILABLE,

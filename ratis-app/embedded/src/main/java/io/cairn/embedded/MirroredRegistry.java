@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A peer's own registry, whose metrics also appear in the program's registry under dotted names. Nothing flows the
- * other way, so {@code /metrics} shows only the peer. Thread-safe.
+ * A peer's own registry, whose metrics also appear in the application's registry under dotted names. The application's
+ * metrics are not copied back, so {@code /metrics} shows only the peer. Thread-safe.
  */
 final class MirroredRegistry extends MetricRegistry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MirroredRegistry.class);
@@ -27,7 +27,7 @@ final class MirroredRegistry extends MetricRegistry implements AutoCloseable {
     private final String prefix;
     private volatile boolean closed;
 
-    /** @throws IllegalStateException if the program's registry has metrics under this peer's prefix */
+    /** @throws IllegalStateException if the application's registry has metrics under this peer's prefix */
     MirroredRegistry(MetricRegistry mirror, String peerName) {
         this.mirror = mirror;
         this.prefix = "cairn." + segment(peerName) + ".";
@@ -82,7 +82,7 @@ final class MirroredRegistry extends MetricRegistry implements AutoCloseable {
 
     /**
      * Returns null if the gauge throws, as it may while the peer starts or closes. The exception would otherwise abort
-     * the program's whole metrics report.
+     * the application's whole metrics report.
      */
     private static @Nullable Object valueOf(Gauge<?> gauge) {
         try {
@@ -93,8 +93,8 @@ final class MirroredRegistry extends MetricRegistry implements AutoCloseable {
     }
 
     /**
-     * Changes the program's registry and catches exceptions: the registry's listeners run on the peer's threads, and
-     * must not be able to stop the peer.
+     * Changes the application's registry and catches exceptions, because the registry's listeners run on the peer's
+     * threads and must not be able to stop the peer.
      */
     private void update(String name, Runnable change) {
         try {
@@ -104,7 +104,7 @@ final class MirroredRegistry extends MetricRegistry implements AutoCloseable {
         }
     }
 
-    /** Removes the peer's metrics from the program's registry. */
+    /** Removes the peer's metrics from the application's registry. */
     @Override
     public void close() {
         closed = true;

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks a peer's lifecycle, from start to shutdown, on the peer's only non-daemon thread. That thread keeps the JVM
- * alive and runs the program's listeners, one at a time, where they cannot hold up the peer. Thread-safe.
+ * alive and runs the application's listeners, one at a time, where they cannot block the peer. Thread-safe.
  */
 final class PeerLifecycle implements FailStop {
     private static final Logger LOG = LoggerFactory.getLogger(CairnPeer.class);
@@ -53,7 +53,9 @@ final class PeerLifecycle implements FailStop {
     }
 
     /**
-     * @param leadingTerm the term in which the peer leads, or 0
+     * Starts the lifecycle thread.
+     *
+     * @param leadingTerm supplies the term in which the peer is the leader, or 0
      * @param halt the action that halts the peer after a fatal failure
      */
     void begin(LongSupplier leadingTerm, Runnable halt) {
@@ -93,7 +95,7 @@ final class PeerLifecycle implements FailStop {
     }
 
     /**
-     * Records and reports a fatal failure. Without a logging backend it prints to stderr, because the program would
+     * Records and reports a fatal failure. Without a logging backend it prints to stderr, because the application would
      * otherwise exit silently with status 0.
      */
     @Override
@@ -127,7 +129,10 @@ final class PeerLifecycle implements FailStop {
         ending.countDown();
     }
 
-    /** After {@link #end}, waits until the listener knows that the peer does not lead, unless the listener is the caller. */
+    /**
+     * After {@link #end}, waits until the listener knows that the peer does not lead, unless the listener is the
+     * caller.
+     */
     void awaitResignation() {
         if (!Thread.currentThread().equals(thread)) {
             await(resigned, RESIGN_TIMEOUT);
@@ -140,8 +145,8 @@ final class PeerLifecycle implements FailStop {
     }
 
     /**
-     * Waits for the latch, ignoring and clearing interrupts. An interrupt would make closing the files fail, or end the
-     * lifecycle thread while the peer is still running.
+     * Waits for the latch, ignoring and clearing interrupts. An interrupt would make closing the files fail, or
+     * terminate the lifecycle thread while the peer is still running.
      */
     private static boolean await(CountDownLatch latch, Duration timeout) {
         try {

@@ -9,15 +9,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps Apache Ratis from logging over a hundred lines for each peer of a test. SLF4J cannot set levels, so this class
- * configures two backends directly: Logback and slf4j-simple. It changes only Ratis's logger, and only if the program
- * has not set a level for it.
+ * configures two backends directly: Logback and slf4j-simple. It changes only Ratis's logger, and only if the
+ * application has not set a level for it.
  */
 final class RatisLogging {
     private static final String RATIS = "org.apache.ratis";
 
     private RatisLogging() {}
 
-    /** Call before the first peer starts: slf4j-simple reads a logger's level when it creates the logger. */
+    /**
+     * Sets the level. Call this before the first peer starts, because slf4j-simple reads a logger's level when it
+     * creates the logger.
+     */
     static void limitToWarnings() {
         Logger logger = LoggerFactory.getLogger(RATIS);
         try {

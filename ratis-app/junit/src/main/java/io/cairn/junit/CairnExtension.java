@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 final class CairnExtension implements BeforeAllCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(CairnExtension.class);
 
-    /** The calls of one test that are kept for the replay, which takes about a millisecond for each. */
+    /** The maximum number of calls per test that are kept for the replay, which takes about a millisecond per call. */
     private static final int TRACES_MAX = 3000;
 
     private record Replay(ConstructorFactory factory, BlockingQueue<TracedMachine.Trace> traces) {}

@@ -11,9 +11,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Gives a test class its own cluster inside the test JVM, without Docker or fixed ports. The cluster starts before the
- * first test and is discarded after the last; nested classes share it. Test methods, constructors and lifecycle methods
- * may declare {@link io.cairn.embedded.CairnCluster} and {@link io.cairn.client.CairnClient} parameters. Any etcd
- * client can connect to {@link io.cairn.embedded.CairnCluster#endpoints}.
+ * first test and is discarded after the last test. Nested classes share the cluster. Test methods, constructors and
+ * lifecycle methods may declare {@link io.cairn.embedded.CairnCluster} and {@link io.cairn.client.CairnClient}
+ * parameters. Any etcd client can connect to {@link io.cairn.embedded.CairnCluster#endpoints}.
  *
  * <p>Requires JUnit Jupiter 5.13 or later. Test classes may run in parallel.
  *
@@ -35,16 +35,22 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Documented
 @ExtendWith(CairnExtension.class)
 public @interface CairnTest {
-    /** The number of peers. With three, one can be stopped. */
+    /** The number of peers. A cluster of three peers stays available while one peer is stopped. */
     int peers() default 1;
 
     /**
-     * The state machine that the peers run: a class with a no-argument constructor. Each peer gets a new instance at
-     * each start. After each test, its first thousand commands and timers run again in a second JVM, and the test fails
-     * if one has another effect there. Default: none.
+     * The state machine that the peers run. By default, there is none. The class needs a no-argument constructor, and
+     * each peer gets a new instance whenever it starts.
+     *
+     * <p>To detect nondeterminism, the commands and timers of each test run again in a second JVM after the test. The
+     * test fails if one of them has a different effect there. Only the first 3,000 calls across all peers are recorded,
+     * which is 1,000 commands or timers with three peers.
      */
     Class<? extends StateMachine> stateMachine() default StateMachine.class;
 
-    /** Flags for all peers, as {@code name=value} without leading dashes; see {@code scripts/start-peer.sh --help}. */
+    /**
+     * The flags for all peers, each as {@code name=value} without leading dashes, for example
+     * {@code election-timeout=1s}. See {@code scripts/start-peer.sh --help} for the list of flags.
+     */
     String[] settings() default {};
 }

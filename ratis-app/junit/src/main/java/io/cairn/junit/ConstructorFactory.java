@@ -3,7 +3,7 @@ package io.cairn.junit;
 import io.cairn.statemachine.StateMachine;
 import java.lang.reflect.Constructor;
 
-/** Calls the constructor without parameters of a class, however private. */
+/** Creates a state machine with the no-argument constructor of a class, even if the constructor is private. */
 record ConstructorFactory(String className) implements MachineFactory {
     @Override
     public StateMachine get() {

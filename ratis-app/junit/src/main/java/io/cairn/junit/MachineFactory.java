@@ -5,8 +5,8 @@ import java.io.Serializable;
 import java.util.function.Supplier;
 
 /**
- * Creates a new instance of a state machine each time, such as {@code Bank::new}. It is serialized for a second JVM, so
- * a lambda may capture only what is serializable.
+ * A factory that returns a new instance of a state machine on each call, such as {@code Bank::new}. The factory is
+ * serialized and sent to a second JVM, so a lambda may capture only serializable values.
  */
 @FunctionalInterface
 public interface MachineFactory extends Supplier<StateMachine>, Serializable {}

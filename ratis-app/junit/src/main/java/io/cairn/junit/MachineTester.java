@@ -32,13 +32,13 @@ import java.util.function.Function;
  * Runs a state machine on Cairn's real store, without a network, and with a clock that moves only when the test
  * advances it.
  *
- * <p>Every call runs on an instance that lives as long as the tester, and again in a second JVM on a new instance, as
- * on another peer that keeps restarting. If the runs differ in a change, a result or the class of an exception, the
- * method throws an {@link AssertionError} that shows the difference. A method also throws an {@link AssertionError} if
- * a timer throws while it runs.
+ * <p>To detect nondeterminism, the tester runs every call twice. The first run uses an instance that lives as long as
+ * the tester. The second run uses a new instance in a second JVM, which simulates another peer that keeps restarting.
+ * If the runs differ in a change, a result or the class of an exception, the method throws an {@link AssertionError}
+ * that shows the difference. A method also throws an {@link AssertionError} if a timer throws while it runs.
  *
- * <p>There are no permissions, and no limit on the size of a command. What a call reads and changes must fit within the
- * lowest limits that a peer can have. Not thread-safe.
+ * <p>The tester checks neither permissions nor the size of a command. The data that a call reads and changes must fit
+ * within the lowest limits that a peer can have. Not thread-safe.
  *
  * <pre>{@code
  * try (MachineTester jobs = MachineTester.of(Jobs::new)) {
@@ -84,22 +84,24 @@ public final class MachineTester implements AutoCloseable {
      * Like {@link #of}, but simulates a cluster in the middle of an upgrade: the given version stays active until
      * {@link #finalizeUpgrade}.
      *
-     * @param version what {@link Transaction#version} returns; from 1 to the machine's own version
+     * @param version the value that {@link Transaction#version} returns, from 1 to the state machine's own version
      */
     public static MachineTester atVersion(int version, MachineFactory machines) {
         return new MachineTester(machines, machines.get(), version);
     }
 
-    /** Activates the machine's own version. */
+    /** Activates the state machine's own version, as finalizing an upgrade does in a cluster. */
     public void finalizeUpgrade() {
         checked(peer -> peer.apply(new Command.Upgrade(ClusterVersion.latest(), latest)));
     }
 
     /**
-     * Replaces the code while keeping all data and timers, as {@code cairn machine reload} does. Timers that have failed run again.
+     * Replaces the code while keeping all data and timers, as {@code cairn machine reload} does. Timers that have
+     * failed run again.
      *
-     * @param machines a factory for the new code. Its class may have another {@link StateMachine#name}, so that both versions can be in one test
-     * @throws IllegalArgumentException if its version is lower than the active one
+     * @param machines a factory for the new code. Its class may have a different {@link StateMachine#name}, so that
+     *     both versions can be used in one test.
+     * @throws IllegalArgumentException if the new code's version is lower than that of the current code
      */
     @Preview
     public void deploy(MachineFactory machines) {
@@ -114,19 +116,19 @@ public final class MachineTester implements AutoCloseable {
         advance(Duration.ZERO);
     }
 
-    /** Like {@link #submit(Bytes)}, for a command that knows the type of its result. */
+    /** Like {@link #submit(Bytes)}, but takes a typed command and decodes its result. */
     @Preview
     public <R> R submit(Request<R> command) {
         return command.decodeResult(submit(command.encoded()));
     }
 
-    /** Like {@link #submitAs(String, Bytes)}, for a command that knows the type of its result. */
+    /** Like {@link #submitAs(String, Bytes)}, but takes a typed command and decodes its result. */
     @Preview
     public <R> R submitAs(String user, Request<R> command) {
         return command.decodeResult(submitAs(user, command.encoded()));
     }
 
-    /** Like {@link #query(Bytes)}, for a query that knows the type of its result. */
+    /** Like {@link #query(Bytes)}, but takes a typed query and decodes its result. */
     @Preview
     public <R> R query(Request<R> query) {
         return query.decodeResult(query(query.encoded()));
@@ -140,15 +142,16 @@ public final class MachineTester implements AutoCloseable {
         }
     }
 
-    /** Like {@link #log(String)}, with the records decoded. */
+    /** Like {@link #log(String)}, but decodes the records with {@code codec}. */
     @Preview
     public <V> List<V> log(String name, Codec<V> codec) {
         return log(name).stream().map(codec::decode).toList();
     }
 
     /**
-     * Applies a command without a user, then the timers that it has made due. Throws whatever the machine throws, such
-     * as a {@link Rejection}; the command has then changed nothing.
+     * Applies a command without a user, runs the timers that are due as a result, and returns the command's result.
+     * This method rethrows anything that the state machine throws, such as a {@link Rejection}. In that case, the
+     * command has changed nothing.
      *
      * @throws IllegalStateException if the command changes more data than one Raft log entry may change
      */
@@ -156,17 +159,20 @@ public final class MachineTester implements AutoCloseable {
         return execute(new Operation.Submit(command));
     }
 
-    /** Like {@link #submit(Bytes)}, in UTF-8. */
+    /** Like {@link #submit(Bytes)}, but the command and its result are UTF-8 text. */
     public String submit(String command) {
         return submit(Bytes.utf8(command)).text();
     }
 
-    /** Like {@link #submit(Bytes)}, on behalf of a user, whom the state machine sees as {@link Transaction#user}. */
+    /**
+     * Like {@link #submit(Bytes)}, but on behalf of a user. The state machine gets the user's name from
+     * {@link Transaction#user}.
+     */
     public Bytes submitAs(String user, Bytes command) {
         return execute(new Command.UserCommand(new Principal(user, 0), new Operation.Submit(command)));
     }
 
-    /** Like {@link #submitAs(String, Bytes)}, in UTF-8. */
+    /** Like {@link #submitAs(String, Bytes)}, but the command and its result are UTF-8 text. */
     public String submitAs(String user, String command) {
         return submitAs(user, Bytes.utf8(command)).text();
     }
@@ -177,12 +183,12 @@ public final class MachineTester implements AutoCloseable {
         return result(outcome);
     }
 
-    /** Runs a query. Throws whatever the machine throws. */
+    /** Runs a query and returns its result. This method rethrows anything that the state machine throws. */
     public Bytes query(Bytes query) {
         return result(checked(peer -> peer.query(query)));
     }
 
-    /** Like {@link #query(Bytes)}, in UTF-8. */
+    /** Like {@link #query(Bytes)}, but the query and its result are UTF-8 text. */
     public String query(String query) {
         return query(Bytes.utf8(query)).text();
     }
@@ -190,7 +196,7 @@ public final class MachineTester implements AutoCloseable {
     /**
      * Advances the clock, and runs each timer that becomes due at exactly its scheduled time.
      *
-     * @param duration how far to advance the clock; 0 or more
+     * @param duration how far to advance the clock, which must not be negative
      */
     public void advance(Duration duration) {
         if (duration.isNegative()) {
@@ -203,12 +209,12 @@ public final class MachineTester implements AutoCloseable {
         }
     }
 
-    /** The current time of the tester's clock. */
+    /** Returns the current time of the tester's clock. */
     public Instant time() {
         return time;
     }
 
-    /** The records that the machine has appended to a log. */
+    /** Returns the records that the state machine has appended to a log, oldest first. */
     public List<Bytes> log(String name) {
         List<Bytes> records = new ArrayList<>();
         try (View view = local.view()) {

@@ -74,7 +74,7 @@ final class OfflinePeer implements AutoCloseable {
         }
     }
 
-    /** Replaces the code, and schedules the timers that have failed again. */
+    /** Replaces the code, and reschedules the failed timers. */
     void deploy(StateMachine instance, Versions.Machine id) {
         machine = new TracedMachine(instance, id.name(), traces::add);
         store.use(machine);

@@ -11,12 +11,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call of a state machine, with all that it needs to run again in another JVM. Byte strings are kept as text with one
- * character for each byte, which can be serialized and sorts alike.
+ * A call of a state machine, with all the data that is needed to run again in another JVM. Byte strings are kept as
+ * text with one character for each byte, which can be serialized and sorts in the same order as the bytes.
  *
  * @param method apply, onTimer or query
- * @param own the state machine's keys that the call read, as they were before it; null for a key that did not exist
- * @param shared the same for the shared keys
+ * @param own the state machine's keys that the call read, with their values before the call, or null for a key that did
+ *     not exist
+ * @param shared the shared keys that the call read, in the same form
  * @param positions the position of the first record that the call appended to each log
  */
 record RecordedCall(

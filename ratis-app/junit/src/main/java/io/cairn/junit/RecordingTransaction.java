@@ -24,7 +24,11 @@ final class RecordingTransaction implements Transaction {
     private final Map<Bytes, @Nullable Bytes> timers = new TreeMap<>();
     private final Map<Bytes, Bytes> records = new TreeMap<>();
 
-    /** @param call receives what is read */
+    /**
+     * Wraps a transaction.
+     *
+     * @param call the recording to which the values that are read are added
+     */
     RecordingTransaction(Transaction transaction, RecordedCall call) {
         this.transaction = transaction;
         this.call = call;
@@ -48,7 +52,8 @@ final class RecordingTransaction implements Transaction {
     }
 
     /**
-     * Leaves out the message of an exception other than a rejection, since it may contain an object's identity hash.
+     * Describes a call that has thrown. The description omits the message of an exception other than a rejection,
+     * because the message may contain an object's identity hash.
      */
     static String effect(Throwable thrown) {
         return "threw "
@@ -115,7 +120,11 @@ final class RecordingTransaction implements Transaction {
         timers.put(id, null);
     }
 
-    /** @param last the last value of each key that was changed; null if it was deleted */
+    /**
+     * Records reads and writes of keys.
+     *
+     * @param last the last value of each changed key, or null if it was deleted
+     */
     private record RecordingKeys(
             MutableKeys keys, Map<String, @Nullable String> before, Map<Bytes, @Nullable Bytes> last)
             implements MutableKeys {

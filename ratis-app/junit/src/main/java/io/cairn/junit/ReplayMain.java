@@ -11,15 +11,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The process of the {@link SecondJvm}. It reads a serialized factory and a {@link RecordedCall} at a time, and writes
- * the effect of the call, until its input ends.
+ * The main class of the {@link SecondJvm}. It repeatedly reads a serialized factory and a {@link RecordedCall}, and
+ * writes the effect of the call, until its input is closed.
  */
 final class ReplayMain {
     private ReplayMain() {}
 
     /**
-     * The order in which this JVM iterates over the smallest of the JDK's immutable maps and sets. The JDK picks a
-     * direction and a starting slot at random, once for each process.
+     * Returns the order in which this JVM iterates over the smallest of the JDK's immutable maps and sets. The JDK
+     * picks a direction and a starting slot at random, once for each process.
      */
     static String iterationOrder() {
         StringBuilder order = new StringBuilder().append(Set.of(0, 1).iterator().next());
@@ -30,8 +30,8 @@ final class ReplayMain {
     }
 
     /**
-     * Exits at once unless this JVM iterates in the opposite of the order given, in which every such map and set is
-     * reversed.
+     * Serves replay requests. The process exits immediately unless its iteration order is the opposite of the given
+     * order, so that every small immutable map and set is reversed.
      */
     public static void main(String[] args) throws IOException, ClassNotFoundException {
         String own = iterationOrder();
@@ -56,7 +56,8 @@ final class ReplayMain {
         while (true) {
             byte[] factory = (byte[]) in.readObject();
             RecordedCall call = (RecordedCall) in.readObject();
-            // The second run shows a static field that counts calls, and therefore has the same value in both JVMs.
+            // The second run exposes a static field that counts calls, which would have the same value in both JVMs
+            // after a single run.
             out.writeObject(new String[] {effect(factory, call), effect(factory, call)});
             out.reset();
             out.flush();

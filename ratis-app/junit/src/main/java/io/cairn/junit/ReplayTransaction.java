@@ -14,9 +14,15 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a call what a {@link RecordedCall} has read. It keeps the changes of keys, and drops all others. */
+/**
+ * A transaction that serves the values that a {@link RecordedCall} has read. It keeps changes to keys, and discards all
+ * other changes.
+ */
 class ReplayTransaction implements Transaction {
-    /** The call read a key that the recorded call did not, so it has taken another path. */
+    /**
+     * Thrown if the replay reads a key that the recorded call did not read, which means that it took a different code
+     * path.
+     */
     static final class UnrecordedRead extends Error {
         private static final long serialVersionUID = 1L;
 

@@ -22,20 +22,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replays calls of a state machine in another JVM, on a new instance each time. Two instances in one JVM would agree on
- * the order of a {@code Map.of} and on identity hash codes, which two peers do not. One process serves all tests, and
- * ends with this JVM. Thread-safe.
+ * the order of a {@code Map.of} and on identity hash codes, whereas two peers do not. One process serves all tests, and
+ * exits with this JVM. Thread-safe.
  */
 final class SecondJvm {
-    /** The exit code of a process that drew the wrong order of iteration. */
+    /** The exit code of a process whose random iteration order is not the opposite of this JVM's order. */
     static final int SAME_ORDER = 3;
 
     /** Marks the beginning of the responses, after whatever a JVM or its agents print. */
     static final int READY = 0;
 
-    /** One start in eight draws the right order, so this many fail only on a JDK that iterates differently. */
+    /**
+     * One in eight JVMs gets the required order, so this many attempts fail only on a JDK that iterates differently.
+     */
     private static final int STARTS_MAX = 200;
 
-    /** For starting a JVM and loading a state machine on a busy machine. A peer gives a call ten seconds. */
+    /**
+     * The time allowed for starting a JVM and loading a state machine on a busy host. A peer allows ten seconds per
+     * call.
+     */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static @Nullable SecondJvm running;
@@ -87,7 +92,7 @@ final class SecondJvm {
                 && lambda.getFunctionalInterfaceClass().replace('/', '.').equals(MachineFactory.class.getName());
     }
 
-    /** @throws AssertionError if the call has another effect in the second JVM */
+    /** @throws AssertionError if the call has a different effect in the second JVM */
     static void requireSameEffect(String name, byte[] factory, TracedMachine.Trace trace) {
         if (trace.endedInStore()) {
             return;
@@ -171,7 +176,9 @@ final class SecondJvm {
         return next == READY;
     }
 
-    /** Launchers differ in where they put the classes of the tests. */
+    /**
+     * Collects the class path from several sources, because test launchers differ in where they put the test classes.
+     */
     private static String classPath() {
         List<String> entries = new ArrayList<>(
                 List.of(System.getProperty("java.class.path", ""), System.getProperty("jdk.module.path", "")));

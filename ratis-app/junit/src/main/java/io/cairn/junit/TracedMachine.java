@@ -20,11 +20,13 @@ final class TracedMachine implements StateMachine {
     private final Consumer<Trace> traces;
 
     /**
-     * @param effect what the call changed and returned, or threw
-     * @param thrown null if it returned
+     * A recorded call and its outcome.
+     *
+     * @param effect a description of what the call changed and returned, or of what it threw
+     * @param thrown the exception, or null if the call returned normally
      */
     record Trace(RecordedCall call, String effect, @Nullable Throwable thrown) {
-        /** Whether the store refused something, which a replay without a store would accept. */
+        /** Returns whether the store rejected something that a replay without a store would accept. */
         boolean endedInStore() {
             return thrown instanceof CommandRefusedException
                     || thrown instanceof MachineFailure
@@ -61,12 +63,12 @@ final class TracedMachine implements StateMachine {
         return machine.query(query, keys);
     }
 
-    /** Records a query too, which shows whether it depends on a field. */
+    /** Runs and records a query, so that a replay can detect whether the query depends on a field. */
     Bytes tracedQuery(Bytes query, Keys keys) {
         return trace(RecordedCall.QUERY, query, new QueryTransaction(keys));
     }
 
-    /** Only its methods of {@link Keys} are used. */
+    /** Adapts the keys of a query to a transaction. Only the methods of {@link Keys} are used. */
     private static final class QueryTransaction extends ReplayTransaction {
         private final Keys keys;
 

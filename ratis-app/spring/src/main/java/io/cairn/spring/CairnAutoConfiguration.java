@@ -12,8 +12,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Provides a client unless the application defines its own. It connects on first use, so an unreachable cluster does
- * not prevent startup.
+ * Auto-configuration that provides a {@link CairnClient} bean from the {@code cairn.*} properties, unless the
+ * application defines its own. The client connects on first use, so an unreachable cluster does not prevent startup.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(CairnProperties.class)

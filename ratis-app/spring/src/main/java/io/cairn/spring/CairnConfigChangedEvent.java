@@ -3,8 +3,9 @@ package io.cairn.spring;
 import java.util.Set;
 
 /**
- * Published when imported properties change; the {@code Environment} already has the new values. Listeners may block:
- * further changes to the same import are then coalesced into one later event.
+ * An event that is published when properties imported with {@code spring.config.import=cairn:PREFIX} change. The
+ * {@code Environment} already contains the new values. Listeners may block, in which case further changes to the same
+ * import are coalesced into one later event.
  *
  * @param names the properties that were added, changed or removed
  * @param revision the store revision at which the values were read

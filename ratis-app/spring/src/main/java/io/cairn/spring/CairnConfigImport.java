@@ -12,7 +12,10 @@ import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.ConfigDataResource;
 
-/** {@code spring.config.import=cairn:PREFIX}: the keys with that prefix are properties of the application. */
+/**
+ * Implements {@code spring.config.import=cairn:PREFIX}, which imports the keys with that prefix as application
+ * properties.
+ */
 final class CairnConfigImport
         implements ConfigDataLocationResolver<CairnConfigImport.Keys>, ConfigDataLoader<CairnConfigImport.Keys> {
     static final String SCHEME = "cairn:";

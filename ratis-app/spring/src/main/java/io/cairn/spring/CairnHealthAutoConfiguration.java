@@ -14,7 +14,10 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
-/** Adds a health indicator for the cluster. Disable it with {@code management.health.cairn.enabled=false}. */
+/**
+ * Auto-configuration that adds a health indicator for the cluster. Disable it with
+ * {@code management.health.cairn.enabled=false}.
+ */
 @AutoConfiguration(after = CairnAutoConfiguration.class)
 @ConditionalOnClass(HealthIndicator.class)
 @ConditionalOnBean(CairnClient.class)
@@ -26,7 +29,7 @@ public final class CairnHealthAutoConfiguration {
         return new CairnHealthIndicator(client);
     }
 
-    /** Up if a majority of the cluster confirms a read. */
+    /** Reports the status UP if a majority of the cluster confirms a read. */
     static final class CairnHealthIndicator extends AbstractHealthIndicator {
         /** The key that etcd's own health check reads. It need not exist. */
         private static final KeyRange ANY = KeyRange.key("health");

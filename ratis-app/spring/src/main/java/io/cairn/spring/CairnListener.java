@@ -12,9 +12,19 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Makes a method of a bean the handler of a {@link CursorConsumer}, which runs for as long as the application context does. The method takes
- * a {@link LogRecord}, or a list of them for batches. It returns nothing, an {@link Op}, or a list of operations to commit together with the
- * cursor. The texts may contain placeholders such as <code>${billing.log}</code>.
+ * Marks a bean method as the handler of a {@link CursorConsumer}, which runs for as long as the application context
+ * does.
+ *
+ * <pre>
+ * &#64;CairnListener(prefix = "order/", cursor = "billing")
+ * Op bill(LogRecord order) {
+ *     return Op.append("invoices", invoiceFor(order));
+ * }
+ * </pre>
+ *
+ * <p>The method takes a {@link LogRecord}, or a list of records to process batches. It returns nothing, an {@link Op},
+ * or a list of operations. The operations are committed together with the cursor. All attributes may contain property
+ * placeholders such as <code>${billing.log}</code>.
  */
 @Preview
 @Documented
@@ -24,12 +34,12 @@ public @interface CairnListener {
     /** The name of the cursor. */
     String cursor();
 
-    /** The log to consume. Give either this or {@link #prefix}. */
+    /** The name of the log to consume. Set either this attribute or {@link #prefix}. */
     String log() default "";
 
-    /** The prefix of the logs to consume. */
+    /** The prefix of the logs to consume. Set either this attribute or {@link #log}. */
     String prefix() default "";
 
-    /** The name of a bean of type {@link ConsumerOptions}; empty for the defaults. */
+    /** The name of a bean of type {@link ConsumerOptions}, or empty for the default options. */
     String options() default "";
 }

@@ -9,9 +9,22 @@ import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Distributed locks for Spring Integration, for use with aggregators or a {@code LockRegistryLeaderInitiator}.
- * Reentrant, as Spring expects. A lock named {@code key} is stored as {@code spring/key}, with special characters
- * escaped.
+ * Distributed locks for Spring Integration, for use with aggregators or a {@code LockRegistryLeaderInitiator}. The
+ * locks are reentrant, as Spring expects. A lock named {@code key} is stored as {@code spring/key}, with special
+ * characters escaped.
+ *
+ * <pre>{@code
+ * Lock lock = registry.obtain("orders");
+ * lock.lock();
+ * try {
+ *     processOrders();
+ * } finally {
+ *     lock.unlock();
+ * }
+ * }</pre>
+ *
+ * <p>If a lock was lost while it was held, its final {@code unlock()} throws a
+ * {@link java.util.ConcurrentModificationException}. The locks do not support conditions.
  */
 public final class CairnLockRegistry implements LockRegistry<Lock> {
     private static final String PREFIX = "spring/";
@@ -20,7 +33,10 @@ public final class CairnLockRegistry implements LockRegistry<Lock> {
     /** Locks that a thread holds or is waiting for. */
     private final ConcurrentMap<String, SharedLock> inUse = new ConcurrentHashMap<>();
 
-    /** Creates a thread-safe registry. The TTL of {@code locks} is how long a lock outlives its holder. */
+    /**
+     * Creates a thread-safe registry. The TTL of {@code locks} determines how long a lock stays held after its holder
+     * has crashed.
+     */
     public CairnLockRegistry(Locks locks) {
         this.locks = locks;
     }

@@ -14,7 +14,10 @@ import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Locks for Spring Integration, unless the application has a registry of its own. */
+/**
+ * Auto-configuration that provides a {@link CairnLockRegistry} for Spring Integration, unless the application defines
+ * its own lock registry. If {@code cairn.leader.role} is set, it also provides a leader initiator for that role.
+ */
 @AutoConfiguration(after = CairnAutoConfiguration.class)
 @ConditionalOnClass(LockRegistry.class)
 @ConditionalOnBean(CairnClient.class)
@@ -25,7 +28,7 @@ public final class CairnLocksAutoConfiguration {
         return new CairnLockRegistry(Locks.of(client));
     }
 
-    /** Spring's standard initiator, which publishes leader events and starts and stops the role's endpoints. */
+    /** Creates Spring's standard initiator, which publishes leader events and starts and stops the role's endpoints. */
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnProperty("cairn.leader.role")

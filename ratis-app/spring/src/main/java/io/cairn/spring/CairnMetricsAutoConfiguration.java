@@ -9,7 +9,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Records the timer {@code cairn.client.calls}, tagged by method and outcome, if there is a meter registry. */
+/**
+ * Auto-configuration that records client calls in the Micrometer timer {@code cairn.client.calls}, tagged by method and
+ * outcome, if there is a meter registry.
+ */
 @AutoConfiguration(
         afterName = {
             "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration",

@@ -11,8 +11,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The {@code cairn.*} properties.
  *
- * @param endpoints Peers, as host:port, http://host:port or https://host:port. One is enough; with more, the client
- *     fails over.
+ * @param endpoints Peers, as host:port, http://host:port or https://host:port. One endpoint is enough. With more than
+ *     one, the client can fail over.
  * @param user User to authenticate as. If not set, the client does not log in.
  * @param password Password of the user.
  * @param requestTimeout Timeout for one call, including retries.

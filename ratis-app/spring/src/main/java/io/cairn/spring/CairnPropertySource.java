@@ -15,7 +15,7 @@ import org.springframework.core.env.EnumerablePropertySource;
 
 /**
  * Exposes the keys under a prefix, at one revision, as properties: {@code PREFIX/shop/limit} becomes
- * {@code shop.limit}. One thread reloads; any thread may read.
+ * {@code shop.limit}. One thread reloads, and any thread may read.
  */
 final class CairnPropertySource extends EnumerablePropertySource<String> {
     private volatile Map<String, String> properties = Map.of();

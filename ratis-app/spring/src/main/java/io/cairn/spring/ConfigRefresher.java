@@ -29,7 +29,7 @@ final class ConfigRefresher implements SmartLifecycle {
     private final ApplicationEventPublisher events;
     private volatile List<Thread> threads = List.of();
 
-    /** @param client the supplier of the client; called only if there is an import */
+    /** @param client the supplier of the client, which is called only if there is an import */
     ConfigRefresher(
             Supplier<CairnClient> client, ConfigurableEnvironment environment, ApplicationEventPublisher events) {
         this.client = client;
@@ -71,7 +71,10 @@ final class ConfigRefresher implements SmartLifecycle {
         }
     }
 
-    /** Rereads all imported keys after each change: settings are few, and compacted history needs no special case. */
+    /**
+     * Rereads all imported keys after each change. There are few settings, and rereading avoids a special case for
+     * compacted history.
+     */
     private void refreshAndWait(CairnClient cluster, CairnPropertySource source) throws InterruptedException {
         CairnConfigChangedEvent change = source.reload(cluster);
         if (!change.names().isEmpty()) {

@@ -21,7 +21,10 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Runs a consumer for each method with a {@link CairnListener}. They start after all other beans, and stop before them. Thread-safe. */
+/**
+ * Runs a consumer for each method with a {@link CairnListener}. They start after all other beans, and stop before them.
+ * Thread-safe.
+ */
 final class ListenerConsumers implements SmartLifecycle {
     private final ApplicationContext context;
     private final List<CursorConsumer> consumers = new ArrayList<>();
@@ -31,7 +34,9 @@ final class ListenerConsumers implements SmartLifecycle {
         this.context = context;
     }
 
-    /** Checks all listeners before it starts any, since a consumer would keep the JVM of a failed application running. */
+    /**
+     * Checks all listeners before it starts any, since a consumer would keep the JVM of a failed application running.
+     */
     @Override
     public synchronized void start() {
         List<Supplier<CursorConsumer>> listeners = new ArrayList<>();

@@ -62,7 +62,7 @@ final class SharedLock {
      * Releases all of this thread's holds if the lock was lost. Callers that reacquire the lock to check that they
      * still own it, as {@code LockRegistryLeaderInitiator} does, must see the loss.
      *
-     * @return the number of holds released; 0 if the thread still holds the lock or never did
+     * @return the number of holds released, or 0 if the thread still holds the lock or never did
      */
     int releaseIfLost() {
         int holds = local.getHoldCount();
@@ -79,7 +79,7 @@ final class SharedLock {
     }
 
     /**
-     * Releases one hold; the last one releases the lock in the cluster.
+     * Releases one hold. Releasing the last hold releases the lock in the cluster.
      *
      * @return false if this was the last hold and the lock had been lost
      * @throws IllegalMonitorStateException if this thread does not hold the lock

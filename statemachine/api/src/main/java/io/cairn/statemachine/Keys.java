@@ -14,8 +14,8 @@ public interface Keys {
     Bytes get(Bytes key);
 
     /**
-     * Visits keys and values in ascending order until the visitor returns false. The visitor may modify keys; the scan
-     * still returns them as they were when it began.
+     * Visits keys and values in ascending order until the visitor returns false. The visitor may modify keys, but the
+     * scan still returns them as they were when the scan began.
      */
     void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor);
 }

@@ -2,7 +2,10 @@ package io.cairn.statemachine;
 
 import io.cairn.common.Bytes;
 
-/** Keys that a command may change. The command reads its own writes; other readers see them after it returns. */
+/**
+ * Read and write access to keys during a command. The command sees its own writes immediately. Other readers see them
+ * after the command has returned.
+ */
 public interface MutableKeys extends Keys {
     /**
      * Writes a key.

@@ -6,24 +6,41 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Thrown by a {@link StateMachine} to reject a command or query. Nothing changes, and the caller gets the reason. */
+/**
+ * Thrown by a {@link StateMachine} to reject a command or query. A rejected command changes nothing, and the caller
+ * receives the reason.
+ *
+ * <pre>{@code
+ * if (balance < amount) {
+ *     throw new Rejection("insufficient funds");
+ * }
+ * }</pre>
+ */
 public final class Rejection extends RuntimeException {
-    /** The reason travels in a gRPC trailer of at most 8 KiB, where a character can take nine bytes. */
+    /**
+     * The maximum length of a reason, in characters. The reason is sent in a gRPC trailer of at most 8 KiB, in which
+     * one character can take nine bytes.
+     */
     public static final int REASON_LENGTH_MAX = 500;
 
     private static final long serialVersionUID = 1L;
     private static final Pattern CODE = Pattern.compile("([A-Z][A-Z0-9_]*): ");
 
-    /** @param reason the reason for the caller; truncated to {@link #REASON_LENGTH_MAX} characters */
+    /**
+     * Creates a rejection.
+     *
+     * @param reason the reason for the caller, which is truncated to {@link #REASON_LENGTH_MAX} characters
+     */
     public Rejection(String reason) {
         super(reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX)), null, false, false);
     }
 
     /**
-     * Creates a rejection with a code that programs can test. The reason becomes, for example, {@code SOLD_OUT: seat 1A is taken}, which is
-     * what clients in any language receive.
+     * Creates a rejection with a code that applications can test for. The code is prepended to the reason, as in
+     * {@code SOLD_OUT: seat 1A is taken}. Clients in any language receive this text.
      *
      * @param code a constant whose name consists of capital letters, digits and underscores
+     * @throws IllegalArgumentException if the constant's name does not have this form
      */
     @Preview
     public Rejection(Enum<?> code, String reason) {
@@ -34,14 +51,14 @@ public final class Rejection extends RuntimeException {
         }
     }
 
-    /** The code that the reason begins with; empty if it has none. */
+    /** Returns the code at the beginning of the reason, or empty if the reason has no code. */
     @Preview
     public Optional<String> code() {
         Matcher code = CODE.matcher(reason());
         return code.lookingAt() ? Optional.of(code.group(1)) : Optional.empty();
     }
 
-    /** Why the command or query was rejected. */
+    /** Returns the reason why the command or query was rejected. */
     public String reason() {
         return Objects.requireNonNull(getMessage());
     }

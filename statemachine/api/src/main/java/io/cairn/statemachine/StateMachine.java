@@ -3,33 +3,51 @@ package io.cairn.statemachine;
 import io.cairn.common.Bytes;
 
 /**
- * Executes an application's commands. Its state is what it writes through the {@link Transaction}, which Cairn stores,
- * snapshots and backs up.
+ * Application code that runs on every peer and executes commands. The state of a state machine is the data that it
+ * writes through the {@link Transaction}. Cairn stores this data, and includes it in snapshots and backups.
  *
- * <p>Every peer runs every command in the order of the Raft log and must produce the same changes and result. A state
- * machine must therefore depend only on its arguments, not on the clock, randomness, files, the network or mutable
- * fields.
+ * <pre>{@code
+ * public final class Counter implements StateMachine {
+ *     private static final Bytes COUNT = Bytes.utf8("count");
+ *
+ *     public Bytes apply(Bytes command, Transaction transaction) {
+ *         Bytes before = transaction.get(COUNT);
+ *         long sum = (before == null ? 0 : Long.parseLong(before.text())) + Long.parseLong(command.text());
+ *         Bytes after = Bytes.utf8(Long.toString(sum));
+ *         transaction.put(COUNT, after);
+ *         return after;
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>A state machine must be deterministic. Every peer runs every command in the order of the Raft log, and must
+ * produce the same changes and the same result. The code must therefore depend only on its arguments, and not on the
+ * clock, random numbers, files, the network or mutable fields.
  */
 @FunctionalInterface
 public interface StateMachine {
     /**
-     * Runs one command, blocking all other writes in the cluster. Never called concurrently within a peer.
+     * Runs one command. The call blocks all other writes in the cluster. A peer never calls this method concurrently.
      *
-     * <p>Anything that this method throws undoes the command and is reported to the submitter, and must be thrown
-     * identically on every peer. A call that takes more than ten seconds or ends in a {@link VirtualMachineError} has
-     * stalled instead. If it does so on every peer, it changes nothing, and the state machine is suspended.
+     * <p>If this method throws, the command's changes are rolled back, and the submitter receives the failure. The
+     * method must throw identically on every peer.
+     *
+     * <p>A call that takes more than ten seconds or throws a {@link VirtualMachineError} counts as stalled rather than
+     * failed. If the call stalls on every peer, it changes nothing, and the cluster suspends the state machine.
      *
      * @param command the command as it was submitted
-     * @return the result, delivered only to the submitter
-     * @throws Rejection if the command is not acceptable
+     * @param transaction access to the state, which is valid only during this call
+     * @return the result, which only the submitter receives
+     * @throws Rejection to reject the command
      */
     Bytes apply(Bytes command, Transaction transaction);
 
     /**
-     * Responds to a query from the state after one Raft log entry. Runs on one peer only, concurrently with other
-     * queries and with {@link #apply}, and writes nothing to the Raft log.
+     * Runs a read-only query on a consistent view of the state as of one Raft log entry. A query runs on one peer only,
+     * concurrently with other queries and with {@link #apply}, and writes nothing to the Raft log. The default
+     * implementation rejects every query.
      *
-     * @throws Rejection if the query is not acceptable
+     * @throws Rejection to reject the query
      */
     default Bytes query(Bytes query, Keys keys) {
         throw new Rejection("this state machine has no queries");
@@ -37,27 +55,31 @@ public interface StateMachine {
 
     /**
      * Runs a timer that was set with {@link Transaction#schedule}, under the same rules as {@link #apply}. If this
-     * method throws, its changes are undone, the failure is reported to the operator, and the timer is kept as failed. Failed timers run again after the code has changed, or when an operator retries them.
+     * method throws, its changes are rolled back, the failure is reported to the operator, and the timer is kept as
+     * failed. Failed timers run again after the code has changed, or when an operator retries them. The default
+     * implementation always throws.
      */
     default void onTimer(Bytes id, Transaction transaction) {
         throw new Rejection("this state machine has no timers");
     }
 
     /**
-     * Identifies this state machine for the life of its cluster: code with another name is refused. Defaults to the
-     * class name; override this method to keep the name when renaming the class.
+     * Returns the name that identifies this state machine for the lifetime of its cluster. The cluster rejects code
+     * with a different name. The default is the class name. Override this method to keep the name when you rename the
+     * class.
      */
     default String name() {
-        // The names of lambdas and proxies continue with a part that differs between runs.
+        // The names of lambdas and proxies have a suffix that differs between runs.
         String name = getClass().getName();
         int generated = name.indexOf("$$");
         return generated < 0 ? name : name.substring(0, generated);
     }
 
     /**
-     * The version of this state machine, at least 1. An embedded state machine must raise it whenever the effect of a
-     * command changes; see {@link Transaction#version}. Code from a file need not, since each command runs with the
-     * code that was active at its place in the Raft log.
+     * Returns the version of this state machine, which is at least 1. An embedded state machine must increase its
+     * version whenever the effect of a command changes, as described in {@link Transaction#version}. Code that is
+     * loaded from a file need not do so, because each command runs with the code that was active at its index in the
+     * Raft log.
      */
     default int version() {
         return 1;

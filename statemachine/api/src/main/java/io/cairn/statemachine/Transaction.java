@@ -5,46 +5,62 @@ import io.cairn.common.Preview;
 import java.time.Instant;
 
 /**
- * What a {@link StateMachine} can read and change in one command. All changes take effect together, or none does.
+ * The interface through which a {@link StateMachine} reads and changes data during one command or timer. All changes
+ * take effect atomically.
  *
- * <p>The keys of this interface are private to the state machine: no client can read or write them, and they have no
- * history. A command whose changes exceed the memory limit of a Raft log entry is rejected as a whole, even if it
- * catches the exception. One that reads more than a sixth of that limit fails likewise.
+ * <pre>{@code
+ * transaction.put(Bytes.utf8("reserved/1A"), Bytes.utf8("ana"));
+ * transaction.append("reservations", Bytes.utf8("1A ana"));
+ * transaction.schedule(Bytes.utf8("expire/1A"), transaction.time().plusSeconds(600));
+ * }</pre>
+ *
+ * <p>The methods inherited from {@link MutableKeys} access keys that are private to the state machine. Clients cannot
+ * read or write these keys, and the keys have no history. For the keys that clients use, see {@link #shared}.
+ *
+ * <p>A command whose changes exceed the memory limit of a Raft log entry is rejected as a whole, even if the command
+ * catches the exception. A command that reads more than a sixth of that limit fails in the same way.
  */
 public interface Transaction extends MutableKeys {
-    /** The keys of the key-value store, which clients read, write and watch. A put detaches its key from any lease. */
+    /**
+     * Returns the keys of the key-value store, which clients read, write and watch. A put detaches its key from any
+     * lease.
+     */
     MutableKeys shared();
 
     /**
-     * Appends a record to a log that clients can read and follow.
+     * Appends a record to a log that clients can read and subscribe to.
      *
      * @return the record's position
-     * @throws IllegalArgumentException unless the name has 1 to 255 bytes of UTF-8 and no control character
+     * @throws IllegalArgumentException unless the log's name has 1 to 255 bytes of UTF-8 and no control character
      */
     long append(String log, Bytes record);
 
-    /** The time of the command's Raft log entry, in whole milliseconds. The same on every peer; never decreases. */
+    /**
+     * Returns the time of the command's Raft log entry, in whole milliseconds. The time is the same on every peer and
+     * never decreases. Use it instead of the system clock.
+     */
     Instant time();
 
     /**
-     * The authenticated user who submitted the command. Empty if the submitter is not authenticated, for commands of
-     * the embedding program, and for timers.
+     * Returns the name of the authenticated user who submitted the command. The name is empty if the submitter is not
+     * authenticated, for commands that the embedding application submits, and for timers.
      */
     String user();
 
     /**
-     * The {@link StateMachine#version} that is active in the cluster. New embedded code must behave as the old code did
-     * until the active version has been raised.
+     * Returns the {@link StateMachine#version} that is active in the cluster. New embedded code must behave as the old
+     * code did until the active version has been raised.
      */
     int version();
 
     /**
-     * Schedules one call of {@link StateMachine#onTimer}, in the first later Raft log entry whose time is not before
-     * {@code at}. Replaces any pending or failed timer with the same id. Timers are replicated, and are delayed while the cluster is
-     * down, has a CORRUPT alarm or has suspended the state machine. Under NOSPACE, only a timer that adds data is
-     * delayed.
+     * Schedules a timer, which calls {@link StateMachine#onTimer} once. The timer runs in the first later Raft log
+     * entry whose time is at or after {@code at}. It replaces any pending or failed timer with the same ID.
      *
-     * @throws IllegalArgumentException if the id has more than 1,024 bytes
+     * <p>Timers are replicated. They are delayed while the cluster is down, has a CORRUPT alarm, or has suspended the
+     * state machine. During a NOSPACE alarm, only timers that add data are delayed.
+     *
+     * @throws IllegalArgumentException if the ID is longer than 1,024 bytes
      */
     void schedule(Bytes id, Instant at);
 
@@ -52,9 +68,9 @@ public interface Transaction extends MutableKeys {
     void cancel(Bytes id);
 
     /**
-     * How many bytes of heap this call may keep for the data that it decodes. The limit follows from the smallest {@code --memory-limit} in the
-     * cluster and is the same on every peer, so a command may be rejected because of it. Until the upgrade to Cairn 1.1 is finalized, it is
-     * {@link Long#MAX_VALUE}.
+     * Returns how many bytes of heap this call may use for the data that it decodes. The limit is derived from the
+     * smallest {@code --memory-limit} in the cluster and is the same on every peer, so a command may be rejected
+     * because of it. Until the upgrade to Cairn 1.1 is finalized, the limit is {@link Long#MAX_VALUE}.
      */
     @Preview
     default long memoryLimit() {

@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
- * The keys of a state machine that have one prefix, with typed names and values. Immutable, so it belongs in a constant.
+ * A typed view of the state machine's keys that share a prefix. Each key consists of the prefix followed by an encoded
+ * name. Instances are immutable, so declare them as constants.
  *
  * <pre>{@code
  * static final TypedKeys<String, Long> BALANCES = new TypedKeys<>("balance/", Codec.STRING, Codec.LONG);
@@ -17,18 +18,20 @@ import java.util.function.BiPredicate;
  * BALANCES.put(transaction, "ana", BALANCES.get(transaction, "ana").orElse(0L) + 10);
  * }</pre>
  *
- * @param prefix comes before each encoded name; it must not begin with the prefix of other keys
- * @param <K> the names
- * @param <V> the values
+ * @param prefix the prefix of all keys in this view. It must not begin with the prefix of another set of keys.
+ * @param names the codec for the names
+ * @param values the codec for the values
+ * @param <K> the type of the names
+ * @param <V> the type of the values
  */
 @Preview
 public record TypedKeys<K, V>(String prefix, Codec<K> names, Codec<V> values) {
-    /** Returns the value; empty if the key does not exist. */
+    /** Returns the value for the given name, or empty if the key does not exist. */
     public Optional<V> get(Keys keys, K name) {
         return Optional.ofNullable(keys.get(key(name))).map(values::decode);
     }
 
-    /** Writes a key. */
+    /** Writes the value for the given name. */
     public void put(MutableKeys keys, K name, V value) {
         keys.put(key(name), values.encode(value));
     }
@@ -43,7 +46,10 @@ public record TypedKeys<K, V>(String prefix, Codec<K> names, Codec<V> values) {
         scan(keys, Bytes.utf8(prefix), visitor);
     }
 
-    /** Like {@link #scan(Keys, BiPredicate)}, for the keys after this name. Use it to continue a scan in a later call. */
+    /**
+     * Like {@link #scan(Keys, BiPredicate)}, but starts after the given name. Use it to continue a scan in a later
+     * call.
+     */
     public void scanAfter(Keys keys, K name, BiPredicate<K, V> visitor) {
         scan(keys, key(name).next(), visitor);
     }

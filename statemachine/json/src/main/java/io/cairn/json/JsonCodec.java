@@ -11,20 +11,39 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
 
 /**
- * Converts records to and from JSON, without annotations. A value comes back as it was written: a type for which that is not so is refused when
- * its codec is created, with the name of the component. Thread-safe.
+ * A codec that converts records to and from JSON, without annotations. The codec guarantees that values survive a round
+ * trip. {@link #of(Class)} rejects a type for which this is not possible, and names the offending component.
+ * Thread-safe.
  *
- * <p>A component may be a primitive, a string, a big number, an enum, a UUID, a URI, a type of {@code java.time}, {@link Bytes}, a record, a
- * sealed interface of records, a class whose fields all have a getter and a setter, or an array, list, set, map or {@code Optional} of those.
- * A component of type {@code Object} may hold strings, booleans, numbers, lists and maps with string keys; its numbers come back as Integer,
- * Long, BigInteger or Double. A null {@code Optional} comes back empty, and sets and maps come back equal, but not in their own order.
+ * <pre>{@code
+ * record Deposit(String account, long amount) {}
  *
- * <p>A record that implements a sealed interface is wrapped in an object with its simple name as the only key:
- * {@code {"Deposit": {"account": "ana", "amount": 10}}}. Maps are written in the order of their keys, and sets in the order of their elements'
- * JSON, so that every JVM writes the same bytes.
+ * JsonCodec<Deposit> codec = JsonCodec.of(Deposit.class);
+ * Bytes json = codec.encode(new Deposit("ana", 10));
+ * Deposit deposit = codec.decode(json);
+ * }</pre>
  *
- * <p>Records may gain and lose components over time: a missing component is decoded as null, 0 or false, and an unknown one is ignored unless
- * the codec is {@link #strict}. To rename a component, give it a {@code @JsonAlias} with its old name.
+ * <p>A component may have any of these types:
+ *
+ * <ul>
+ *   <li>A primitive, a string, a big number, an enum, a UUID, a URI, a type from {@code java.time}, or {@link Bytes}.
+ *   <li>A record, a sealed interface of records, or a class whose fields all have a getter and a setter.
+ *   <li>An array, list, set, map or {@code Optional} of supported types. A null {@code Optional} is decoded as empty.
+ *       Decoded sets and maps are equal to the originals, but do not keep their iteration order.
+ *   <li>{@code Object}, if it contains only strings, booleans, numbers, lists and maps with string keys. Its numbers
+ *       are decoded as Integer, Long, BigInteger or Double.
+ * </ul>
+ *
+ * <p>A record that implements a sealed interface is wrapped in an object whose only key is the simple name of the
+ * record's class. For example, a {@code Deposit} that implements a sealed interface is written as {@code {"Deposit":
+ * {"account": "ana", "amount": 10}}}. Maps are sorted by key, and sets by the JSON of their elements, so that every JVM
+ * writes the same bytes.
+ *
+ * <p>You can add and remove components over time. A missing component is decoded as null, 0 or false. An unknown
+ * component is ignored unless the codec is {@link #strict}. To rename a component, annotate it with {@code @JsonAlias}
+ * and its old name.
+ *
+ * @param <V> the type of the values
  */
 public final class JsonCodec<V> implements Codec<V> {
     private final ObjectReader reader;
@@ -38,7 +57,8 @@ public final class JsonCodec<V> implements Codec<V> {
     /**
      * Returns the codec for a record, a sealed interface of records, or another type without type parameters.
      *
-     * @throws IllegalArgumentException if a value of the type would not come back as it was written; the message names the component
+     * @throws IllegalArgumentException if a value of the type would not survive a round trip. The message names the
+     *     component.
      */
     public static <V> JsonCodec<V> of(Class<V> type) {
         return of(JsonMapping.MAPPER.constructType(type));
@@ -48,7 +68,10 @@ public final class JsonCodec<V> implements Codec<V> {
         return new JsonCodec<>(JsonMapping.MAPPER.readerFor(type), new TypeCheck(type));
     }
 
-    /** Returns a codec that fails on an unknown component. It notices a typing error in a command, and stored data whose component was renamed. */
+    /**
+     * Returns a codec that fails on an unknown component. Such a codec detects a misspelled component in a command, and
+     * stored data whose component has been renamed.
+     */
     @Preview
     public JsonCodec<V> strict() {
         return new JsonCodec<>(reader.with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES), check);
@@ -59,17 +82,25 @@ public final class JsonCodec<V> implements Codec<V> {
         return new JsonCodec<>(reader.withRootName(name), check);
     }
 
-    /** @throws IllegalArgumentException if a component that is declared as {@code Object} or as a superclass holds a value that would not come back */
+    /**
+     * Encodes a value as JSON.
+     *
+     * @throws IllegalArgumentException if a component that is declared as {@code Object} or as a superclass contains a
+     *     value that would not survive a round trip
+     */
     @Override
     public Bytes encode(V value) {
-        // Writing comes first, since it notices a value that contains itself.
+        // Write first, because writing detects a value that contains itself.
         Bytes json = JsonMapping.write(value);
         check.checkValue(value);
         return json;
     }
 
     /**
-     * @throws IllegalArgumentException if the bytes are not the JSON of such a value; the cause is Jackson's exception
+     * Decodes a value from JSON.
+     *
+     * @throws IllegalArgumentException if the bytes are not valid JSON for this type, or are the JSON literal null. If
+     *     Jackson reported the error, its exception is the cause.
      */
     @Override
     public V decode(Bytes bytes) {

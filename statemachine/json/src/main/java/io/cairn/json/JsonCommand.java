@@ -6,13 +6,16 @@ import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 
 /**
- * A command of a {@link TypedJsonMachine}: a record with the code that applies it.
+ * A command of a {@link TypedJsonMachine}. Implement it as a record whose components are the command's arguments.
  *
- * @param <R> its result; see {@link JsonRequest}
+ * @param <R> the type of the result, as described in {@link JsonRequest}
  */
 @Preview
 public interface JsonCommand<R> extends JsonRequest<R> {
-    /** Runs on every peer, under the rules of {@link StateMachine#apply}. */
+    /**
+     * Applies this command and returns its result. This method runs on every peer, under the rules of
+     * {@link StateMachine#apply}.
+     */
     R apply(Transaction transaction);
 
     @Override

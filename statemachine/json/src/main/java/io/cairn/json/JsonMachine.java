@@ -6,33 +6,61 @@ import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 
 /**
- * A {@link StateMachine} whose commands, queries and results are records, sent as the JSON of {@link JsonCodec}. The
- * same rules apply as to any state machine.
+ * A {@link StateMachine} whose commands, queries and results are records, which are sent as JSON in the format of
+ * {@link JsonCodec}. The same rules apply as to any state machine.
  *
- * <p>A command or query that is not valid JSON of its type, or that has an unknown component, is rejected. So is one
- * whose constructor throws, and a command with too many values for the peers' memory.
+ * <pre>{@code
+ * public final class Counter extends JsonMachine<Counter.Add, Void> {
+ *     static final TypedKeys<String, Long> COUNTS = new TypedKeys<>("count/", Codec.STRING, Codec.LONG);
  *
- * @param <C> the commands: a record, or a sealed interface of records
- * @param <Q> the queries, likewise; {@link Void} if there are none
+ *     public record Add(String name, long amount) {}
+ *
+ *     public Counter() {
+ *         super(Add.class, Void.class);
+ *     }
+ *
+ *     protected Object apply(Add command, Transaction transaction) {
+ *         long count = COUNTS.get(transaction, command.name()).orElse(0L) + command.amount();
+ *         COUNTS.put(transaction, command.name(), count);
+ *         return count;
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>The state machine rejects a command or query that is not valid JSON for its type, that has an unknown component,
+ * or whose constructor throws. It also rejects a command with too many values for the peers' memory.
+ *
+ * @param <C> the type of the commands, which is a record or a sealed interface of records
+ * @param <Q> the type of the queries, which is a record, a sealed interface of records, or {@link Void} if there are
+ *     none
  */
 public abstract class JsonMachine<C, Q> implements StateMachine {
     private final JsonCodec<C> commands;
     private final JsonCodec<Q> queries;
 
     /**
-     * Takes the classes of the type parameters.
+     * Creates a state machine for the given command and query classes.
      *
-     * @throws IllegalArgumentException if {@link JsonCodec#of} refuses one of them
+     * @throws IllegalArgumentException if {@link JsonCodec#of} rejects one of them
      */
     protected JsonMachine(Class<C> commands, Class<Q> queries) {
         this.commands = JsonCodec.of(commands).strict();
         this.queries = JsonCodec.of(queries).strict();
     }
 
-    /** See {@link StateMachine#apply}. Returns a record, or anything else that {@link JsonCodec} can encode. */
+    /**
+     * Runs a decoded command, under the rules of {@link StateMachine#apply}.
+     *
+     * @return the result, which is a record or anything else that {@link JsonCodec} can encode
+     */
     protected abstract Object apply(C command, Transaction transaction);
 
-    /** See {@link StateMachine#query}. Returns a record, or anything else that {@link JsonCodec} can encode. */
+    /**
+     * Runs a decoded query, under the rules of {@link StateMachine#query}. The default implementation rejects every
+     * query.
+     *
+     * @return the result, which is a record or anything else that {@link JsonCodec} can encode
+     */
     protected Object query(Q query, Keys keys) {
         return StateMachine.super.query(Bytes.EMPTY, keys);
     }

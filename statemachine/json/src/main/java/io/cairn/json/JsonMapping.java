@@ -29,7 +29,7 @@ import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.type.MapType;
 
-/** How Jackson is configured, so that it writes the same bytes in every JVM and reads back what it has written. */
+/** The Jackson configuration, which writes the same bytes in every JVM and can read back everything that it writes. */
 final class JsonMapping {
     static final JsonMapper MAPPER = JsonMapper.builder()
             .annotationIntrospector(new RecordIntrospector())
@@ -93,7 +93,10 @@ final class JsonMapping {
     private static final class Serializers extends ValueSerializerModifier {
         private static final long serialVersionUID = 1L;
 
-        /** The result of a state machine has no declared type and is not stored. It may hide some fields, but hiding all of them is a mistake. */
+        /**
+         * The result of a state machine has no declared type and is not stored. It may hide some fields, but hiding all
+         * of them indicates a bug.
+         */
         @Override
         public List<BeanPropertyWriter> changeProperties(
                 SerializationConfig config, BeanDescription.Supplier bean, List<BeanPropertyWriter> properties) {
@@ -132,7 +135,10 @@ final class JsonMapping {
         }
     }
 
-    /** A method such as {@code isEmpty()} is written as a property. It is derived from the others, so even a strict codec ignores it. */
+    /**
+     * A method such as {@code isEmpty()} is written as a property. It is derived from the others, so even a strict
+     * codec ignores it.
+     */
     private static final class DerivedProperties extends ValueDeserializerModifier {
         private static final long serialVersionUID = 1L;
 

@@ -6,13 +6,16 @@ import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.StateMachine;
 
 /**
- * A query of a {@link TypedJsonMachine}: a record with the code that answers it.
+ * A query of a {@link TypedJsonMachine}. Implement it as a record whose components are the query's arguments.
  *
- * @param <R> its result; see {@link JsonRequest}
+ * @param <R> the type of the result, as described in {@link JsonRequest}
  */
 @Preview
 public interface JsonQuery<R> extends JsonRequest<R> {
-    /** Runs on one peer, under the rules of {@link StateMachine#query}. */
+    /**
+     * Runs this query and returns its result. This method runs on one peer, under the rules of
+     * {@link StateMachine#query}.
+     */
     R query(Keys keys);
 
     @Override

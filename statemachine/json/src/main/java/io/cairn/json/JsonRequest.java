@@ -5,10 +5,12 @@ import io.cairn.common.Preview;
 import io.cairn.common.Request;
 
 /**
- * A record that is sent as its JSON, and whose result is the JSON of {@code R}. Implement {@link JsonCommand} or {@link JsonQuery} for a
- * {@link TypedJsonMachine}, or this interface for the commands and queries of a {@link JsonMachine}.
+ * A command or query that is sent as JSON, and whose result is decoded from JSON. Implementations are records.
+ * Implement {@link JsonCommand} or {@link JsonQuery} for a {@link TypedJsonMachine}, or this interface for the commands
+ * and queries of a {@link JsonMachine}.
  *
- * @param <R> the result: any type that {@link JsonCodec} accepts, such as a record or {@code List<Seat>}; {@link Void} for none
+ * @param <R> the type of the result. It can be any type that {@link JsonCodec} accepts, such as a record or
+ *     {@code List<Seat>}. Use {@link Void} if there is no result.
  */
 @Preview
 public interface JsonRequest<R> extends Request<R> {

@@ -6,20 +6,33 @@ import io.cairn.statemachine.Transaction;
 import java.time.Instant;
 
 /**
- * A timer of a {@link TypedJsonMachine}: a record with the code that runs when it is due. Its name and its JSON are the timer's ID, so equal records are the
- * same timer, and it must have at most 1,024 bytes.
+ * A timer of a {@link TypedJsonMachine}. Implement it as a record with the code that runs when the timer is due. The
+ * timer's ID consists of the record's name and its JSON, so equal records are the same timer. The ID must not exceed
+ * 1,024 bytes.
+ *
+ * <pre>{@code
+ * record Expire(String seat) implements JsonTimer {
+ *     public void onTimer(Transaction transaction) {
+ *         transaction.delete(Bytes.utf8("reserved/" + seat));
+ *     }
+ * }
+ *
+ * new Expire("1A").schedule(transaction, transaction.time().plusSeconds(600));
+ * }</pre>
  */
 @Preview
 public interface JsonTimer {
-    /** Runs on every peer, under the rules of {@link StateMachine#onTimer}. */
+    /**
+     * Called when the timer is due. This method runs on every peer, under the rules of {@link StateMachine#onTimer}.
+     */
     void onTimer(Transaction transaction);
 
-    /** See {@link Transaction#schedule}. */
+    /** Schedules this timer, replacing any equal timer. See {@link Transaction#schedule}. */
     default void schedule(Transaction transaction, Instant at) {
         transaction.schedule(RequestCodecs.of(getClass()).encodeNamed(this), at);
     }
 
-    /** See {@link Transaction#cancel}. */
+    /** Cancels this timer if it is pending or has failed. See {@link Transaction#cancel}. */
     default void cancel(Transaction transaction) {
         transaction.cancel(RequestCodecs.of(getClass()).encodeNamed(this));
     }

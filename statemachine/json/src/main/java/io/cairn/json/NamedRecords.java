@@ -10,20 +10,29 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 
-/** The commands, the queries or the timers of a {@link TypedJsonMachine}, by their names in JSON. Immutable once the state machine is created. */
+/**
+ * The commands, the queries or the timers of a {@link TypedJsonMachine}, by their names in JSON. Immutable once the
+ * state machine is created.
+ */
 final class NamedRecords {
     private final String plural;
     private final SortedMap<String, JsonCodec<?>> codecs = new TreeMap<>();
 
-    /** The codec for a request without a name; null unless there is only one record, which implements no sealed interface. */
+    /**
+     * The codec for a request without a name. It is null unless there is only one record, which implements no sealed
+     * interface.
+     */
     private @Nullable JsonCodec<?> unnamed;
 
-    /** @param plural what the records are called in an error */
+    /** @param plural the term for the records in error messages */
     NamedRecords(String plural) {
         this.plural = plural;
     }
 
-    /** @throws IllegalArgumentException if {@link JsonCodec#of} refuses the record or its result, or if its name is taken */
+    /**
+     * @throws IllegalArgumentException if {@link JsonCodec#of} rejects the record or its result, or if its name is
+     *     taken
+     */
     void add(Class<?> type) {
         JsonCodec<?> codec = RequestCodecs.of(type).own().strict();
         String name = Variants.nameOf(type);

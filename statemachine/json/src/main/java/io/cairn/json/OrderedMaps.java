@@ -25,8 +25,9 @@ import tools.jackson.databind.deser.jdk.JDKKeyDeserializers;
 import tools.jackson.databind.module.SimpleModule;
 
 /**
- * Writes the maps whose keys Jackson could not sort or read back. A record is a key in the form of its JSON unless it can be created from its {@code toString()}, and {@link Bytes} in Base64.
- * Keys without a natural order are written in the order of their JSON.
+ * Writes the maps whose keys Jackson could not sort or read back. A record key is written as its JSON, unless it can be
+ * recreated from its {@code toString()}. A {@link Bytes} key is written in Base64. Keys without a natural order are
+ * written in the order of their JSON.
  */
 final class OrderedMaps extends ValueSerializer<Map<?, ?>> {
     /** Whether keys of this type have no text form of their own. */
@@ -62,7 +63,7 @@ final class OrderedMaps extends ValueSerializer<Map<?, ?>> {
         } catch (ClassCastException noNaturalOrder) {
             natural.clear();
         }
-        // The sizes also differ if compareTo takes keys for the same that are not equal.
+        // The sizes also differ if compareTo returns 0 for keys that are not equal.
         if (natural.size() == map.size()) {
             return natural.entrySet();
         }
@@ -72,7 +73,10 @@ final class OrderedMaps extends ValueSerializer<Map<?, ?>> {
         return byJson.stream().map(Map.Entry::getValue).toList();
     }
 
-    /** Whether a key comes back from its {@code toString()}, which is how Jackson writes and reads it by itself. */
+    /**
+     * Returns whether a key can be recreated from its {@code toString()}, which is how Jackson writes and reads keys by
+     * default.
+     */
     private static boolean isText(Object key) {
         Optional<Constructor<?>> constructor = textConstructor(key.getClass());
         try {
@@ -137,7 +141,7 @@ final class OrderedMaps extends ValueSerializer<Map<?, ?>> {
                         return parsed;
                     }
                 } catch (JacksonException notItsText) {
-                    // The constructor has refused the JSON.
+                    // The constructor rejected the text, so the key is read as JSON below.
                 }
             }
             return JsonMapping.MAPPER.readValue(key, type);

@@ -10,7 +10,10 @@ import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.AnnotatedMethod;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 
-/** Treats an application's sealed interfaces as if they had {@link JsonTypeInfo}. Jackson finds their subtypes itself. Also makes sure that a record's components are taken from their accessors. */
+/**
+ * Treats an application's sealed interfaces as if they had {@link JsonTypeInfo}. Jackson finds their subtypes itself.
+ * Also makes sure that a record's components are taken from their accessors.
+ */
 final class RecordIntrospector extends JacksonAnnotationIntrospector {
     private static final long serialVersionUID = 1L;
 
@@ -28,7 +31,10 @@ final class RecordIntrospector extends JacksonAnnotationIntrospector {
                 : declared;
     }
 
-    /** Jackson would prefer {@code getOwner()} to {@code owner()}, although it may return something else. An explicit name takes precedence. */
+    /**
+     * Jackson would prefer {@code getOwner()} to {@code owner()}, although it may return something else. An explicit
+     * name takes precedence.
+     */
     @Override
     public @Nullable PropertyName findNameForSerialization(MapperConfig<?> config, Annotated annotated) {
         PropertyName declared = super.findNameForSerialization(config, annotated);

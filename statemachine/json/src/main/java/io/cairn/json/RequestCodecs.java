@@ -7,7 +7,7 @@ import tools.jackson.databind.JavaType;
 /**
  * The codecs of one class of commands, queries or timers.
  *
- * @param result null if the class has no result
+ * @param result the codec for the result, or null if the class has no result
  */
 record RequestCodecs(JsonCodec<Object> own, @Nullable JsonCodec<Object> result) {
     private static final Bytes NULL = Bytes.utf8("null");
@@ -23,7 +23,7 @@ record RequestCodecs(JsonCodec<Object> own, @Nullable JsonCodec<Object> result) 
         }
     };
 
-    /** @throws IllegalArgumentException if {@link JsonCodec#of} refuses the class or its result */
+    /** @throws IllegalArgumentException if {@link JsonCodec#of} rejects the class or its result */
     static RequestCodecs of(Class<?> type) {
         return CACHE.get(type);
     }
@@ -32,7 +32,10 @@ record RequestCodecs(JsonCodec<Object> own, @Nullable JsonCodec<Object> result) 
         return own.encode(request);
     }
 
-    /** Like {@link #encode}, but always with the name of the class, so that it cannot be taken for another one with the same components. */
+    /**
+     * Like {@link #encode}, but always includes the name of the class, so that the request cannot be confused with
+     * another class with the same components.
+     */
     Bytes encodeNamed(Object request) {
         Bytes json = encode(request);
         Class<?> type = request.getClass();

@@ -8,7 +8,7 @@ import tools.jackson.core.JsonParser;
 
 /** Decodes what clients send to a state machine. Bad input becomes a {@link Rejection}. */
 final class Requests {
-    /** The least heap that a value takes: an empty object is two tokens, and a number one. */
+    /** The minimum heap usage per JSON token. An empty object has two tokens, and a number has one. */
     private static final int TOKEN_BYTES = 16;
 
     /** A command up to this size fits even the lowest limit, since it has at most one token for each byte. */
@@ -16,7 +16,10 @@ final class Requests {
 
     private Requests() {}
 
-    /** A command such as a list of empty objects takes many times its size once it is decoded. Filling the heap would suspend the state machine. */
+    /**
+     * Decodes a command after checking that it fits into memory. A command such as a list of empty objects takes many
+     * times its encoded size once it is decoded, and exhausting the heap would suspend the state machine.
+     */
     static <V> V decodeCommand(JsonCodec<V> codec, Bytes json, Transaction transaction) {
         if (json.length() > UNCHECKED_BYTES_MAX) {
             long tokensMax = memoryLimit(transaction) / TOKEN_BYTES;
@@ -32,8 +35,8 @@ final class Requests {
         try {
             return transaction.memoryLimit();
         } catch (NoSuchMethodError onCairn10) {
-            // This library is stored with the state machine, so it runs on older peers during an upgrade. Newer ones
-            // have no limit until then.
+            // This library is stored with the state machine, so it runs on older peers during an upgrade. Newer peers
+            // also have no limit until the upgrade is finalized.
             return Long.MAX_VALUE;
         }
     }
@@ -58,7 +61,8 @@ final class Requests {
                 if (cause instanceof Rejection byConstructor) {
                     throw byConstructor;
                 }
-                // Jackson wraps even these, which must not become a rejection on one peer only.
+                // Jackson also wraps these errors. They must not become a rejection, because they may occur on one peer
+                // only.
                 if (cause instanceof VirtualMachineError error) {
                     throw error;
                 }

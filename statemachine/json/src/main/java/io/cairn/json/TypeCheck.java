@@ -49,12 +49,16 @@ import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.ClassIntrospector;
 
 /**
- * Finds the parts of a type that would not come back from JSON as they were. Most are known from the type alone. A component that is
- * declared as {@code Object}, or as a class that may have subclasses, is checked in each value instead. What an application has configured
- * with Jackson's annotations is its own responsibility. Immutable once it is created.
+ * Finds the parts of a type that would not survive a round trip through JSON. Most are known from the type alone. A
+ * component that is declared as {@code Object}, or as a class that may have subclasses, is checked in each value
+ * instead. Types that an application has customized with Jackson's annotations are not checked. Immutable once it is
+ * created.
  */
 final class TypeCheck {
-    /** The types that are written as one JSON value, and that can be the keys of a map. Enums and {@code java.time} are among them, too. */
+    /**
+     * The types that are written as one JSON value, and that can be the keys of a map. Enums and {@code java.time} are
+     * among them, too.
+     */
     private static final Set<Class<?>> SCALARS = Set.of(
             String.class,
             Boolean.class,
@@ -148,7 +152,7 @@ final class TypeCheck {
         return type.isPrimitive() || type.isEnum() || time || SCALARS.contains(type);
     }
 
-    /** Whether the application has told Jackson how to write the class. */
+    /** Returns whether the application has customized how Jackson writes the class. */
     static boolean hasCustomForm(Class<?> type) {
         return CUSTOMIZED.get(type);
     }
@@ -258,7 +262,10 @@ final class TypeCheck {
                 .collect(Collectors.toSet());
     }
 
-    /** A getter and a setter may have another name than their field, so the fields are counted as well as compared by name. */
+    /**
+     * A getter and a setter may have another name than their field, so the fields are counted as well as compared by
+     * name.
+     */
     static void requireAllFields(BeanDescription bean, List<String> kept, String path) {
         Class<?> type = bean.getBeanClass();
         JsonIgnoreProperties ignored = bean.getClassAnnotations().get(JsonIgnoreProperties.class);
@@ -285,7 +292,7 @@ final class TypeCheck {
         }
     }
 
-    /** @throws IllegalArgumentException if a part of the value would come back as another class */
+    /** @throws IllegalArgumentException if a part of the value would be decoded as a different class */
     void checkValue(Object value) {
         if (dependsOnValue) {
             checkValue(root, value, root.getRawClass().getSimpleName());
@@ -347,7 +354,7 @@ final class TypeCheck {
         return container instanceof Collection<?> collection ? collection : List.of();
     }
 
-    /** Without a declared type, only JSON's own types come back. */
+    /** Requires a value that consists of JSON's own types, because only those survive without a declared type. */
     private static void requirePlain(@Nullable Object value, String path) {
         if (value instanceof List
                 || value instanceof Map<?, ?> map && map.keySet().stream().allMatch(String.class::isInstance)) {

@@ -8,9 +8,10 @@ import io.cairn.statemachine.Transaction;
 import java.util.stream.Stream;
 
 /**
- * A {@link StateMachine} whose commands, queries and timers are records that contain their own code, so that the compiler checks the result
- * of each. Each is sent with its name, as in {@code {"Increment": {"name": "visits"}}}. Clients may leave out the name of the only
- * command or the only query, unless it implements a sealed interface. Bad input is rejected as by a {@link JsonMachine}.
+ * A {@link StateMachine} whose commands, queries and timers are records that contain their own code. The compiler can
+ * therefore check the result type of each command and query. Each record is sent with its name, as in {@code
+ * {"Increment": {"name": "visits"}}}. Clients may omit the name if there is only one command or only one query, unless
+ * the record implements a sealed interface. Invalid input is rejected in the same way as by a {@link JsonMachine}.
  *
  * <pre>{@code
  * public final class Counter extends TypedJsonMachine {
@@ -39,9 +40,14 @@ public abstract class TypedJsonMachine implements StateMachine {
     private final NamedRecords timers = new NamedRecords("timers");
 
     /**
-     * @param types all commands, queries and timers, in any order. Each is a record that implements {@link JsonCommand}, {@link JsonQuery} or
-     *     {@link JsonTimer}, or a sealed interface of such records. A command or query that is left out is rejected, and such a timer fails when it is due
-     * @throws IllegalArgumentException if a record is none of these, if two of a kind have the same name, or if {@link JsonCodec#of} refuses one or its result
+     * Creates a state machine with the given commands, queries and timers. A command or query that is not listed is
+     * rejected. A timer that is not listed fails when it is due.
+     *
+     * @param types the classes of all commands, queries and timers, in any order. Each class is a record that
+     *     implements {@link JsonCommand}, {@link JsonQuery} or {@link JsonTimer}, or a sealed interface of such
+     *     records.
+     * @throws IllegalArgumentException if a record implements none of these interfaces, if two records of the same kind
+     *     have the same name, or if {@link JsonCodec#of} rejects a record or its result type
      */
     protected TypedJsonMachine(Class<?>... types) {
         Stream.of(types)

@@ -9,7 +9,10 @@ import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.jsontype.TypeSerializer;
 
-/** A variant is a class that implements an application's sealed interface. It is wrapped in an object with its simple name as the only key. */
+/**
+ * Support for variants. A variant is a class that implements an application's sealed interface. It is wrapped in an
+ * object with its simple name as the only key.
+ */
 final class Variants {
     private Variants() {}
 
@@ -20,7 +23,10 @@ final class Variants {
                         || Stream.of(type.getInterfaces()).anyMatch(Variants::isVariant));
     }
 
-    /** The classes that implement a sealed interface, directly or through others. Any other type is its own only variant. */
+    /**
+     * The classes that implement a sealed interface, directly or through others. Any other type is its own only
+     * variant.
+     */
     static List<Class<?>> of(Class<?> type) {
         return type.isInterface() && type.isSealed()
                 ? Stream.of(type.getPermittedSubclasses())
@@ -36,7 +42,10 @@ final class Variants {
         return declared == null ? variant.getSimpleName() : declared.value();
     }
 
-    /** Jackson writes the name only where the declared type has variants, which is not known for the elements of a list that a machine returns. */
+    /**
+     * Makes a serializer always write the variant's name. By default, Jackson writes the name only where the declared
+     * type has variants, which is not known for the elements of a list that a state machine returns.
+     */
     @SuppressWarnings("unchecked")
     static ValueSerializer<?> named(Class<?> type, ValueSerializer<?> serializer) {
         return isVariant(type) && !(serializer instanceof AlwaysNamed)

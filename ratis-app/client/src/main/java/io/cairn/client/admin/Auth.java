@@ -28,25 +28,34 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Manages users, roles and permissions. Blocks and fails like {@link io.cairn.client.Kv}; an unknown or duplicate name
- * fails with FAILED_PRECONDITION.
+ * Manages users, roles and permissions. Methods block and report failures as described in {@link io.cairn.client.Kv}. A
+ * call with an unknown or duplicate name fails with FAILED_PRECONDITION. Thread-safe.
+ *
+ * <pre>{@code
+ * Auth auth = client.auth();
+ * auth.addRole("reader");
+ * auth.grantPermission("reader", new Auth.Permission(Auth.Permission.Kind.READ, KeyRange.prefix("config/")));
+ * auth.addUser("ana", password);
+ * auth.grantRole("ana", "reader");
+ * }</pre>
  */
 public final class Auth {
     private final Async async;
 
-    /** Not part of the API; use {@link io.cairn.client.CairnClient#auth()}. */
+    /** Internal constructor that is not part of the API. Use {@link io.cairn.client.CairnClient#auth()}. */
     public Auth(Calls calls) {
         this.async = new Async(calls);
     }
 
     /**
-     * Whether authentication is on.
+     * The authentication status of the cluster.
      *
+     * @param enabled whether authentication is enabled
      * @param revision the auth revision, which grows with every change to users, roles and permissions
      */
     public record AuthStatus(Header header, boolean enabled, long revision) {}
 
-    /** Names of users or of roles. */
+    /** A list of user names or role names. */
     public record NameList(Header header, List<String> names) {
         public NameList {
             names = List.copyOf(names);
@@ -68,9 +77,9 @@ public final class Auth {
         }
     }
 
-    /** Allows an operation on a range of keys. */
+    /** A permission to read or write a range of keys. */
     public record Permission(Kind kind, KeyRange range) {
-        /** The operations allowed. */
+        /** The type of access that a permission grants. */
         public enum Kind {
             READ,
             WRITE,
@@ -99,7 +108,7 @@ public final class Auth {
         }
     }
 
-    /** The same calls, returning futures. */
+    /** Returns the asynchronous view of this API, whose methods return futures. */
     public Async async() {
         return async;
     }
@@ -174,7 +183,7 @@ public final class Auth {
         return Calls.await(async.revokePermission(role, range));
     }
 
-    /** Enables authentication. Requires a user root with the role root. */
+    /** Enables authentication. A user named root with the root role must exist. */
     public Header enable() {
         return Calls.await(async.enable());
     }
@@ -184,12 +193,14 @@ public final class Auth {
         return Calls.await(async.disable());
     }
 
-    /** Whether authentication is on. */
+    /** Returns whether authentication is enabled, together with the auth revision. */
     public AuthStatus status() {
         return Calls.await(async.status());
     }
 
-    /** The calls of {@link Auth} without blocking. Futures behave like those of {@link io.cairn.client.Kv.Async}. */
+    /**
+     * The asynchronous variant of {@link Auth}. Its futures follow the contract of {@link io.cairn.client.Kv.Async}.
+     */
     public static final class Async {
         private final Calls calls;
 

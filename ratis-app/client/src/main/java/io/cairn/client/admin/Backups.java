@@ -42,15 +42,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Backups of the cluster's state in local directories. A saved backup is complete, durable, and matches the checksums
- * that the peer sent. Whether it opens and holds the same data as the peer is checked by {@code cairn backup verify}.
+ * Saves backups of the cluster's state to local directories. A saved backup is complete and durable, and matches the
+ * checksums that the peer sent. To check that a backup can be opened and contains the same data as the peer, run
+ * {@code cairn backup verify}.
+ *
+ * <pre>{@code
+ * Backups.BackupSaved saved = client.backups()
+ *         .save("127.0.0.1:2379", Path.of("backups"), Duration.ofMinutes(10), (received, total) -> {});
+ * System.out.println(saved.directory());
+ * }</pre>
  */
 public final class Backups {
     private static final Pattern UNNAMED = Pattern.compile("unnamed-([0-9a-f]{1,16})");
 
     private final Calls calls;
 
-    /** Not part of the API; use {@link io.cairn.client.CairnClient#backups()}. */
+    /** Internal constructor that is not part of the API. Use {@link io.cairn.client.CairnClient#backups()}. */
     public Backups(Calls calls) {
         this.calls = calls;
     }
@@ -59,42 +66,51 @@ public final class Backups {
      * A saved backup.
      *
      * @param directory the backup's directory
-     * @param peer name of the source peer
-     * @param revision store revision of the backup
-     * @param files number of files
-     * @param bytes total size of all files
-     * @param receivedFiles number of files the peer sent; the rest are shared with earlier backups
-     * @param receivedBytes total size of the files the peer sent
+     * @param peer the name of the source peer
+     * @param revision the store revision of the backup
+     * @param files the number of files
+     * @param bytes the total size of all files
+     * @param receivedFiles the number of files that the peer sent. The other files are shared with earlier backups.
+     * @param receivedBytes the total size of the files that the peer sent
      */
     public record BackupSaved(
             Path directory, String peer, long revision, int files, long bytes, int receivedFiles, long receivedBytes) {}
 
-    /** Reports progress. Called on the caller's thread for every piece received, so it must be quick. */
+    /**
+     * A listener for the progress of a backup. It runs on the caller's thread for every chunk received, so it must
+     * return quickly.
+     */
     @FunctionalInterface
     public interface Progress {
         /**
          * Reports the amount received.
          *
-         * @param received bytes so far
-         * @param toReceive total bytes, not counting files shared with earlier backups
+         * @param received the number of bytes received so far
+         * @param toReceive the total number of bytes to receive, not counting files shared with earlier backups
          */
         void update(long received, long toReceive);
     }
 
     /**
-     * Saves the state of the peer at {@code endpoint} to a new directory in {@code root}, named after revision and
-     * time. Blocks until it is done. Files that an earlier backup in {@code root} already has are hard-linked instead
-     * of sent. A backup that fails or is interrupted by the end of the process is deleted.
+     * Saves the state of the peer at {@code endpoint} to a new directory in {@code root}, and blocks until the backup
+     * is complete. The directory is named after the revision and the time. Files that an earlier backup in {@code root}
+     * already contains are hard-linked instead of transferred. If a backup fails, or the process terminates before it
+     * is complete, the partial backup is deleted.
      *
-     * @param root the parent directory of the backups; created if missing, and must be on a single file system
+     * @param root the parent directory of the backups. It is created if it is missing, and must be on a single file
+     *     system.
      * @throws IOException if the files cannot be written
-     * @throws CairnException if the peer fails or exceeds the timeout, or cannot confirm that it has every write that was acknowledged before this call
+     * @throws CairnException if the peer fails, exceeds the timeout, or cannot confirm that it has every write that was
+     *     acknowledged before this call
      */
     public BackupSaved save(String endpoint, Path root, Duration timeout, Progress progress) throws IOException {
         return save(endpoint, root, timeout, progress, false);
     }
 
-    /** Like {@link #save}, but takes whatever the peer has, even without a majority. The backup is labelled as stale. */
+    /**
+     * Like {@link #save}, but saves the peer's current state even if the peer cannot reach a majority. The backup is
+     * labelled as stale.
+     */
     @Preview
     public BackupSaved saveStale(String endpoint, Path root, Duration timeout, Progress progress) throws IOException {
         return save(endpoint, root, timeout, progress, true);
@@ -137,14 +153,14 @@ public final class Backups {
     }
 
     /**
-     * What a restored cluster holds back until {@link #releaseOverdue}.
+     * The overdue work that a restored cluster keeps paused until {@link #releaseOverdue} is called.
      *
-     * @param holdsExpiry whether retention by age waits
-     * @param holdsTimers whether the state machine's timers wait
-     * @param logs the logs with records that would expire at once
-     * @param records the number of those records
-     * @param timers the timers that would fire at once
-     * @param names up to ten of those logs, longest overdue first
+     * @param holdsExpiry whether retention by age is paused
+     * @param holdsTimers whether the state machine's timers are paused
+     * @param logs the number of logs with records that would expire immediately
+     * @param records the number of records that would expire immediately
+     * @param timers the number of timers that would fire immediately
+     * @param names the names of up to ten of the affected logs, longest overdue first
      */
     public record Overdue(
             boolean holdsExpiry, boolean holdsTimers, long logs, long records, long timers, List<String> names) {
@@ -152,7 +168,7 @@ public final class Backups {
             names = List.copyOf(names);
         }
 
-        /** Describes the numbers for an operator. */
+        /** Returns a human-readable summary of the overdue records and timers. */
         public String describe() {
             String examples = names.isEmpty()
                     ? ""
@@ -162,7 +178,10 @@ public final class Backups {
         }
     }
 
-    /** Blocks and fails like {@link io.cairn.client.Kv}. */
+    /**
+     * Returns the overdue records and timers that are paused after a restore. This method blocks and reports failures
+     * as described in {@link io.cairn.client.Kv}.
+     */
     public Overdue overdue() {
         return Calls.await(calls.read(
                 AdminGrpc.getDescribeOverdueMethod(),
@@ -176,7 +195,10 @@ public final class Backups {
                         wire.getNamesList())));
     }
 
-    /** Lets records expire and timers fire again after a restore. Idempotent; blocks and fails like {@link io.cairn.client.Kv}. */
+    /**
+     * Resumes retention by age and timers after a restore, so that overdue records expire and overdue timers fire. This
+     * method is idempotent. It blocks and reports failures as described in {@link io.cairn.client.Kv}.
+     */
     public void releaseOverdue() {
         Calls.await(calls.anywhere(
                 AdminGrpc.getReleaseOverdueMethod(),
@@ -187,13 +209,15 @@ public final class Backups {
     }
 
     /**
-     * Records the time of a schedule's latest good backup and its interval in the cluster, so that every peer can report the
-     * backup's age. Blocks and fails like {@link io.cairn.client.Kv}.
+     * Records a backup schedule's interval and the time of its latest successful backup in the cluster, so that every
+     * peer can report the backup's age. This method blocks and reports failures as described in
+     * {@link io.cairn.client.Kv}.
      *
-     * @param location the name of the schedule; usually the absolute path or the URL that it saves to
-     * @param lastSuccess time of the latest good backup; empty keeps the previous value
-     * @param interval the backup interval; zero to end this schedule, which fails with {@code NOT_FOUND} if there is none of that name
-     * @param continuous whether the Raft log is archived too
+     * @param location the name of the schedule, which is usually the absolute path or the URL that it saves to
+     * @param lastSuccess the time of the latest successful backup, or empty to keep the previous value
+     * @param interval the backup interval, or zero to remove the schedule. Removing an unknown schedule fails with
+     *     NOT_FOUND.
+     * @param continuous whether the schedule also archives the Raft log
      */
     public void recordSchedule(String location, Optional<Instant> lastSuccess, Duration interval, boolean continuous) {
         note(NoteBackupRequest.newBuilder()
@@ -204,7 +228,10 @@ public final class Backups {
                 .setIntervalMs(interval.toMillis()));
     }
 
-    /** Records that all schedules have ended. One that still runs reports again with its next backup. */
+    /**
+     * Removes all backup schedules from the cluster. A schedule that is still running registers again with its next
+     * backup.
+     */
     public void endSchedules() {
         note(NoteBackupRequest.newBuilder());
     }
@@ -214,11 +241,13 @@ public final class Backups {
     }
 
     /**
-     * A backup schedule, as one peer knows it.
+     * A backup schedule, as reported by one peer.
      *
-     * @param name as in {@link #recordSchedule}; "unnamed-" and a number until the schedule has reported at cluster version 7
-     * @param backupAge the age of its newest good backup; empty if it has none
-     * @param archiveAge the time since its archive last held all acknowledged writes; empty if the peer has had no report since it started
+     * @param name the name passed to {@link #recordSchedule}. Until the schedule has reported at cluster version 7, the
+     *     name is "unnamed-" followed by a number.
+     * @param backupAge the age of the schedule's newest successful backup, or empty if there is none
+     * @param archiveAge the time since the schedule's archive last contained all acknowledged writes, or empty if the
+     *     peer has received no report since it started
      */
     @Preview
     public record Schedule(
@@ -240,13 +269,19 @@ public final class Backups {
             return millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
         }
 
-        /** Whether this is the schedule that was recorded under the given name, even if the cluster does not know its name. */
+        /**
+         * Returns whether this is the schedule that was recorded under the given name, even if the cluster does not
+         * know its name.
+         */
         public boolean isNamed(String other) {
             return scheduleId(name) == scheduleId(other);
         }
     }
 
-    /** Lists the schedules that have not been ended, whether or not they still run. Blocks and fails like {@link io.cairn.client.Kv}. */
+    /**
+     * Lists the registered backup schedules, including those that are no longer running. This method blocks and reports
+     * failures as described in {@link io.cairn.client.Kv}.
+     */
     @Preview
     public List<Schedule> schedules() {
         return Calls.await(calls.read(
@@ -266,22 +301,22 @@ public final class Backups {
     }
 
     /**
-     * How far an archive is behind.
+     * The lag of an archive.
      *
-     * @param location as in {@link #recordSchedule}
-     * @param age the time since it last held all acknowledged writes
+     * @param location the name of the schedule, as in {@link #recordSchedule}
+     * @param age the time since the archive last contained all acknowledged writes
      */
     public record Archived(String location, Duration age) {}
 
     /**
      * Reads about 1 MiB of committed Raft log entries from the peer at {@code endpoint}, which must reach a majority.
-     * Blocks.
+     * This method blocks.
      *
-     * @param clusterId the expected cluster ID; a peer of another cluster returns no entries
-     * @param firstIndex the index of the first entry to read, at least 1; if that entry was purged, the result starts
-     *     at the oldest remaining entry
-     * @param archived what the peer reports in its status
-     * @return a serialized {@code CommittedEntries} of admin.proto
+     * @param clusterId the expected cluster ID. A peer of another cluster returns no entries.
+     * @param firstIndex the index of the first entry to read, at least 1. If that entry was purged, the result starts
+     *     at the oldest remaining entry.
+     * @param archived the lag of the caller's archive, which the peer then reports in its status
+     * @return a serialized {@code CommittedEntries} message, as defined in admin.proto
      * @throws CairnException if the peer fails or exceeds the timeout
      */
     public byte[] readEntries(
@@ -294,16 +329,20 @@ public final class Backups {
     }
 
     /**
-     * What a continuous backup reports with each read.
+     * The progress that a continuous backup reports with each read.
      *
-     * @param schedule its name, as in {@link #recordSchedule}
-     * @param index the last entry that it has stored; the cluster keeps the later ones for it
-     * @param age the time since it last held all acknowledged writes; empty if that is not known
+     * @param schedule the name of the schedule, as in {@link #recordSchedule}
+     * @param index the index of the last entry that the backup has stored. The cluster retains later entries for the
+     *     backup.
+     * @param age the time since the archive last contained all acknowledged writes, or empty if it is unknown
      */
     @Preview
     public record ArchiveReport(String schedule, long index, Optional<Duration> age) {}
 
-    /** Like {@link #readEntries}, for a continuous backup, which may have read further than it has stored. */
+    /**
+     * Like {@link #readEntries}, but also reports the progress of a continuous backup, which may have read more entries
+     * than it has stored.
+     */
     @Preview
     public byte[] readEntriesToArchive(
             String endpoint, long clusterId, long firstIndex, ArchiveReport report, Duration timeout) {

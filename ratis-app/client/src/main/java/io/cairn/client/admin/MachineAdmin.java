@@ -24,25 +24,36 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Deploys, inspects and recovers the cluster's state machine. Needs the root role. Blocks and fails like
- * {@link io.cairn.client.Kv}; a call that the state of the cluster does not allow fails with FAILED_PRECONDITION, and a
- * message that says what to do. Thread-safe.
+ * Deploys, inspects and recovers the cluster's state machine. All methods require the root role. They block and report
+ * failures as described in {@link io.cairn.client.Kv}. If the state of the cluster does not allow a call, the call
+ * fails with FAILED_PRECONDITION and a message that explains what to do. Thread-safe.
+ *
+ * <pre>{@code
+ * // After replacing the --state-machine file on every peer:
+ * MachineAdmin.Activated code = client.machineAdmin().reload();
+ * System.out.println(code.name() + " " + code.checksum());
+ * }</pre>
  */
 public final class MachineAdmin {
-    /** A peer compiles and loads the file, which it gives up after a minute, and then replicates it. */
+    /**
+     * The timeout for a reload. A peer may take up to a minute to compile and load the file, and then replicates it.
+     */
     private static final Duration RELOAD_TIMEOUT = Duration.ofMinutes(2);
 
     private final Calls calls;
 
-    /** Not part of the API; use {@link io.cairn.client.CairnClient#machineAdmin()}. */
+    /** Internal constructor that is not part of the API. Use {@link io.cairn.client.CairnClient#machineAdmin()}. */
     public MachineAdmin(Calls calls) {
         this.calls = calls;
     }
 
     /**
-     * @param checksum the SHA-256 of the file of the code that is active now, in hexadecimal
-     * @param previous that of the code before; empty if there was none, and equal to the checksum if nothing has
-     *     changed
+     * The result of activating state machine code.
+     *
+     * @param name the state machine's name
+     * @param checksum the SHA-256 of the file whose code is now active, in hexadecimal
+     * @param previous the checksum of the previously active code, or empty if there was none. It equals
+     *     {@code checksum} if nothing has changed.
      */
     public record Activated(String name, String checksum, String previous) {
         private static Activated of(ActivateResponse wire) {
@@ -50,21 +61,30 @@ public final class MachineAdmin {
         }
     }
 
-    /** @param more whether further keys have the prefix */
+    /**
+     * A page of the state machine's own keys.
+     *
+     * @param keys the keys with their values
+     * @param more whether more keys have the prefix
+     */
     public record KeyPage(List<Map.Entry<Bytes, Bytes>> keys, boolean more) {}
 
     /** A pending or failed timer. */
     public record Timer(Bytes id, Instant due) {}
 
-    /** Works without a leader, and while a call of the state machine holds up all writes. */
+    /**
+     * Returns the status of the state machine. This method works without a leader, and while a call of the state
+     * machine is blocking all writes.
+     */
     public MachineStatus status() {
         return Calls.await(calls.read(
                 MachineAdminGrpc.getStatusMethod(), MachineStatusRequest.getDefaultInstance(), MachineStatus::of));
     }
 
     /**
-     * Makes the peers read their {@code --state-machine} files again, and activates the code if the files are equal.
-     * Commands that are submitted afterwards run with it. Ends a suspension after a stall, if the code has changed.
+     * Makes the peers read their {@code --state-machine} files again, and activates the code if the files are
+     * identical. Commands that are submitted afterwards run with the new code. If the state machine was suspended after
+     * a stall and the code has changed, the state machine resumes. The timeout of this call is two minutes.
      */
     public Activated reload() {
         return Activated.of(Calls.await(calls.anywhere(
@@ -76,9 +96,9 @@ public final class MachineAdmin {
     }
 
     /**
-     * Like {@link #reload}, for code that the cluster keeps.
+     * Like {@link #reload}, but activates code that the cluster has already stored, for example to roll back.
      *
-     * @param checksum the beginning of a {@link MachineStatus.Code#checksum}
+     * @param checksum a prefix of a {@link MachineStatus.Code#checksum}
      */
     public Activated activate(String checksum) {
         return Calls.await(calls.write(
@@ -88,11 +108,12 @@ public final class MachineAdmin {
     }
 
     /**
-     * Ends a suspension. If the members' data differs, this only chooses the copy: the suspension ends once the other
-     * members have fetched it, which {@link #status} shows.
+     * Resumes a suspended state machine. If the members' data has diverged, this call only selects the member whose
+     * data to keep. The state machine then resumes once the other members have fetched that data, which {@link #status}
+     * shows.
      *
-     * @param from the name or hexadecimal id of the member whose copy counts; may be empty if the members' data is
-     *     equal
+     * @param from the name or hexadecimal ID of the member whose data to keep. It may be empty if all members have the
+     *     same data.
      */
     public void resume(String from) {
         Calls.await(calls.write(
@@ -102,8 +123,9 @@ public final class MachineAdmin {
     }
 
     /**
-     * Skips the entry in which a call has stalled, without waiting for the members that are down, and returns its
-     * index. If one of them has applied the entry, the results that it gave to clients are lost.
+     * Skips the Raft log entry in which a call has stalled, and returns the entry's index. This method does not wait
+     * for members that are down. If such a member has applied the entry, the results that it returned to clients are
+     * lost.
      */
     public long skip() {
         return Calls.await(calls.write(
@@ -111,11 +133,11 @@ public final class MachineAdmin {
     }
 
     /**
-     * Reads the state machine's own keys from one peer, about a MiB at most.
+     * Reads a page of the state machine's own keys from one peer. A page contains at most about 1 MiB.
      *
-     * @param from the first key to return; empty for the first with the prefix
-     * @param limit 0 for no limit
-     * @param keysOnly whether to leave the values empty
+     * @param from the first key to return, or empty to start at the first key with the prefix
+     * @param limit the maximum number of keys, or 0 for as many as fit into the page
+     * @param keysOnly whether to omit the values
      */
     public KeyPage keys(Bytes prefix, Bytes from, int limit, boolean keysOnly) {
         MachineKeysRequest request = MachineKeysRequest.newBuilder()
@@ -135,25 +157,25 @@ public final class MachineAdmin {
     }
 
     /**
-     * Returns the timers that are due first.
+     * Returns the pending timers with the earliest due times.
      *
-     * @param limit from 1 to 1,000
+     * @param limit the maximum number of timers, from 1 to 1,000
      */
     public List<Timer> timers(int limit) {
         return timers(limit, false);
     }
 
     /**
-     * Returns the timers that have failed and wait for a retry, in the order in which they were due.
+     * Returns the timers that have failed and are waiting for a retry, in the order in which they were due.
      *
-     * @param limit from 1 to 1,000
+     * @param limit the maximum number of timers, from 1 to 1,000
      */
     @Preview
     public List<Timer> failedTimers(int limit) {
         return timers(limit, true);
     }
 
-    /** Schedules all failed timers again, and returns their number. Activating other code does so too. */
+    /** Reschedules all failed timers, and returns their number. Activating different code also reschedules them. */
     @Preview
     public long retryFailedTimers() {
         return resolveFailedTimers(false);

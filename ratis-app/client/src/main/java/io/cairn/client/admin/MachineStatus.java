@@ -11,16 +11,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state machine, as one peer and the members that it reaches see it.
+ * The status of the state machine, as reported by one peer and the members that it can reach.
  *
- * @param name empty until a state machine has been activated
- * @param inactive why no state machine is active; empty if one is
- * @param code the code that the cluster keeps, the most recently activated first; empty for an embedded state machine
- * @param droppedTimer the last timer that failed
+ * @param name the state machine's name, which is empty until a state machine has been activated
+ * @param version the state machine's version, which is 0 until a state machine has been activated
+ * @param inactive the reason why no state machine is active, or empty if one is active
+ * @param code the code that the cluster has stored, most recently activated first. The list is empty for an embedded
+ *     state machine.
+ * @param suspension the current suspension, or empty if the state machine is not suspended
+ * @param members the status on each member
+ * @param droppedTimer the last timer that failed, or empty if none has failed
  * @param keys the number of the state machine's own keys
- * @param timers the number of its pending timers
- * @param failedTimers the number of its timers that have failed and wait for a retry
- * @param confirmed whether a majority has confirmed that the peer is up to date; if not, all of this may be stale
+ * @param timers the number of pending timers
+ * @param failedTimers the number of timers that have failed and are waiting for a retry
+ * @param confirmed whether a majority has confirmed that the peer is up to date. If not, the whole status may be stale.
  */
 public record MachineStatus(
         String name,
@@ -39,7 +43,7 @@ public record MachineStatus(
         members = List.copyOf(members);
     }
 
-    /** A confirmed status without failed timers. */
+    /** Creates a confirmed status without failed timers. */
     public MachineStatus(
             String name,
             int version,
@@ -54,31 +58,44 @@ public record MachineStatus(
     }
 
     /**
+     * A build of the state machine's code that the cluster has stored.
+     *
      * @param checksum the SHA-256 of the file that the code was read from, in hexadecimal
-     * @param index the Raft log entry that last activated the code, at the time {@code activated}
+     * @param index the index of the Raft log entry that last activated the code
+     * @param activated the time of that entry
+     * @param active whether this code is currently active
      */
     public record Code(String checksum, int version, long bytes, long index, Instant activated, boolean active) {}
 
     /**
+     * A suspension of the state machine.
+     *
      * @param diverged whether the members' data differs
-     * @param fenced the keys and logs that are not served; a prefix ends with an asterisk
-     * @param chosenCopy the {@link Member#copy} that the members are fetching; empty until one is chosen
+     * @param fenced the keys and logs that the cluster does not serve during the suspension. A prefix ends with an
+     *     asterisk.
+     * @param chosenCopy the {@link Member#copy} that the members are fetching, or empty until a copy is chosen
      */
     public record Suspension(
             long index, Instant since, String reason, boolean diverged, List<String> fenced, String chosenCopy) {}
 
     /**
-     * Each text is empty if there is nothing to say, or if the member does not respond.
+     * The status of the state machine on one member. The strings described below are empty if they do not apply or if
+     * the member does not respond.
      *
-     * @param file the SHA-256 of the member's {@code --state-machine} file as it is now
-     * @param copy equal for members with equal data, while the members' data differs
-     * @param stall the call that holds up the member's writes
-     * @param difference the first entry for which another member had another result
+     * @param file the SHA-256 of the current content of the member's {@code --state-machine} file
+     * @param copy an identifier of the member's data, which is set only while the members' data differs. Members with
+     *     the same data have the same identifier.
+     * @param stall the call that is blocking the member's writes
+     * @param difference the first entry for which another member had a different result
      */
     public record Member(
             long id, String name, boolean responds, String file, String copy, String stall, String difference) {}
 
-    /** @param count how many timers have failed in the life of the cluster */
+    /**
+     * The last timer that failed.
+     *
+     * @param count the total number of timers that have failed in the lifetime of the cluster
+     */
     public record DroppedTimer(Bytes id, Instant time, String failure, long count) {}
 
     static MachineStatus of(MachineStatusResponse wire) {

@@ -23,17 +23,26 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Alarms, defragmentation and upgrades. Blocks and fails like {@link io.cairn.client.Kv}. */
+/**
+ * Manages alarms, defragmentation, data checks, upgrades and the retention of idempotency keys. Methods block and
+ * report failures as described in {@link io.cairn.client.Kv}. Thread-safe.
+ *
+ * <pre>{@code
+ * if (client.maintenance().planUpgrade().obstacles().isEmpty()) {
+ *     client.maintenance().finalizeUpgrade();
+ * }
+ * }</pre>
+ */
 public final class Maintenance {
     private final Async async;
 
-    /** Not part of the API; use {@link io.cairn.client.CairnClient#maintenance()}. */
+    /** Internal constructor that is not part of the API. Use {@link io.cairn.client.CairnClient#maintenance()}. */
     public Maintenance(Calls calls) {
         this.async = new Async(calls);
     }
 
     /**
-     * A condition that restricts what the cluster accepts.
+     * An alarm, which restricts the requests that the cluster accepts.
      *
      * @param memberId the ID of the member that raised the alarm, unsigned
      * @param type {@code NOSPACE} or {@code CORRUPT}, as in etcd
@@ -62,9 +71,10 @@ public final class Maintenance {
     }
 
     /**
-     * What finalizing an upgrade has changed, or would change.
+     * The result of finalizing an upgrade, or of a dry run.
      *
-     * @param after the versions after finalizing; equal to {@code before} if there is nothing to raise
+     * @param before the versions before finalizing
+     * @param after the versions after finalizing, which equal {@code before} if there is nothing to upgrade
      * @param obstacles one sentence for each member that blocks the upgrade
      */
     public record Upgrade(VersionInfo before, VersionInfo after, List<String> obstacles) {
@@ -79,25 +89,26 @@ public final class Maintenance {
     }
 
     /**
-     * The idempotency keys of all users.
+     * The retention and size of the idempotency keys of all users.
      *
-     * @param retention how long a key is remembered at least
-     * @param bytes what the keys and their results count against the quota
+     * @param retention the minimum time for which the cluster remembers a key
+     * @param bytes the space that the keys and their results count against the quota
      */
     @Preview
     public record IdempotencyKeys(Duration retention, long bytes) {}
 
-    /** Describes the idempotency keys. Needs the root role. */
+    /** Returns the retention and size of the idempotency keys. Requires the root role. */
     @Preview
     public IdempotencyKeys idempotencyKeys() {
         return idempotencyKeys(IdempotencyKeysRequest.newBuilder());
     }
 
     /**
-     * Sets how long idempotency keys are remembered. Older keys are removed in the background, which frees their space; a write that is repeated
-     * with such a key is applied again. Works while the quota is full. Needs the root role.
+     * Sets how long the cluster remembers idempotency keys. The cluster removes older keys in the background, which
+     * frees their space. A write that is repeated with a removed key is applied again. This method works even while the
+     * quota is full, and requires the root role.
      *
-     * @param retention from one second to 24 hours, which is the default
+     * @param retention from one second to 24 hours. The default is 24 hours.
      */
     @Preview
     public IdempotencyKeys retainIdempotencyKeys(Duration retention) {
@@ -112,7 +123,7 @@ public final class Maintenance {
                 keys -> new IdempotencyKeys(Duration.ofMillis(keys.getRetentionMs()), keys.getBytes())));
     }
 
-    /** The same calls, returning futures. */
+    /** Returns the asynchronous view of this API, whose methods return futures. */
     public Async async() {
         return async;
     }
@@ -127,37 +138,41 @@ public final class Maintenance {
         return Calls.await(async.disarm());
     }
 
-    /** Returns the disk space of deleted data to the file system, on the peer at {@code endpoint} only. */
+    /** Releases the disk space of deleted data to the file system. This affects only the peer at {@code endpoint}. */
     public Header defragment(String endpoint, Duration timeout) {
         return Calls.await(async.defragment(endpoint, timeout));
     }
 
-    /** Begins a {@link FullCheck}, which supersedes any running check, and returns the new check's Raft log index. */
+    /** Starts a {@link FullCheck}, which supersedes any running check, and returns the new check's Raft log index. */
     public long beginCheck() {
         return Calls.await(async.beginCheck());
     }
 
-    /** Returns the newest check known to the responding peer. Needs no leader. */
+    /** Returns the newest check known to the responding peer. This method works without a leader. */
     public FullCheck describeCheck() {
         return Calls.await(async.describeCheck());
     }
 
-    /** Reports what {@link #finalizeUpgrade} would change, and which members block the upgrade. */
+    /**
+     * Performs a dry run of {@link #finalizeUpgrade}, and reports what it would change and which members block the
+     * upgrade.
+     */
     public Upgrade planUpgrade() {
         return Calls.await(async.planUpgrade());
     }
 
     /**
      * Raises the cluster version and the state machine's version to the highest versions that all members support.
-     * Afterwards, peers cannot be rolled back to older builds or to older versions of the state machine. Safe to
-     * repeat. Fails with {@code FAILED_PRECONDITION} if a member blocks the upgrade.
+     * Afterwards, peers cannot be rolled back to older builds or to older versions of the state machine. This method is
+     * idempotent. It fails with {@code FAILED_PRECONDITION} if a member blocks the upgrade.
      */
     public Upgrade finalizeUpgrade() {
         return Calls.await(async.finalizeUpgrade());
     }
 
     /**
-     * The calls of {@link Maintenance} without blocking. Futures behave like those of {@link io.cairn.client.Kv.Async}.
+     * The asynchronous variant of {@link Maintenance}. Its futures follow the contract of
+     * {@link io.cairn.client.Kv.Async}.
      */
     public static final class Async {
         private final Calls calls;

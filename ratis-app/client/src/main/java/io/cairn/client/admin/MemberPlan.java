@@ -5,12 +5,12 @@ import io.cairn.common.Majority;
 import java.util.List;
 
 /**
- * What a membership change would do, according to the leader.
+ * The result of a dry run of a membership change on the leader. See {@link Members#plan}.
  *
- * @param steps what happens, in order and in words for an operator
- * @param quorums the current quorum, followed by each quorum that the change leads through; never empty
- * @param error the message with which the change would fail, which is etcd's; empty if it would be made
- * @param detail which members are in the way, and why; empty if there is no error or nothing to add to it
+ * @param steps human-readable descriptions of the steps of the change, in order
+ * @param quorums the current quorum, followed by the quorum after each configuration change. The list is never empty.
+ * @param error the etcd error message with which the change would fail, or empty if the change would succeed
+ * @param detail which members block the change, and why. It is empty if there is no error or no further information.
  */
 public record MemberPlan(List<String> steps, List<Quorum> quorums, String error, String detail) {
     public MemberPlan {
@@ -19,18 +19,22 @@ public record MemberPlan(List<String> steps, List<Quorum> quorums, String error,
     }
 
     /**
-     * The voters of one configuration.
+     * The voters of one cluster configuration.
      *
-     * @param inSync how many of the voters can take the next entry
+     * @param voters the number of voters
+     * @param inSync the number of voters that are in sync, which means that they can accept the next entry
      */
     public record Quorum(int voters, int inSync) {
-        /** How many more voters may fail before writes stop; 0 if none may, or writes would have stopped already. */
+        /**
+         * Returns how many more voters may fail before writes stop. For example, the result is 1 for three voters that
+         * are all in sync. It is 0 if no voter may fail, or if writes would already have stopped.
+         */
         public int toleratedFailures() {
             return Majority.toleratedFailures(inSync, voters);
         }
     }
 
-    /** Whether the leader would have made the change when it was asked. */
+    /** Returns whether the leader would have made the change at the time of the dry run. */
     public boolean isAllowed() {
         return error.isEmpty();
     }

@@ -22,11 +22,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Cluster membership and leadership. Ids are unsigned. Blocks and fails like {@link io.cairn.client.Kv}. */
+/**
+ * Manages the cluster's membership and leadership. Member IDs are unsigned. Methods block and report failures as
+ * described in {@link io.cairn.client.Kv}. Thread-safe.
+ *
+ * <pre>{@code
+ * Members.MemberAdded added = client.members().add("n4", List.of("http://10.0.0.4:2380"), true);
+ * // Start the peer n4, and wait until it has caught up.
+ * client.members().promote(added.member().id());
+ * }</pre>
+ */
 public final class Members {
     private final Async async;
 
-    /** Not part of the API; use {@link io.cairn.client.CairnClient#members()}. */
+    /** Internal constructor that is not part of the API. Use {@link io.cairn.client.CairnClient#members()}. */
     public Members(Calls calls) {
         this.async = new Async(calls);
     }
@@ -34,12 +43,13 @@ public final class Members {
     /**
      * A member of the cluster.
      *
-     * @param name the member's name; empty until its peer has started once
+     * @param name the member's name, which is empty until its peer has started once
      * @param peerUrls the URLs at which other members reach this member
-     * @param clientUrls the URLs at which clients reach this member; empty until its peer has started once
+     * @param clientUrls the URLs at which clients reach this member. The list is empty until its peer has started once.
      * @param learner whether the member is a learner, which has no vote
-     * @param label the name, or until there is one, the name with which the member was added; may be empty
-     * @param spareAfter for a spare, how long a voter must be down before this member replaces it; otherwise zero
+     * @param label the member's name or, until it has one, the name with which it was added. The label may be empty.
+     * @param spareAfter for a spare, how long a voter must be down before this member replaces it. The value is zero
+     *     for other members.
      * @param maintenance whether the member is under maintenance, so that no spare replaces it
      */
     public record Member(
@@ -87,18 +97,18 @@ public final class Members {
     }
 
     /**
-     * A member that was added.
+     * The result of adding a member.
      *
-     * @param member the new member; its name is empty until its peer starts
+     * @param member the new member, whose name is empty until its peer starts
      * @param list all members, including the new one
      */
     public record MemberAdded(Member member, MemberList list) {}
 
     /**
-     * How far the members have replicated the leader's Raft log.
+     * The members' progress in replicating the leader's Raft log.
      *
-     * @param commit index of the last entry that the leader has committed
-     * @param members the progress of each member; empty if the peer that was queried is not the leader
+     * @param commit the index of the last entry that the leader has committed
+     * @param members the progress of each member, or an empty list if the peer that was queried is not the leader
      */
     public record Replication(long commit, List<MemberProgress> members) {
         public Replication {
@@ -118,31 +128,35 @@ public final class Members {
      * One member's replication progress, as the leader sees it.
      *
      * @param voter whether the member currently counts toward a majority
-     * @param responsive whether the member responds; false once it has been silent for two election timeouts
-     * @param commit index of the last entry that the member reported as committed; 0 before its first report
+     * @param responsive whether the member responds. The value is false once the member has been silent for two
+     *     election timeouts.
+     * @param commit the index of the last entry that the member reported as committed, or 0 before its first report
      */
     public record MemberProgress(long id, boolean voter, boolean responsive, long commit) {}
 
-    /** The same calls, returning futures. */
+    /** Returns the asynchronous view of this API, whose methods return futures. */
     public Async async() {
         return async;
     }
 
-    /** Lists the members. Needs a majority. */
+    /** Lists the members with a linearizable read, which requires a majority. */
     public MemberList list() {
         return Calls.await(async.list());
     }
 
-    /** Lists the members that the peer at {@code endpoint} knows. Needs no majority; may be stale. */
+    /**
+     * Lists the members that the peer at {@code endpoint} knows. This method works without a majority, but its result
+     * may be stale.
+     */
     public MemberList listAt(String endpoint) {
         return Calls.await(async.listAt(endpoint));
     }
 
     /**
-     * Adds a member. Start its peer afterwards; the member does not count toward a majority until that peer has caught
+     * Adds a member. Start its peer afterwards. The member does not count toward a majority until that peer has caught
      * up.
      *
-     * @param name what to call the member until its peer has started; may be empty
+     * @param name a label for the member until its peer has started, or an empty string
      * @param peerUrls the URLs at which other members will reach the new member
      * @param learner whether the member stays without a vote until {@link #promote} is called
      */
@@ -151,32 +165,33 @@ public final class Members {
     }
 
     /**
-     * Adds a learner that is to take another member's place. Start its peer afterwards, and then call {@link #replace}.
-     * Unlike an ordinary learner, it may exceed {@code --max-learners} by one, and it is refused if the replacement would
-     * be.
+     * Adds a learner that will replace another member. Start its peer afterwards, and then call {@link #replace}.
+     * Unlike an ordinary learner, this learner may exceed {@code --max-learners} by one. The cluster rejects the call
+     * if it would reject the replacement.
      *
-     * @param name what to call the member until its peer has started; may be empty
-     * @param replacedId the member that it is to replace
+     * @param name a label for the member until its peer has started, or an empty string
+     * @param replacedId the ID of the member to replace
      */
     public MemberAdded addReplacement(String name, List<String> peerUrls, long replacedId) {
         return Calls.await(async.addReplacement(name, peerUrls, replacedId));
     }
 
     /**
-     * Has the leader check a change exactly as it would check the real one, and changes nothing. A refusal is part of the
-     * plan, but an unknown member or an invalid URL fails the call. Fails with UNIMPLEMENTED against etcd, and if the peer
-     * or the leader runs version 1.0.0.
+     * Performs a dry run of a membership change. The leader checks the change exactly as it would check a real one, but
+     * changes nothing. If the leader would reject the change, the returned plan contains the error. An unknown member
+     * or an invalid URL fails the call instead. The call fails with UNIMPLEMENTED against etcd, and if the peer or the
+     * leader runs version 1.0.0.
      */
     public MemberPlan plan(PlannedChange change) {
         return Calls.await(async.plan(change));
     }
 
-    /** Removes a member. Its peer stops by itself. */
+    /** Removes a member. Its peer stops automatically. */
     public MemberList remove(long id) {
         return Calls.await(async.remove(id));
     }
 
-    /** Promotes a learner that has caught up to a voter. */
+    /** Promotes a learner to a voter. The learner must have caught up. */
     public MemberList promote(long id) {
         return Calls.await(async.promote(id));
     }
@@ -187,32 +202,38 @@ public final class Members {
     }
 
     /**
-     * Replaces a member with a learner that has caught up. A voter that is in sync is removed after the learner is
-     * promoted, and any other is removed before, so the cluster never tolerates fewer failures than it did. The call
-     * is safe to repeat. However, if the leader fails between the two changes, a repeated call is refused; complete the
-     * replacement with {@link #promote} or {@link #remove}. Fails with UNIMPLEMENTED against etcd.
+     * Replaces a member with a learner that has caught up. If the member is a voter that is in sync, it is removed
+     * after the learner is promoted. Otherwise it is removed first. This order ensures that the cluster never tolerates
+     * fewer failures than before.
      *
-     * @param id the member to remove; its peer stops by itself
-     * @param learnerId the learner that takes its place
+     * <p>The call is safe to repeat. However, if the leader fails between the two changes, the cluster rejects a
+     * repeated call. In that case, complete the replacement with {@link #promote} or {@link #remove}. The call fails
+     * with UNIMPLEMENTED against etcd.
+     *
+     * @param id the ID of the member to remove. Its peer stops automatically.
+     * @param learnerId the ID of the learner that replaces the member
      */
     public MemberList replace(long id, long learnerId) {
         return Calls.await(async.replace(id, learnerId));
     }
 
     /**
-     * Makes a learner a spare. Once a voter has been down for the given time, the leader removes that voter and promotes the spare,
-     * provided that the spare and a majority of the voters are in sync. Fails with FAILED_PRECONDITION for a voter, and until an
-     * upgrade from 1.0 has been finalized. Fails with UNIMPLEMENTED against etcd.
+     * Makes a learner a spare. Once a voter has been down for the given time, the leader removes that voter and
+     * promotes the spare, provided that the spare and a majority of the voters are in sync. Fails with
+     * FAILED_PRECONDITION for a voter, and until an upgrade from 1.0 has been finalized. Fails with UNIMPLEMENTED
+     * against etcd.
      *
-     * @param after at least a millisecond, or zero to make the member an ordinary learner again
+     * @param after how long a voter must be down, which is at least a millisecond. Pass zero to make the member an
+     *     ordinary learner again.
      */
     public MemberList setSpare(long id, Duration after) {
         return Calls.await(async.setSpare(id, after));
     }
 
     /**
-     * Marks a member as under maintenance, or removes the mark. No spare replaces a marked voter, and a marked spare replaces no
-     * voter. Fails like {@link #setSpare}, and with FAILED_PRECONDITION if a takeover that involves the member has begun.
+     * Marks a member as under maintenance, or removes the mark. No spare replaces a marked voter, and a marked spare
+     * replaces no voter. Fails like {@link #setSpare}, and with FAILED_PRECONDITION if a takeover that involves the
+     * member has begun.
      */
     public MemberList setMaintenance(long id, boolean active) {
         return Calls.await(async.setMaintenance(id, active));
@@ -221,24 +242,26 @@ public final class Members {
     /**
      * Returns each member's replication progress. Fails with UNIMPLEMENTED against etcd.
      *
-     * @param endpoint the leader's endpoint; only the leader tracks progress
+     * @param endpoint the leader's endpoint, because only the leader tracks progress
      */
     public Replication replication(String endpoint) {
         return Calls.await(async.replication(endpoint));
     }
 
     /**
-     * Transfers leadership and waits until the new leader has taken over. Fails with FAILED_PRECONDITION if that member
-     * is not in sync with the leader.
+     * Transfers leadership and waits until the new leader has taken over. Fails with FAILED_PRECONDITION if the target
+     * member is not in sync with the leader.
      *
-     * @param endpoint the endpoint of the leader; any other peer fails with FAILED_PRECONDITION
-     * @param id the voter that becomes leader
+     * @param endpoint the endpoint of the leader. On any other peer, the call fails with FAILED_PRECONDITION.
+     * @param id the ID of the voter that becomes leader
      */
     public Header moveLeader(String endpoint, long id) {
         return Calls.await(async.moveLeader(endpoint, id));
     }
 
-    /** The calls of {@link Members} without blocking. Futures behave like those of {@link io.cairn.client.Kv.Async}. */
+    /**
+     * The asynchronous variant of {@link Members}. Its futures follow the contract of {@link io.cairn.client.Kv.Async}.
+     */
     public static final class Async {
         private static final MemberListRequest LINEARIZABLE =
                 MemberListRequest.newBuilder().setLinearizable(true).build();

@@ -13,44 +13,54 @@ import java.util.OptionalInt;
 import java.util.stream.Collectors;
 
 /**
- * The status that a Cairn peer reports. Ids are unsigned.
+ * The status of a Cairn peer, as returned by {@link Status#peer(String)}. IDs are unsigned.
  *
+ * @param name the peer's member name
  * @param id the peer's member ID
- * @param leaderId the member ID of the leader known to the peer, 0 for none
+ * @param clusterId the cluster's ID
+ * @param role the peer's role in Raft
+ * @param leaderId the member ID of the leader known to the peer, or 0 for none
+ * @param term the peer's Raft term
  * @param index the index of the last entry in the peer's Raft log
  * @param commit the index of the last entry that the peer knows to be committed
  * @param applied the index of the last entry applied to the peer's store
  * @param revision the current revision of the peer's store
- * @param compactRevision oldest revision that can still be read
- * @param snapshotIndex the index of the last entry in the peer's newest snapshot, 0 if there is no snapshot
- * @param snapshotAge time since the newest snapshot was finished, empty if there is no snapshot
- * @param raftLog the entries in the peer's Raft log and their size; the last index is {@code index}
+ * @param compactRevision the oldest revision that can still be read
+ * @param snapshotIndex the index of the last entry in the peer's newest snapshot, or 0 if there is no snapshot
+ * @param snapshotAge the time since the newest snapshot was finished, or empty if there is no snapshot
+ * @param raftLog the range and size of the peer's Raft log, whose last index is {@code index}
  * @param raftLogMaxBytes the size limit of the Raft log on disk
  * @param lag the number of committed entries that the peer has not applied yet
- * @param toleratedFailures how many more voters may fail before writes stop, counting only those in sync; only the leader knows
+ * @param toleratedFailures how many more voters may fail before writes stop, counting only voters that are in sync.
+ *     Only the leader reports this value.
  * @param ready whether the peer serves linearizable requests
- * @param reason why the peer is not ready; empty if it is ready
- * @param etcdVersion version of the etcd API that the peer serves
+ * @param reason the reason why the peer is not ready, or empty if it is ready
+ * @param cairnVersion the version of Cairn that the peer runs
+ * @param etcdVersion the version of the etcd API that the peer serves
  * @param dbBytes the size of the peer's store on disk
  * @param userData the amount of data in the logs and the state machine
- * @param backupAge age of the newest good scheduled backup known to this peer; empty if there is none
- * @param backupInterval time between scheduled backups; zero if there is no schedule
+ * @param disk the usage of the disk that contains the data directory
+ * @param backupAge the age of the newest successful scheduled backup known to this peer, or empty if there is none
+ * @param backupInterval the time between scheduled backups, or zero if there is no schedule
  * @param backupContinuous whether the schedule archives the Raft log
- * @param backupArchiveAge time since the archive that is furthest behind last held all acknowledged writes; empty until
- *     the peer has had a report from each continuous schedule
+ * @param backupArchiveAge the time since the archive with the largest lag last contained all acknowledged writes. It is
+ *     empty until the peer has received a report from each continuous schedule.
  * @param transfers the snapshots that the peer is sending or receiving
- * @param activeVersions the versions that the cluster runs at, as of the last Raft log entry that this peer has applied
+ * @param activeVersions the versions that are active in the cluster, as of the last Raft log entry that this peer has
+ *     applied
  * @param supportedVersions the highest versions that the peer can run
- * @param clockSkew how far the peer's clock is ahead of the cluster's time; negative if it is behind, zero if that is
- *     not known
- * @param checks the status of the full checks of the members' data; empty while the peer's store is closed
- * @param repairAge time since the peer repaired its store; present only while the evidence kept from that repair
- *     prevents another repair
+ * @param clockSkew how far the peer's clock is ahead of the cluster's time. The value is negative if the clock is
+ *     behind, and zero if the skew is unknown.
+ * @param checks the status of the full checks of the members' data, or empty while the peer's store is closed
+ * @param repairAge the time since the peer repaired its store. It is present only while the evidence kept from that
+ *     repair prevents another repair.
  * @param findings the health rules that the peer violates
- * @param abstentions the rules about the cluster that the peer cannot judge, because it may have missed their schedule
- * @param startup how the peer got its state back when it started; empty until it has caught up
- * @param stalls what the peer's disk and apply thread keep it waiting for; empty if its version does not measure that
- * @param followers whether each other member can take the next entry, by member ID; only the leader knows
+ * @param abstentions the cluster-wide health rules that the peer cannot evaluate, because it is not ready and may not
+ *     know their schedule yet
+ * @param startup how the peer recovered its state at startup, or empty until it has caught up
+ * @param stalls the current delays of the peer's disk and apply thread, or empty if the peer's version does not measure
+ *     them
+ * @param followers the replication state of each other member, by member ID. Only the leader reports these states.
  */
 public record PeerStatus(
         String name,
@@ -99,32 +109,41 @@ public record PeerStatus(
         transfers = List.copyOf(transfers);
     }
 
-    /** Role of a peer in Raft. */
+    /** The role of a peer in Raft. */
     public enum Role {
         /** The peer did not report a known role. */
         UNKNOWN,
+        /** The leader, which replicates entries to the other members. */
         LEADER,
+        /** A voter that receives entries from the leader. */
         FOLLOWER,
+        /** A voter that is campaigning to become the leader. */
         CANDIDATE,
         /** A non-voting follower. */
         LISTENER
     }
 
-    /** Whether a member can take the next entry, as the leader sees it, and if it cannot, why. */
+    /**
+     * The replication state of a member, as the leader sees it. The state shows whether the member can accept the next
+     * entry and, if not, why.
+     */
     public enum Replication {
-        /** The leader has only just begun to replicate to the member, or reported a state that this client does not know. */
+        /**
+         * The leader has only just begun to replicate to the member, or reported a state that this client does not
+         * know.
+         */
         UNKNOWN,
         /** The member has acknowledged every entry that the leader had four election timeouts ago. */
         IN_SYNC,
-        /** The member acknowledges entries, but is further behind than that. */
+        /** The member acknowledges entries, but lacks some that the leader had four election timeouts ago. */
         LAGGING,
-        /** The member answers heartbeats and lacks entries, but acknowledges none. */
+        /** The member responds to heartbeats and is missing entries, but does not acknowledge any. */
         STALLED,
         /** The leader has purged entries that the member needs. */
         NEEDS_SNAPSHOT,
         /** The member's disk is full. */
         NO_SPACE,
-        /** The member does not answer heartbeats. */
+        /** The member does not respond to heartbeats. */
         UNREACHABLE;
 
         private static Replication of(Follower wire) {
@@ -141,11 +160,11 @@ public record PeerStatus(
     }
 
     /**
-     * What a peer's disk and apply thread are keeping it waiting for.
+     * The current delays of a peer's disk and apply thread.
      *
-     * @param disk how long a pending write to the data directory has made no progress; zero if none is pending
+     * @param disk how long a pending write to the data directory has made no progress, or zero if none is pending
      * @param sync how long the fastest of the last three test syncs took
-     * @param apply how long the next committed entry has waited to be applied; zero if there is none
+     * @param apply how long the next committed entry has waited to be applied, or zero if there is none
      */
     public record Stalls(Duration disk, Duration sync, Duration apply) {
         private static Stalls of(io.cairn.api.admin.Stalls wire) {
@@ -157,12 +176,13 @@ public record PeerStatus(
     }
 
     /**
-     * The disk that holds a peer's data directory.
+     * The usage of the disk that contains a peer's data directory.
      *
-     * @param freeBytes space available to the peer
-     * @param totalBytes size of the file system
-     * @param reserveBytes space the peer reserves for its Raft log
-     * @param level {@code ok}, {@code low}, {@code purging} or {@code refusing}; empty if not reported
+     * @param freeBytes the space available to the peer
+     * @param totalBytes the size of the file system
+     * @param reserveBytes the space that the peer reserves for its Raft log
+     * @param level {@code ok}, {@code low}, {@code purging} or {@code refusing}, or empty if the peer does not report a
+     *     level
      */
     public record Disk(long freeBytes, long totalBytes, long reserveBytes, String level) {
         private static Disk of(io.cairn.api.admin.Disk wire) {
@@ -174,13 +194,13 @@ public record PeerStatus(
      * A snapshot that is being copied between this peer and another.
      *
      * @param sending true if this peer sends the snapshot, false if it receives the snapshot
-     * @param peerId member id of the other peer
+     * @param peerId the member ID of the other peer
      * @param index the index of the last entry in the snapshot
      * @param bytes the number of bytes that the receiver has, including reused bytes
      * @param totalBytes the size of the snapshot
      * @param reusedBytes the number of bytes that the receiver already had and did not fetch
-     * @param bytesPerSecond current rate
-     * @param eta time left; empty if unknown
+     * @param bytesPerSecond the current transfer rate
+     * @param eta the estimated remaining time, or empty if it is unknown
      */
     public record Transfer(
             boolean sending,
@@ -207,14 +227,14 @@ public record PeerStatus(
     }
 
     /**
-     * What a peer knows of the {@linkplain FullCheck full checks}.
+     * The status of the {@linkplain FullCheck full checks}, as known to one peer.
      *
-     * @param age the age of the last complete check; empty if there is none
-     * @param interval the interval between scheduled checks, according to this peer's settings; zero if no checks are
-     *     scheduled
-     * @param incomplete the number of checks begun since the last complete check, including a running check
-     * @param damage what is known to be wrong with this peer's store, if it is the only member and so cannot repair it;
-     *     otherwise empty
+     * @param age the age of the last complete check, or empty if there is none
+     * @param interval the interval between scheduled checks, according to this peer's settings, or zero if no checks
+     *     are scheduled
+     * @param incomplete the number of checks started since the last complete check, including a running check
+     * @param damage a description of known corruption in this peer's store, if the peer is the only member and
+     *     therefore cannot repair the store. It is empty otherwise.
      */
     public record Checks(Optional<Duration> age, Duration interval, int incomplete, String damage) {
         private static Checks of(io.cairn.api.admin.Checks wire) {
@@ -227,14 +247,15 @@ public record PeerStatus(
     }
 
     /**
-     * Something that needs an operator's attention.
+     * A violated health rule, which needs an operator's attention.
      *
      * @param rule the name of the violated health rule, as in the label of the metric {@code cairn_finding}
      * @param problem a description of the problem, phrased to follow the peer's name unless the finding concerns the
      *     cluster
-     * @param overdue the age of whatever is overdue; present only if the finding concerns the cluster. A lagging peer
-     *     may have outdated information, so such a finding counts only if every peer that responds reports it or
-     *     abstains, and the lowest age is the correct one
+     * @param advice the recommended action
+     * @param overdue the age of the overdue item, which is present only if the finding concerns the cluster. A lagging
+     *     peer may have outdated information, so such a finding counts only if every peer that responds reports it or
+     *     abstains. The lowest reported age is the correct one.
      */
     public record Finding(String rule, String problem, String advice, Optional<Duration> overdue) {
         private static Finding of(io.cairn.api.admin.Finding wire) {
@@ -247,12 +268,14 @@ public record PeerStatus(
     }
 
     /**
-     * How a peer got its state back when it started.
+     * A report on how a peer recovered its state at startup.
      *
-     * @param snapshotIndex the last entry of the snapshot that it started from, its own or another peer's; 0 if there was none
-     * @param replayedEntries the entries that it applied until it had caught up
-     * @param took the time from opening the data directory until then
-     * @param phases the duration of each phase of the start, in order and by name, for example {@code store} or {@code catch_up}; empty for a peer of version 1.0.0
+     * @param snapshotIndex the index of the last entry in the snapshot that the peer started from, or 0 if there was
+     *     none. The snapshot may be the peer's own or another peer's.
+     * @param replayedEntries the number of entries that the peer applied until it had caught up
+     * @param took the time from opening the data directory until the peer had caught up
+     * @param phases the duration of each startup phase, in order and by name, for example {@code store} or
+     *     {@code catch_up}. The map is empty for a peer of version 1.0.0.
      */
     public record Startup(long snapshotIndex, long replayedEntries, Duration took, Map<String, Duration> phases) {
         public Startup {
@@ -339,7 +362,7 @@ public record PeerStatus(
      */
     public record UserData(
             long logs, long records, long recordBytes, long machineKeys, long timers, long machineBytes) {
-        /** Whether there is no log, and the state machine has neither a key nor a timer. */
+        /** Returns whether there is no log, and the state machine has neither a key nor a timer. */
         public boolean isEmpty() {
             return logs == 0 && machineKeys == 0 && timers == 0;
         }

@@ -4,7 +4,16 @@ import io.cairn.api.admin.PlanMemberChangeRequest;
 import io.cairn.api.admin.ReplaceMemberRequest;
 import java.util.List;
 
-/** A membership change to check with {@link Members#plan}. Immutable. */
+/**
+ * A membership change for a dry run with {@link Members#plan}. Immutable.
+ *
+ * <pre>{@code
+ * MemberPlan plan = client.members().plan(PlannedChange.remove(id));
+ * if (plan.isAllowed()) {
+ *     client.members().remove(id);
+ * }
+ * }</pre>
+ */
 public final class PlannedChange {
     private final PlanMemberChangeRequest request;
 
@@ -12,12 +21,14 @@ public final class PlannedChange {
         this.request = request.build();
     }
 
-    /** See {@link Members#add}. */
+    /** Returns the change that {@link Members#add} would make. */
     public static PlannedChange add(String name, List<String> peerUrls, boolean learner) {
         return add(addition(name, peerUrls).setLearner(learner));
     }
 
-    /** See {@link Members#addReplacement}. The plan includes the replacement that follows. */
+    /**
+     * Returns the change that {@link Members#addReplacement} would make. The plan includes the subsequent replacement.
+     */
     public static PlannedChange addReplacement(String name, List<String> peerUrls, long replacedId) {
         return add(addition(name, peerUrls).setLearner(true).setReplaces(replacedId));
     }
@@ -30,23 +41,23 @@ public final class PlannedChange {
         return new PlannedChange(PlanMemberChangeRequest.newBuilder().setAdd(addition));
     }
 
-    /** See {@link Members#remove}. */
+    /** Returns the change that {@link Members#remove} would make. */
     public static PlannedChange remove(long id) {
         return new PlannedChange(PlanMemberChangeRequest.newBuilder().setRemove(id));
     }
 
-    /** See {@link Members#promote}. */
+    /** Returns the change that {@link Members#promote} would make. */
     public static PlannedChange promote(long id) {
         return new PlannedChange(PlanMemberChangeRequest.newBuilder().setPromote(id));
     }
 
-    /** See {@link Members#update}. */
+    /** Returns the change that {@link Members#update} would make. */
     public static PlannedChange update(long id, List<String> peerUrls) {
         return new PlannedChange(PlanMemberChangeRequest.newBuilder()
                 .setUpdate(PlanMemberChangeRequest.Update.newBuilder().setId(id).addAllPeerUrls(peerUrls)));
     }
 
-    /** See {@link Members#replace}. */
+    /** Returns the change that {@link Members#replace} would make. */
     public static PlannedChange replace(long id, long learnerId) {
         return new PlannedChange(PlanMemberChangeRequest.newBuilder()
                 .setReplace(ReplaceMemberRequest.newBuilder().setId(id).setBy(learnerId)));

@@ -1,9 +1,10 @@
 package io.cairn.client.admin;
 
 /**
- * Consecutive entries of a peer's Raft log. Empty if {@code lastIndex} is below {@code firstIndex}.
+ * A range of consecutive entries in a peer's Raft log. Both indexes are inclusive, and the range is empty if
+ * {@code lastIndex} is below {@code firstIndex}.
  *
- * @param bytes the size of the files that hold these entries, including preallocated space
+ * @param bytes the size of the files that contain these entries, including preallocated space
  */
 public record RaftLogExtent(long firstIndex, long lastIndex, long bytes) {
     static RaftLogExtent of(io.cairn.api.admin.RaftLogExtent wire) {

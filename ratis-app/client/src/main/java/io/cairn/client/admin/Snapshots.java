@@ -13,13 +13,19 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The snapshots of individual peers. Each peer takes its own snapshots and purges the Raft log entries that they cover.
- * Fails with UNIMPLEMENTED against etcd; otherwise blocks and fails like {@link io.cairn.client.Kv}.
+ * Takes and lists the snapshots of individual peers. Each peer takes its own snapshots and purges the Raft log entries
+ * that they cover. Methods block and report failures as described in {@link io.cairn.client.Kv}, and fail with
+ * UNIMPLEMENTED against etcd. Thread-safe.
+ *
+ * <pre>{@code
+ * Snapshots.SnapshotTaken taken = client.snapshots().create("127.0.0.1:2379", Duration.ofMinutes(1));
+ * System.out.println("snapshot at index " + taken.snapshot().index());
+ * }</pre>
  */
 public final class Snapshots {
     private final Async async;
 
-    /** Not part of the API; use {@link io.cairn.client.CairnClient#snapshots()}. */
+    /** Internal constructor that is not part of the API. Use {@link io.cairn.client.CairnClient#snapshots()}. */
     public Snapshots(Calls calls) {
         this.async = new Async(calls);
     }
@@ -29,9 +35,9 @@ public final class Snapshots {
      *
      * @param term the term of the last entry in the snapshot
      * @param index the index of the last entry in the snapshot
-     * @param revision the store revision that the snapshot holds
+     * @param revision the store revision of the snapshot
      * @param bytes the size of all the snapshot's files, including files shared with other snapshots
-     * @param created when the snapshot was finished, by the peer's clock
+     * @param created when the snapshot was finished, according to the peer's clock
      */
     public record Snapshot(long term, long index, long revision, long bytes, Instant created) {
         static Snapshot of(io.cairn.api.admin.Snapshot wire) {
@@ -45,15 +51,15 @@ public final class Snapshots {
     }
 
     /**
-     * A snapshot taken on request, and what it cost.
+     * A snapshot that was taken on request, with measurements of its impact on the peer.
      *
      * @param took the time that it took to write the snapshot
      * @param maxApplyDelay the longest time that a committed entry waited to be applied while the snapshot was taken
      * @param applyGaps a histogram of the time between applied entries while the snapshot was taken, shortest gaps
-     *     first; empty if the peer does not count them
+     *     first. The list is empty if the peer does not measure the gaps.
      * @param raftLogBefore the Raft log on disk before the snapshot
      * @param raftLogAfter the Raft log on disk after it was purged
-     * @param heldBy why entries from before the request are still in the Raft log; empty if none are
+     * @param heldBy the reason why entries from before the request are still in the Raft log, or empty if none are
      */
     public record SnapshotTaken(
             Snapshot snapshot,
@@ -82,8 +88,8 @@ public final class Snapshots {
     /**
      * A bucket of the histogram of gaps between applied entries.
      *
-     * @param upTo upper bound of the bucket, inclusive; empty for the last bucket
-     * @param count number of gaps in the bucket
+     * @param upTo the inclusive upper bound of the bucket, or empty for the last bucket
+     * @param count the number of gaps in the bucket
      */
     public record GapCount(Optional<Duration> upTo, long count) {
         private static GapCount of(io.cairn.api.admin.GapCount wire) {
@@ -94,12 +100,15 @@ public final class Snapshots {
         }
     }
 
-    /** The same calls, returning futures. */
+    /** Returns the asynchronous view of this API, whose methods return futures. */
     public Async async() {
         return async;
     }
 
-    /** Takes a snapshot on the peer at {@code endpoint} and truncates its Raft log to the entries that follow the call. */
+    /**
+     * Takes a snapshot on the peer at {@code endpoint}, and purges the Raft log entries from before this call. If the
+     * peer has to keep some of them, {@link SnapshotTaken#heldBy()} returns the reason.
+     */
     public SnapshotTaken create(String endpoint, Duration timeout) {
         return Calls.await(async.create(endpoint, timeout));
     }
@@ -110,7 +119,8 @@ public final class Snapshots {
     }
 
     /**
-     * The calls of {@link Snapshots} without blocking. Futures behave like those of {@link io.cairn.client.Kv.Async}.
+     * The asynchronous variant of {@link Snapshots}. Its futures follow the contract of
+     * {@link io.cairn.client.Kv.Async}.
      */
     public static final class Async {
         private final Calls calls;

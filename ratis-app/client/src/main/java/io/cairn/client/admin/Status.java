@@ -23,30 +23,38 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The status of individual peers. Each call goes to the given endpoint only, which need not be one that the client was
- * created with. Blocks and fails like {@link io.cairn.client.Kv}.
+ * Queries the status of individual peers. Each call goes only to the given endpoint, which need not be one of the
+ * client's configured endpoints. Methods block and report failures as described in {@link io.cairn.client.Kv}.
+ * Thread-safe.
+ *
+ * <pre>{@code
+ * for (String endpoint : client.endpoints()) {
+ *     PeerStatus peer = client.status().peer(endpoint);
+ *     System.out.println(peer.name() + " " + peer.role() + " ready=" + peer.ready());
+ * }
+ * }</pre>
  */
 public final class Status {
     private final Async async;
 
-    /** Not part of the API; use {@link io.cairn.client.CairnClient#status()}. */
+    /** Internal constructor that is not part of the API. Use {@link io.cairn.client.CairnClient#status()}. */
     public Status(Calls calls) {
         this.async = new Async(calls);
     }
 
     /**
-     * The status that a member reports in etcd's terms; a real etcd reports it too.
+     * The status of a member in the format of etcd's API. Both Cairn and etcd report it.
      *
      * @param version the version of the API that the member serves
      * @param dbSize the size of the member's store on disk, in bytes
      * @param dbSizeInUse the number of bytes of {@code dbSize} that hold data
-     * @param leader member id of the leader, unsigned, 0 for none
+     * @param leader the unsigned member ID of the leader, or 0 for none
      * @param raftIndex the index of the last committed entry
      * @param raftAppliedIndex the index of the last applied entry
      * @param errors human-readable alarms and other problems
      * @param learner whether the member is a learner, which has no vote
-     * @param storageVersion version of the member's data format; empty if not reported
-     * @param dbSizeQuota size in bytes at which writes are rejected; 0 if not reported
+     * @param storageVersion the version of the member's data format, or empty if it is not reported
+     * @param dbSizeQuota the size in bytes at which writes are rejected, or 0 if it is not reported
      * @param downgrade the cluster's downgrade status
      */
     public record EtcdStatus(
@@ -88,9 +96,10 @@ public final class Status {
     }
 
     /**
-     * Whether the cluster is downgrading to an earlier version. Never enabled on Cairn.
+     * The downgrade status of the cluster.
      *
-     * @param target the target version; empty if there is none
+     * @param enabled whether the cluster is downgrading to an earlier version, which is never the case for Cairn
+     * @param target the target version, or empty if there is none
      */
     public record Downgrade(boolean enabled, String target) {}
 
@@ -99,8 +108,8 @@ public final class Status {
      * {@code compactRevision} and {@code hashRevision} are also equal.
      *
      * @param hash the hash, an unsigned 32-bit value
-     * @param compactRevision the revision of the last compaction, -1 for none
-     * @param hashRevision the revision up to which keys were hashed; 0 if not reported
+     * @param compactRevision the revision of the last compaction, or -1 for none
+     * @param hashRevision the revision up to which keys were hashed, or 0 if it is not reported
      */
     public record KvHash(Header header, long hash, long compactRevision, long hashRevision) {
         static KvHash of(HashKVResponse wire) {
@@ -113,7 +122,7 @@ public final class Status {
     }
 
     /**
-     * Why a peer keeps each part of its Raft log.
+     * The reasons why a peer retains each part of its Raft log.
      *
      * @param parts the parts of the Raft log, oldest first
      * @param maxBytes the size limit of the Raft log on disk
@@ -136,13 +145,14 @@ public final class Status {
     /**
      * Consecutive Raft log files that are kept for the same reason.
      *
-     * @param heldBy {@code snapshot}, {@code retained}, {@code transfer}, {@code archive} or {@code open}
+     * @param heldBy the category of the reason, which is {@code snapshot}, {@code retained}, {@code transfer},
+     *     {@code archive} or {@code open}
      * @param reason a human-readable explanation
      */
     public record RaftLogPart(RaftLogExtent extent, String heldBy, String reason) {}
 
     /**
-     * What a peer found when it called every member's peer port, its own included.
+     * The results of a connectivity check, in which one peer calls the peer port of every member, including its own.
      *
      * @param advertisedUrl the peer URL in the probing peer's own settings, which may differ from the URL that the
      *     cluster knows
@@ -168,31 +178,34 @@ public final class Status {
     }
 
     /**
-     * One call to a member's peer port.
+     * The result of one call to a member's peer port.
      *
-     * @param address the {@code host:port} that the cluster knows for the member
-     * @param error why the call failed; empty if the member responded
-     * @param status the member's status, which it gives to its peers even while its client port is closed; empty if it
-     *     gave none in time
+     * @param id the member's ID
+     * @param address the {@code host:port} that the cluster has registered for the member
+     * @param error the reason why the call failed, or empty if the member responded
+     * @param status the member's status, or empty if it did not arrive in time. A member reports its status to other
+     *     peers even while its client port is closed.
      */
     public record Probe(long id, String address, String error, Optional<PeerStatus> status) {
-        /** Whether the member responded. */
+        /** Returns whether the member responded. */
         public boolean isSuccess() {
             return error.isEmpty();
         }
     }
 
-    /** The same calls, returning futures. */
+    /** Returns the asynchronous view of this API, whose methods return futures. */
     public Async async() {
         return async;
     }
 
-    /** Returns the status of a Cairn peer. Needs no leader. Fails with UNIMPLEMENTED against etcd. */
+    /**
+     * Returns the status of a Cairn peer. This method works without a leader. It fails with UNIMPLEMENTED against etcd.
+     */
     public PeerStatus peer(String endpoint) {
         return Calls.await(async.peer(endpoint));
     }
 
-    /** Returns the status of a member in etcd's terms. Needs no leader. */
+    /** Returns the status of a member in the format of etcd's API. This method works without a leader. */
     public EtcdStatus etcd(String endpoint) {
         return Calls.await(async.etcd(endpoint));
     }
@@ -202,7 +215,7 @@ public final class Status {
         return Calls.await(async.health(endpoint));
     }
 
-    /** Hashes all key-values up to {@code revision}, 0 for the current one. */
+    /** Returns a hash of all keys and values up to {@code revision}, where 0 means the current revision. */
     public KvHash hashKv(String endpoint, long revision) {
         return Calls.await(async.hashKv(endpoint, revision));
     }
@@ -218,14 +231,16 @@ public final class Status {
     }
 
     /**
-     * Asks the peer to call every member's peer port, and returns the results. Needs no leader. Fails with
-     * UNIMPLEMENTED against etcd.
+     * Makes the peer call every member's peer port, and returns the results. This method works without a leader. It
+     * fails with UNIMPLEMENTED against etcd.
      */
     public Probes probePeers(String endpoint) {
         return Calls.await(async.probePeers(endpoint));
     }
 
-    /** The calls of {@link Status} without blocking. Futures behave like those of {@link io.cairn.client.Kv.Async}. */
+    /**
+     * The asynchronous variant of {@link Status}. Its futures follow the contract of {@link io.cairn.client.Kv.Async}.
+     */
     public static final class Async {
         /** Reads the key that etcd's own health check reads. It need not exist. */
         private static final RangeRequest HEALTH = RangeRequest.newBuilder()

@@ -24,14 +24,22 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
 /**
- * Request statistics, request logs and key history. Each peer sees only its own clients, so these calls return futures
- * that let you query all peers in parallel. Futures behave like those of {@link io.cairn.client.Kv.Async}. Requires the
- * root role; fails with UNIMPLEMENTED against etcd. Thread-safe.
+ * Provides request statistics, request logs and key history. Each peer sees only the requests of its own clients, so
+ * the calls return futures that let you query all peers in parallel. The futures follow the contract of
+ * {@link io.cairn.client.Kv.Async}. All calls require the root role, and fail with UNIMPLEMENTED against etcd.
+ * Thread-safe.
+ *
+ * <pre>{@code
+ * Traffic.Recording<Traffic.Load> top = client.traffic().top(Traffic.Group.PREFIX, 2);
+ * top.poll(endpoint, false).join(); // Starts the recording.
+ * Thread.sleep(5000);
+ * Traffic.Load load = top.poll(endpoint, true).join();
+ * }</pre>
  */
 public final class Traffic {
     private final Calls calls;
 
-    /** Not part of the API; use {@link io.cairn.client.CairnClient#traffic()}. */
+    /** Internal constructor that is not part of the API. Use {@link io.cairn.client.CairnClient#traffic()}. */
     public Traffic(Calls calls) {
         this.calls = calls;
     }
@@ -47,7 +55,7 @@ public final class Traffic {
         CompletableFuture<T> poll(String endpoint, boolean last);
     }
 
-    /** How requests are grouped. */
+    /** The attribute by which {@link Traffic#top} groups requests. */
     public enum Group {
         PREFIX,
         KEY,
@@ -59,7 +67,7 @@ public final class Traffic {
     /**
      * The load on one peer.
      *
-     * @param period the period that the rows cover; zero for a first poll
+     * @param period the period that the rows cover, which is zero for the first poll
      */
     public record Load(Duration period, List<LoadRow> rows) {
         public Load {
@@ -74,11 +82,13 @@ public final class Traffic {
     }
 
     /**
-     * Totals for one group of requests.
+     * The totals for one group of requests.
      *
-     * @param name the group's name; empty for requests without a key or a user, {@code (others)} for requests that
-     *     overflowed the table
-     * @param timed number of requests included in {@code total} and {@code max}: all except stream messages
+     * @param name the group's name. It is empty for requests without a key or a user, and {@code (others)} for requests
+     *     that did not fit into the peer's table of groups.
+     * @param timed the number of requests included in {@code total} and {@code max}, which excludes stream messages
+     * @param total the sum of the latencies
+     * @param max the highest latency
      */
     public record LoadRow(
             Bytes name,
@@ -103,9 +113,9 @@ public final class Traffic {
     }
 
     /**
-     * Requests to one peer, oldest first.
+     * The recorded requests to one peer, oldest first.
      *
-     * @param dropped number of matching requests dropped because the peer's buffer was full
+     * @param dropped the number of matching requests dropped because the peer's buffer was full
      */
     public record RequestLog(List<Request> requests, long dropped) {
         public RequestLog {
@@ -119,12 +129,12 @@ public final class Traffic {
     }
 
     /**
-     * One request.
+     * A recorded request.
      *
      * @param key the request's first key that matches the prefix, truncated to 256 bytes
-     * @param rangeEnd the end of the key range; empty for a single key
-     * @param code name of the gRPC status code
-     * @param took the request's latency; zero for a message of a stream
+     * @param rangeEnd the end of the key range, or empty for a single key
+     * @param code the name of the gRPC status code
+     * @param took the request's latency, or zero for a message of a stream
      */
     public record Request(
             Author author,
@@ -151,9 +161,9 @@ public final class Traffic {
     /**
      * The origin of a request.
      *
-     * @param time when the peer responded, by its own clock
-     * @param user the user's name; empty while authentication is disabled
-     * @param client IP address and port
+     * @param time when the peer responded, according to its own clock
+     * @param user the user's name, which is empty while authentication is disabled
+     * @param client the client's IP address and port
      */
     public record Author(Instant time, String user, String client) {
         private static Author of(RevisionAuthor wire) {
@@ -164,7 +174,7 @@ public final class Traffic {
     /**
      * One change of a key.
      *
-     * @param lease the lease that a put attached the key to, 0 for none
+     * @param lease the ID of the lease that a put attached the key to, or 0 for none
      */
     public record Change(long revision, boolean deleted, int valueBytes, long lease) {
         private static Change of(HistoryEntry wire) {
@@ -173,9 +183,10 @@ public final class Traffic {
     }
 
     /**
-     * Aggregates requests by group.
+     * Returns a recording that aggregates requests by group.
      *
-     * @param depth number of segments in a prefix: with 2, {@code /a/b/c/d} counts as {@code /a/b/}
+     * @param depth the number of segments in a prefix. For example, with a depth of 2, {@code /a/b/c/d} counts as
+     *     {@code /a/b/}.
      */
     public Recording<Load> top(Group group, int depth) {
         TopRequest request = TopRequest.newBuilder()
@@ -191,7 +202,7 @@ public final class Traffic {
     }
 
     /**
-     * Lists the requests that match all arguments that are not empty.
+     * Returns a recording of the individual requests that match all filters. An empty argument disables its filter.
      *
      * @param client an IP address, with or without a port
      */
@@ -212,7 +223,7 @@ public final class Traffic {
     /**
      * Reads a key's uncompacted changes from any peer, newest first.
      *
-     * @param revision the newest revision to include, which must not be compacted; 0 for the current one
+     * @param revision the newest revision to include, which must not be compacted, or 0 for the current revision
      * @param limit the maximum number of changes, from 1 to 1000
      */
     public CompletableFuture<List<Change>> history(Bytes key, long revision, int limit) {
@@ -227,7 +238,10 @@ public final class Traffic {
                 wire -> wire.getChangesList().stream().map(Change::of).toList());
     }
 
-    /** Returns the authors of up to 1000 revisions written through the peer at {@code endpoint}, if still recorded. */
+    /**
+     * Returns the authors of up to 1000 revisions. The result includes only revisions that were written through the
+     * peer at {@code endpoint} and whose authors the peer still remembers.
+     */
     public CompletableFuture<Map<Long, Author>> authors(String endpoint, Set<Long> revisions) {
         return calls.at(
                 endpoint,

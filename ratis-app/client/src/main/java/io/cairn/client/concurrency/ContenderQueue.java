@@ -22,11 +22,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The contenders for one lock or election. Uses the same layout as etcd's clients, so they all share one queue: each
+ * The contenders for one lock or election. Uses the same layout as etcd's clients, so they all share one queue. Each
  * contender has a key {@code NAME/LEASE}, and the oldest key wins.
  */
 final class ContenderQueue {
-    /** Effectively no timeout: 292 years. */
+    /** A timeout of 292 years, which stands for no timeout. */
     static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
     private static final Duration SHORTEST_TTL = Duration.ofSeconds(1);
@@ -62,9 +62,9 @@ final class ContenderQueue {
 
     /**
      * Joins the queue and waits until all earlier contenders are gone. Leaves the queue on timeout, failure or
-     * interrupt. Rejoins if it loses its place.
+     * interrupt. Rejoins if it loses its position.
      *
-     * @param timeout how long to wait for other contenders; calls to the cluster may add to it
+     * @param timeout how long to wait for other contenders. Calls to the cluster may take additional time.
      */
     Optional<LeasedKey> enter(Bytes value, Duration ttl, Duration timeout) throws InterruptedException {
         long began = System.nanoTime();
@@ -101,8 +101,8 @@ final class ContenderQueue {
     private boolean awaitTurn(LeasedKey own, long began, Duration timeout) throws InterruptedException {
         GetOptions previous =
                 GetOptions.DEFAULTS.descending(SortBy.CREATE_REVISION).limit(1).createdBetween(0, own.revision() - 1);
-        // Check our key and read its predecessor atomically: having no predecessor means nothing if our own key is
-        // gone.
+        // Check our key and read its predecessor atomically, because having no predecessor means nothing if our own key
+        // is gone.
         Txn check = Txn.when(own.exists()).then(Op.get(all(), previous));
         while (true) {
             TxnResult seen = own.retry(() -> client.kv().async().commit(check));
@@ -147,7 +147,7 @@ final class ContenderQueue {
             if (e.getCause() instanceof CairnException why && why.kind() != Kind.COMPACTED) {
                 throw Errors.rethrown(why);
             }
-            // The predecessor's state is unknown: check again.
+            // The predecessor's state is unknown, so check again.
             return true;
         } finally {
             other.watch().close();

@@ -3,8 +3,9 @@ package io.cairn.client.concurrency;
 import io.cairn.client.CairnException;
 
 /**
- * Notified when a candidate gains or loses leadership. Methods are called one at a time on the candidate's thread and
- * may block. An exception ends the candidacy and goes to the thread's {@link Thread.UncaughtExceptionHandler}.
+ * A listener that is notified when a candidate gains or loses leadership. Methods are called one at a time on the
+ * candidate's thread and may block. An exception terminates the candidacy and is passed to the thread's
+ * {@link Thread.UncaughtExceptionHandler}.
  */
 public interface ElectionListener {
     /**
@@ -15,13 +16,13 @@ public interface ElectionListener {
 
     /**
      * Called when leadership ends, once after each {@link #elected}. If the candidate is being closed, a successor is
-     * elected only after this method returns; otherwise there may already be a new leader.
+     * elected only after this method returns. Otherwise there may already be a new leader.
      */
     void deposed(Leadership leadership);
 
     /**
      * Called when the candidacy fails permanently, for example because the user may not write the election's keys or
-     * the client was closed. Not called for transient failures.
+     * the client was closed. This method is not called for transient failures.
      */
     void ended(CairnException why);
 }

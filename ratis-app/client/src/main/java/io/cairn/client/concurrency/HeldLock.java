@@ -6,8 +6,8 @@ import io.cairn.common.Bytes;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A lock held by this client until it is closed or lost. Its lease is renewed in the background. Thread-safe; any
- * thread may close it.
+ * A lock held by this client until it is closed or lost. Its lease is renewed in the background. The lock is
+ * thread-safe, and any thread may close it. See {@link Locks} for an example.
  */
 public final class HeldLock implements AutoCloseable {
     private final LeasedKey own;
@@ -16,36 +16,40 @@ public final class HeldLock implements AutoCloseable {
         this.own = own;
     }
 
-    /** The key that represents this lock in the store. */
+    /** Returns the key that represents this lock in the store. */
     public Bytes key() {
         return own.key();
     }
 
     /**
-     * The revision at which the lock was requested, which is greater than the token of every previous holder. A
-     * resource can fence off stale holders by rejecting tokens below the highest it has seen.
+     * Returns the fencing token, which is the revision at which the lock was requested. The token is greater than the
+     * token of every previous holder. An external resource can fence stale holders by rejecting tokens below the
+     * highest token that it has seen.
      */
     public long fencingToken() {
         return own.revision();
     }
 
     /**
-     * A condition for a {@link io.cairn.client.Txn}: true if this lock is held when the transaction runs. Guards a
-     * write even if this client was paused and does not know yet that it has lost the lock.
+     * Returns a condition for a {@link io.cairn.client.Txn} that is true if this lock is held when the transaction
+     * runs. The condition protects a write even if this client was paused and has not yet noticed that it lost the
+     * lock.
      */
     public Compare guard() {
         return own.exists();
     }
 
-    /** Whether the lock is still held, as far as this client knows. Once false, stays false. */
+    /**
+     * Returns whether the lock is still held, as far as this client knows. Once the result is false, it stays false.
+     */
     public boolean isHeld() {
         return own.isAlive();
     }
 
     /**
-     * Completes with the reason when the lock is lost or must be presumed lost: its TTL elapsed while the cluster was
-     * unreachable, its key was deleted, or the client was closed. Never completes after {@link #close()}. Callbacks may
-     * block.
+     * Returns a future that completes with the reason when the lock is lost or must be presumed lost. This happens if
+     * the TTL elapses while the cluster is unreachable, if the lock's key is deleted, or if the client is closed. The
+     * future never completes after {@link #close()}. Its callbacks may block.
      */
     public CompletableFuture<CairnException> lost() {
         return own.lost();

@@ -15,11 +15,16 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Waits for the deletion of a key.
  *
- * @param seen a future that completes when the key is deleted; fails with the {@link CairnException} that ended the
- *     watch, of kind COMPACTED if it is no longer known whether the key was deleted. It completes on a network thread
+ * @param seen a future that completes when the key is deleted. It fails with the {@link CairnException} that terminated
+ *     the watch, whose kind is COMPACTED if it is no longer known whether the key was deleted. It completes on a
+ *     network thread.
  */
 record KeyDeletion(Watch watch, CompletableFuture<Boolean> seen) {
-    /** @param fromRevision first revision to watch; the key existed at the revision before it */
+    /**
+     * Starts watching the key.
+     *
+     * @param fromRevision the first revision to watch. The key must have existed at the previous revision.
+     */
     static KeyDeletion of(CairnClient client, Bytes key, long fromRevision) {
         CompletableFuture<Boolean> seen = new CompletableFuture<>();
         WatchOptions options = WatchOptions.DEFAULTS.fromRevision(fromRevision);

@@ -3,7 +3,10 @@ package io.cairn.client.concurrency;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
-/** Campaigns in an election repeatedly until closed. Thread-safe. */
+/**
+ * A candidate that campaigns in an election repeatedly until it is closed. {@link LeaderElections#run} creates a
+ * candidate. Thread-safe.
+ */
 public final class LeaderCandidate implements AutoCloseable {
     private final ElectionListener listener;
     private final ListenerThread<Leadership> thread;
@@ -19,12 +22,12 @@ public final class LeaderCandidate implements AutoCloseable {
         return this;
     }
 
-    /** Whether this candidate is the leader, as far as it knows. */
+    /** Returns whether this candidate is the leader, as far as it knows. */
     public boolean isLeader() {
         return leadership().isPresent();
     }
 
-    /** The current leadership, or empty if this candidate is not the leader. */
+    /** Returns the current leadership, or empty if this candidate is not the leader. */
     public Optional<Leadership> leadership() {
         return term.filter(Leadership::isLeader);
     }
@@ -63,8 +66,8 @@ public final class LeaderCandidate implements AutoCloseable {
     }
 
     /**
-     * Resigns if leader, and leaves the election. Interrupts the listener and waits up to 10 s for it. May be called
-     * from the listener.
+     * Leaves the election, and resigns if this candidate is the leader. This method interrupts the listener and waits
+     * up to 10 seconds for it to return. The listener may call this method.
      */
     @Override
     public void close() {

@@ -7,8 +7,8 @@ import io.cairn.common.Bytes;
 import java.time.Duration;
 
 /**
- * Leader elections among clients: one leads at a time while the others queue. Interoperates with {@code etcdctl elect},
- * jetcd and Go's {@code concurrency} package.
+ * Leader elections among clients. One candidate is the leader at a time, and the others wait in a queue. The elections
+ * interoperate with {@code etcdctl elect}, jetcd and Go's {@code concurrency} package.
  *
  * <pre>{@code
  * LeaderCandidate candidate = LeaderElections.of(client).run("scheduler", "host-1", new ElectionListener() {
@@ -18,7 +18,7 @@ import java.time.Duration;
  * });
  * }</pre>
  *
- * <p>Election names follow the same rules as lock names; see {@link Locks}.
+ * <p>Election names follow the same rules as lock names. See {@link Locks}.
  */
 public final class LeaderElections {
     private final CairnClient client;
@@ -35,9 +35,10 @@ public final class LeaderElections {
     }
 
     /**
-     * Returns a copy with a different TTL: how long a dead leader retains leadership. Default: 10 s.
+     * Returns a copy with a different TTL (time to live), which is how long a crashed leader retains leadership. The
+     * default is 10 seconds.
      *
-     * @param timeToLive at least 1 s, in whole seconds; the cluster may grant more
+     * @param timeToLive at least 1 second, in whole seconds. The cluster may grant more.
      */
     public LeaderElections ttl(Duration timeToLive) {
         return new LeaderElections(client, ContenderQueue.checkTtl(timeToLive));
@@ -70,7 +71,10 @@ public final class LeaderElections {
         return Calls.await(queue(name).holder());
     }
 
-    /** Reports the current leader, then changes of the leader or its value, until the observer is closed. */
+    /**
+     * Starts an observer that reports the current leader, and then changes of the leader or its value, until the
+     * observer is closed.
+     */
     public LeaderObserver observe(String name, LeaderListener listener) {
         return new LeaderObserver(client, name, queue(name), listener).start();
     }

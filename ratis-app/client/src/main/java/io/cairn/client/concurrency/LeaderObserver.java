@@ -9,7 +9,10 @@ import io.cairn.client.WatchOptions;
 import io.cairn.client.internal.Calls;
 import java.util.Optional;
 
-/** Reports an election's leader to a listener until closed. Thread-safe. */
+/**
+ * An observer that reports the leader of an election to a listener until it is closed. {@link LeaderElections#observe}
+ * creates an observer. Thread-safe.
+ */
 public final class LeaderObserver implements AutoCloseable {
     private final CairnClient client;
     private final ContenderQueue queue;
@@ -61,14 +64,14 @@ public final class LeaderObserver implements AutoCloseable {
         try (ChangeStream changes = client.watches().tail(queue.all(), options)) {
             changes.next();
         } catch (CairnException e) {
-            // Compaction is harmless here: the leader is read again anyway.
+            // Compaction is harmless here, because the leader is read again anyway.
             if (e.kind() != Kind.COMPACTED) {
                 throw e;
             }
         }
     }
 
-    /** Stops observing. Interrupts the listener and waits up to 10 s for it. */
+    /** Stops observing. This method interrupts the listener and waits up to 10 seconds for it to return. */
     @Override
     public void close() {
         thread.close();

@@ -11,7 +11,10 @@ import io.cairn.client.PutOptions;
 import io.cairn.client.Txn;
 import io.cairn.common.Bytes;
 
-/** One term as leader of an election, until it is closed or lost. Thread-safe; any thread may close it. */
+/**
+ * One term as the leader of an election. The term lasts until this object is closed or leadership is lost. This class
+ * is thread-safe, and any thread may close it.
+ */
 public final class Leadership implements AutoCloseable {
     private final CairnClient client;
     private final HeldLock lock;
@@ -22,7 +25,7 @@ public final class Leadership implements AutoCloseable {
     }
 
     /**
-     * The underlying lock. Its {@link HeldLock#fencingToken} is greater than that of every earlier leader,
+     * Returns the underlying lock. Its {@link HeldLock#fencingToken} is greater than that of every earlier leader,
      * {@link HeldLock#guard} makes a write conditional on still being leader, and {@link HeldLock#lost} signals loss of
      * leadership.
      */
@@ -30,14 +33,16 @@ public final class Leadership implements AutoCloseable {
         return lock;
     }
 
-    /** Whether this client is still the leader, as far as it knows. Once false, stays false. */
+    /**
+     * Returns whether this client is still the leader, as far as it knows. Once the result is false, it stays false.
+     */
     public boolean isLeader() {
         return lock.isHeld();
     }
 
     /**
-     * Publishes a new value to observers. Fails with FAILED_PRECONDITION if this client is no longer the leader,
-     * otherwise like {@link Kv#put(String, String)}.
+     * Publishes a new value to observers. Fails with FAILED_PRECONDITION if this client is no longer the leader. Other
+     * failures are the same as for {@link Kv#put(String, String)}.
      */
     public Header proclaim(String value) {
         Op put = Op.put(lock.key(), Bytes.utf8(value), PutOptions.DEFAULTS.ignoreLease());
@@ -49,7 +54,7 @@ public final class Leadership implements AutoCloseable {
         return result.header();
     }
 
-    /** Resigns; see {@link HeldLock#close()}. */
+    /** Resigns from leadership by releasing the lock, as described in {@link HeldLock#close()}. */
     @Override
     public void close() {
         lock.close();

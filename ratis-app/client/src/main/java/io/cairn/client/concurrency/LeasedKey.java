@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * permanent. Thread-safe.
  */
 final class LeasedKey implements AutoCloseable {
-    /** Retry delay: short compared with an election, long compared with a call. */
+    /** The retry delay, which is short compared with an election and long compared with a call. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final CairnClient client;

@@ -14,15 +14,15 @@ import java.util.function.Consumer;
  * failures and stops on any other.
  */
 final class ListenerThread<T> implements AutoCloseable {
-    /** Retry delay: short compared with an election, long compared with a call. */
+    /** The retry delay, which is short compared with an election and long compared with a call. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     /** The retry delay after NO_SPACE. It is longer because writes fail until an operator frees space. */
     private static final Duration PAUSE_WITHOUT_SPACE = Duration.ofSeconds(5);
 
     /**
-     * How long closing waits for the thread: long enough for a resignation to reach the cluster, but bounded because
-     * application code may ignore interrupts.
+     * How long closing waits for the thread. The wait is long enough for a resignation to reach the cluster, but
+     * bounded because application code may ignore interrupts.
      */
     private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
 
@@ -62,7 +62,7 @@ final class ListenerThread<T> implements AutoCloseable {
     private void run() {
         try {
             Optional<T> next = next();
-            // Deliver even if closed in the meantime: the result may need to be released.
+            // Deliver even if closed in the meantime, because the result may need to be released.
             while (next.isPresent()) {
                 receiver.accept(next.get());
                 next = next();

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Distributed exclusive locks, granted in request order. Interoperates with {@code etcdctl lock}, jetcd and Go's
- * {@code concurrency} package.
+ * Distributed exclusive locks, granted in request order. The locks interoperate with {@code etcdctl lock}, jetcd and
+ * Go's {@code concurrency} package.
  *
  * <pre>{@code
  * try (HeldLock lock = Locks.of(client).acquire("locks/orders")) {
@@ -16,12 +16,14 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>Not reentrant: a thread that acquires the same lock twice deadlocks. As in etcd, a lock {@code a} reserves all
- * keys {@code a/…}: it also waits for locks under that prefix, and fails with FAILED_PRECONDITION if other data is
- * stored there. Each lock has its own lease.
+ * <p>Locks are not reentrant, so a thread that acquires the same lock twice deadlocks.
+ *
+ * <p>As in etcd, a lock reserves all keys under its name. For example, the lock {@code orders} reserves the prefix
+ * {@code orders/}. Acquiring it also waits for other locks under that prefix, and fails with FAILED_PRECONDITION if
+ * other data is stored there. Each lock has its own lease.
  */
 public final class Locks {
-    /** Longer than most JVM pauses and than a leader change. */
+    /** The default TTL, which is longer than most JVM pauses and than a leader change. */
     static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
 
     private final CairnClient client;
@@ -38,10 +40,10 @@ public final class Locks {
     }
 
     /**
-     * Returns a copy with a different TTL: how long a lock stays held after its holder dies or loses contact with the
-     * cluster. Default: 10 s.
+     * Returns a copy with a different TTL (time to live), which is how long a lock stays held after its holder crashes
+     * or loses contact with the cluster. The default is 10 seconds.
      *
-     * @param timeToLive at least 1 s, in whole seconds; the cluster may grant more
+     * @param timeToLive at least 1 second, in whole seconds. The cluster may grant more.
      */
     public Locks ttl(Duration timeToLive) {
         return new Locks(client, ContenderQueue.checkTtl(timeToLive));
@@ -51,8 +53,8 @@ public final class Locks {
      * Blocks until the lock is acquired, tolerating peer failures. If this process stalls for longer than the TTL, it
      * rejoins the back of the queue.
      *
-     * @throws InterruptedException if interrupted; the caller leaves the queue
-     * @throws CairnException if the cluster is unreachable or rejects the request; the lock is not held
+     * @throws InterruptedException if the thread is interrupted, in which case the caller leaves the queue
+     * @throws CairnException if the cluster is unreachable or rejects the request, in which case the lock is not held
      */
     public HeldLock acquire(String name) throws InterruptedException {
         return tryAcquire(name, ContenderQueue.FOREVER).orElseThrow();
@@ -61,9 +63,9 @@ public final class Locks {
     /**
      * Waits up to {@code timeout} for the lock. Fails like {@link #acquire}.
      *
-     * @param timeout how long to wait for other holders; 0 to acquire only if the lock is free. An unresponsive cluster
-     *     can extend the wait by the request timeout
-     * @return empty if the lock is still held by someone else
+     * @param timeout how long to wait for other holders, or zero to acquire the lock only if it is free. An
+     *     unresponsive cluster can extend the wait by the request timeout.
+     * @return the lock, or empty if it is still held by someone else
      */
     public Optional<HeldLock> tryAcquire(String name, Duration timeout) throws InterruptedException {
         return new ContenderQueue(client, name).enter(Bytes.EMPTY, ttl, timeout).map(HeldLock::new);

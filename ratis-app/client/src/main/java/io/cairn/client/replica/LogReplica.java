@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Keeps an object on the heap up to date with a log, every record of which is a command. Any number of processes may
+ * An in-memory object that is kept up to date by applying the records of a log as commands. Any number of processes may
  * each have a replica of the same log, if their states have the same {@link MemoryState#name}. Thread-safe.
  *
  * <p>Replicas store snapshots in the logs {@code NAME/snapshot-0} and {@code NAME/snapshot-1} and trim the commands
@@ -32,14 +32,22 @@ import java.util.function.Supplier;
  *     int taken = seats.read(Seats::taken);
  * }
  * }</pre>
+ *
+ * @param <S> the type of the state
  */
 public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     private static final Logger LOG = System.getLogger(LogReplica.class.getName());
 
-    /** The delay between attempts to reload the state: short compared with an election, long compared with a call. */
+    /**
+     * The delay between attempts to reload the state, which is short compared with an election and long compared with a
+     * call.
+     */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** How long closing waits for the follower thread. Bounded because application code may ignore interrupts. */
+    /**
+     * How long closing waits for the subscriber thread. The wait is bounded because application code may ignore
+     * interrupts.
+     */
     private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Set<Kind> DISCONTINUED =
@@ -63,12 +71,14 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     }
 
     /**
-     * Loads the newest snapshot, applies the commands after it, and returns. Close the replica before its client.
+     * Opens a replica. This method loads the newest snapshot and applies the later commands before it returns. Close
+     * the replica before you close its client.
      *
-     * @param name the name of the log; at most 244 bytes
-     * @param empty a factory for the state before the first command; must return a new object each time
-     * @throws CairnException if the logs cannot be read; FAILED_PRECONDITION if the log needs another name or a higher
-     *     version, or if commands have been trimmed and no usable snapshot covers them
+     * @param name the name of the log, at most 244 bytes long
+     * @param empty a factory for the initial state, which must return a new object each time
+     * @throws CairnException if the logs cannot be read. The kind is FAILED_PRECONDITION if the log requires a state
+     *     with a different name or a higher version, or if commands have been trimmed and no usable snapshot covers
+     *     them.
      */
     public static <S extends MemoryState> LogReplica<S> open(CairnClient client, String name, Supplier<S> empty) {
         return open(client, name, empty, SnapshotRule.DEFAULT);
@@ -90,13 +100,15 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     }
 
     /**
-     * Appends a command, exactly once as {@link Log#append(Bytes)} does, and waits until this replica has applied it.
+     * Appends a command exactly once, as {@link Log#append(Bytes)} does, and waits until this replica has applied it.
+     * If {@link MemoryState#apply} throws a {@link io.cairn.statemachine.Rejection}, this method rethrows it.
      *
-     * @return the result of {@link MemoryState#apply}; its {@link io.cairn.statemachine.Rejection} is rethrown here
-     * @throws CairnException if the append failed. With {@link CairnException.Applied#YES}, the command is in the log
-     *     but its result is unknown: RESPONSE_LOST if this replica skipped it by loading a snapshot, otherwise as for
+     * @return the result of {@link MemoryState#apply}
+     * @throws CairnException if the append failed or the result is not available. With
+     *     {@link CairnException.Applied#YES}, the command is in the log, but its result is unknown. The kind is then
+     *     RESPONSE_LOST if this replica skipped the command by loading a snapshot, and otherwise one of the kinds of
      *     {@link #read}.
-     * @throws IllegalStateException as for {@link #read}; nothing was appended
+     * @throws IllegalStateException in the same cases as for {@link #read}. Nothing was appended.
      */
     public Bytes submit(Bytes command) {
         if (StateId.decode(command).isPresent()) {
@@ -107,7 +119,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
         return local.resultOf(() -> commands.append(command));
     }
 
-    /** As {@link #submit(Bytes)}, with the command as UTF-8. */
+    /** Like {@link #submit(Bytes)}, but encodes the command as UTF-8. */
     public Bytes submit(String command) {
         return submit(Bytes.utf8(command));
     }
@@ -116,8 +128,8 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
      * Runs a query on a state that includes every command acknowledged before this call. While the query runs, commands
      * and other reads wait without a timeout. The query must neither change the state nor return a mutable part of it.
      *
-     * @throws CairnException if the cluster cannot tell where the log ends; TIMEOUT if the replica is behind and
-     *     applies nothing for 30 s; CANCELLED if the replica stops during the call
+     * @throws CairnException if the end of the log cannot be read from the cluster. The kind is TIMEOUT if the replica
+     *     is behind and applies nothing for 30 seconds, and CANCELLED if the replica stops during the call.
      * @throws IllegalStateException if the replica is closed or has stopped, with the reason as cause, or if called
      *     from a query or from {@link MemoryState#apply}
      */
@@ -140,7 +152,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
         } catch (InterruptedException whenClosed) {
             Thread.currentThread().interrupt();
         } catch (Throwable e) {
-            // Kotlin, for one, throws checked exceptions without declaring them.
+            // Some languages, such as Kotlin, throw checked exceptions without declaring them.
             local.stop(e);
             if (!closed) {
                 LOG.log(Level.ERROR, "the replica of " + name + " has stopped", e);
@@ -151,7 +163,8 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     }
 
     /**
-     * Applies commands until the replica is closed or the log no longer continues from the state, because the log was trimmed or deleted, or the cluster was restored or could not be reached.
+     * Applies commands until the replica is closed or the log no longer continues from the state. The latter happens if
+     * the log was trimmed or deleted, or the cluster was restored or could not be reached.
      */
     private void follow() throws InterruptedException {
         try (Follower records = commands.follow(Start.position(local.position() + 1))) {
@@ -182,7 +195,10 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
         }
     }
 
-    /** Gives a snapshot in progress 10 s to finish, and stops following. Waiting calls fail with CANCELLED. */
+    /**
+     * Closes the replica. This method waits up to 10 seconds for a snapshot in progress, and then stops reading the
+     * log. Calls that are still waiting fail with CANCELLED.
+     */
     @Override
     public void close() {
         writer.close();

@@ -90,7 +90,7 @@ final class ReplicaState<S extends MemoryState> {
             try {
                 resultOf(() -> append.applyAsLong(own.encode()));
             } catch (CairnException e) {
-                // Whatever became of this record, the caller's command has not been sent.
+                // Regardless of the outcome of this append, the caller's command has not been sent.
                 throw new CairnException(e.kind(), Applied.NO, String.valueOf(e.getMessage()), e);
             }
         }
@@ -153,7 +153,9 @@ final class ReplicaState<S extends MemoryState> {
     }
 
     /**
-     * @param ahead whether {@code before} has commands that the log has lost in a restore, so that it must be replaced
+     * Waits until the state has reached the position.
+     *
+     * @param ahead whether {@code before} contains commands that the log lost in a restore, so that it must be replaced
      */
     private void await(StateAt<S> before, long position, boolean ahead, Applied applied) {
         lock.lock();

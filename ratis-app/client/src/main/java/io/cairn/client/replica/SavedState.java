@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/** What {@link MemoryState#save} wrote, in pieces that each fit into a record. */
+/** The output of {@link MemoryState#save}, split into pieces that each fit into a record. */
 record SavedState(Seal seal, List<Bytes> pieces) {
     /**
-     * The maximum size of a piece: well below the default request size limit, and small enough not to hold up other
+     * The maximum size of a piece. It is well below the default request size limit, and small enough not to delay other
      * clients' writes.
      */
     static final int PIECE_BYTES = 256 << 10;
@@ -32,7 +32,7 @@ record SavedState(Seal seal, List<Bytes> pieces) {
      * @param time the time of that command
      * @param bytes sum of the lengths of the pieces
      * @param checksum the CRC-32C of the pieces
-     * @param active the code that the state needs
+     * @param active the name and version of the code that the state requires
      */
     record Seal(long position, Instant time, long bytes, long checksum, StateId active) {
         private static final Bytes FORMAT = Bytes.utf8("cairn snapshot 2");
@@ -45,7 +45,7 @@ record SavedState(Seal seal, List<Bytes> pieces) {
                     position, time, pieces.stream().mapToLong(Bytes::length).sum(), checksum.getValue(), active);
         }
 
-        /** Decodes a seal; returns empty if the record is not a seal. */
+        /** Decodes a seal. Returns empty if the record is not a seal. */
         static Optional<Seal> decode(Bytes record) {
             if (record.length() < LENGTH || !record.startsWith(FORMAT)) {
                 return Optional.empty();

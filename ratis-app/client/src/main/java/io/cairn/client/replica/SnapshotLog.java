@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * seal.
  *
  * @param written when the log's last record was appended
- * @param seal the snapshot's seal; empty unless the log's last record is a seal
+ * @param seal the snapshot's seal, which is empty unless the log's last record is a seal
  */
 record SnapshotLog(CairnClient client, String name, long first, long next, Instant written, Optional<Seal> seal) {
     static SnapshotLog survey(CairnClient client, String name) {
@@ -36,7 +36,7 @@ record SnapshotLog(CairnClient client, String name, long first, long next, Insta
                 last.map(LogRecord::value).flatMap(Seal::decode));
     }
 
-    /** Reads the record at a position; returns empty if the log has no such record. */
+    /** Reads the record at a position. Returns empty if the log has no such record. */
     static Optional<LogRecord> entry(Log log, long position) {
         return entries(log, position, 1).stream().findFirst();
     }
@@ -52,12 +52,12 @@ record SnapshotLog(CairnClient client, String name, long first, long next, Insta
         }
     }
 
-    /** The position of the last command in the snapshot; 0 if there is no snapshot. */
+    /** Returns the position of the last command in the snapshot, or 0 if there is no snapshot. */
     long position() {
         return seal.map(Seal::position).orElse(0L);
     }
 
-    /** Reads the snapshot; returns empty if it is unfinished, damaged, or has been replaced. */
+    /** Reads the snapshot. Returns empty if it is unfinished, is corrupt, or has been replaced. */
     Optional<SavedState> download() {
         return seal.map(found -> new SavedState(found, pieces())).filter(SavedState::matchesSeal);
     }

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * The snapshots of a log of commands, in two logs that are overwritten alternately. The newest intact snapshot is never
- * overwritten, and commands are trimmed only up to the older snapshot. So a writer may crash at any point, and the next
- * writer removes whatever it left behind. Thread-safe.
+ * overwritten, and commands are trimmed only up to the older snapshot. A writer may therefore crash at any point, and
+ * the next writer removes whatever it left behind. Thread-safe.
  */
 final class SnapshotPair<S extends MemoryState> {
     private static final Logger LOG = System.getLogger(LogReplica.class.getName());
@@ -50,7 +50,7 @@ final class SnapshotPair<S extends MemoryState> {
                 .toList();
     }
 
-    /** The state of the newest snapshot that can be loaded, or else the empty state if no command is trimmed. */
+    /** Returns the state of the newest loadable snapshot, or else the initial state if no command has been trimmed. */
     StateAt<S> restore() {
         for (int attempt = 0; attempt < RESTORE_ATTEMPTS_MAX; attempt++) {
             List<SnapshotLog> logs = survey();

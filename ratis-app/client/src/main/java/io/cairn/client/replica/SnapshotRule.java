@@ -11,8 +11,8 @@ import java.util.Optional;
  * Decides when a snapshot is due, so that a snapshot costs no more to write than the commands that it replaces.
  *
  * @param bytesMin the minimum total size of the commands between two snapshots, however small the state is
- * @param quiet the minimum time since the last write to a snapshot log. A replica may lag this long without starting
- *     over, and a writer may pause this long before another writer takes over.
+ * @param quiet the minimum time since the last write to a snapshot log. A replica may lag this long without having to
+ *     reload its state, and a writer may pause this long before another writer takes over.
  */
 record SnapshotRule(long bytesMin, Duration quiet) {
     /** 1 MiB of commands replays quickly, and 10 s is longer than the default timeout of a write. */
@@ -24,8 +24,10 @@ record SnapshotRule(long bytesMin, Duration quiet) {
     static final int COMMAND_OVERHEAD = 32;
 
     /**
+     * Returns whether a snapshot is due.
+     *
      * @param logs the snapshot logs, from {@link SnapshotPair#survey}
-     * @param now the time of the last command: the leader's clock is the only one that all replicas share
+     * @param now the time of the last command, because the leader's clock is the only clock that all replicas share
      */
     boolean isDue(Log.Info commands, List<SnapshotLog> logs, Instant now) {
         Optional<Seal> newest = logs.stream()

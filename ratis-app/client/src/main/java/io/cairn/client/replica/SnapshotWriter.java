@@ -21,7 +21,7 @@ final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
     private static final int CHECKS = 10;
 
     /**
-     * How long closing waits for a snapshot in progress. Without this wait, a program that runs only briefly would
+     * How long closing waits for a snapshot in progress. Without this wait, an application that runs only briefly would
      * begin a snapshot each time, and never finish one.
      */
     private static final Duration FINISH_TIMEOUT = Duration.ofSeconds(10);
@@ -51,7 +51,7 @@ final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
     synchronized void start() {
         long interval = rule.quiet().toNanos() / CHECKS;
         thread.scheduleWithFixedDelay(this::check, interval, interval, TimeUnit.NANOSECONDS);
-        // Unlike the periodic task, this one runs even if the replica is closed at once.
+        // Unlike the periodic task, this one runs even if the replica is closed immediately.
         thread.execute(this::check);
     }
 

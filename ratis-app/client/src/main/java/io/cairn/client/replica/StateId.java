@@ -9,14 +9,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name and the version of a {@link MemoryState}. As a record in the log of commands, it says which code the
- * commands after it need.
+ * The name and the version of a {@link MemoryState}. As a record in the log of commands, it declares which code the
+ * later commands require.
  */
 record StateId(String name, int version) {
-    /** Before the first such record. */
+    /** The ID that applies until the log contains its first ID record. */
     static final StateId NONE = new StateId("", 0);
 
-    /** Begins with a byte that no text has. */
+    /** The prefix of an ID record. It begins with a zero byte, which does not occur in text commands. */
     private static final Bytes PREFIX = Bytes.utf8("\0cairn state ");
 
     private static final Pattern FORMAT = Pattern.compile("(?s)\0cairn state ([1-9][0-9]{0,8}) (.*)");
@@ -45,7 +45,10 @@ record StateId(String name, int version) {
         return Bytes.utf8(PREFIX.text() + version + " " + name);
     }
 
-    /** The first name holds for good, and the version only rises. */
+    /**
+     * Returns the ID that is active after the given record. The first name is permanent, and the version only
+     * increases.
+     */
     StateId raisedTo(StateId next) {
         return equals(NONE) || (name.equals(next.name) && next.version > version) ? next : this;
     }

@@ -38,7 +38,7 @@ public final class ProposalLimits {
      */
     static final int QUIET_WRITE_BYTES_MAX = 16 << 10;
 
-    /** The longest that a batch or an entry waits for more commands. docs/internals/decisions.md has the measurements. */
+    /** The longest time that a batch or an entry waits for more commands. The package Javadoc has measurements. */
     static final Duration LINGER = Duration.ofMillis(8);
 
     /**
