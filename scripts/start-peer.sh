@@ -18,6 +18,8 @@ readonly EXIT_INVALID_SETTINGS=2
 readonly EXIT_REMOVED=4
 readonly EXIT_DISK_FULL=5
 # 128 + the signal: INT, KILL, TERM. A crash of the JVM itself (ABRT, SEGV) is not among them.
+# A killed peer is not restarted, because the operator may be about to delete its directory. The kernel's out-of-memory killer
+# looks the same, so use a service manager to restart a peer in that case.
 readonly EXITS_KILLED=" 130 137 143 "
 
 supervise=${CAIRN_SUPERVISE:-}

@@ -1,77 +1,96 @@
-# Peers. An odd number: 3 survive the loss of one, 5 of two. See docs/guides/kubernetes.md before you make it smaller.
+# The number of peers. Use an odd number: 3 peers tolerate the loss of one peer, and 5 tolerate the loss of two.
+# Before you lower this value, remove the members from the cluster as described in docs/guides/kubernetes.md.
 replicas: 3
 
 image:
-  # Where you pushed the image that scripts/dev/image.sh builds.
+  # The repository to which you pushed the image that scripts/dev/image.sh builds.
   repository: cairn
-  # By default the version of the chart's application.
+  # Defaults to the appVersion of the chart.
   tag: ""
   pullSecrets: []
 
-# Settings of the peers, as variables: --quota-backend-bytes is CAIRN_QUOTA_BACKEND_BYTES. If authentication is enabled, new peers add
-# themselves as CAIRN_USER, which is best taken from a secret:
+# Environment variables that configure the peers. For example, the flag --quota-backend-bytes corresponds to the variable
+# CAIRN_QUOTA_BACKEND_BYTES. If authentication is enabled, backups and new peers log in with the credentials in CAIRN_USER,
+# which you should take from a Secret:
 #   - name: CAIRN_USER
 #     valueFrom: {secretKeyRef: {name: cairn-root, key: login}}    # root:PASSWORD
 env: []
 
 stateMachine:
-  # A config map with the key machine.jar; see docs/guides/state-machines.md. After the pods have got a new jar, run cairn machine reload.
+  # The name of a ConfigMap that contains the state machine under the key machine.jar. See docs/guides/state-machines.md.
+  # To change the code, update the ConfigMap, wait until all pods have the new jar, and run 'cairn machine reload'.
   configMap: ""
 
 storage:
-  # The log takes 128 MiB, and the store is copied by snapshots.
+  # The size of each peer's volume. Allow 128 MiB for the Raft log, plus space for the store and its snapshots.
   size: 20Gi
-  # By default the class of the cluster. Choose fast local disks if you can: every write waits for a sync.
+  # The storage class. If empty, the default class of the Kubernetes cluster is used. Prefer fast local disks, because every
+  # write waits for a disk sync.
   className: ""
-  # The claims are called PREFIX-RELEASE-0 and so on, and outlive the release. It cannot be changed by an upgrade.
+  # The prefix of the names of the persistent volume claims, which are PREFIX-RELEASE-0, PREFIX-RELEASE-1 and so on.
+  # Uninstalling the release does not delete the claims. An upgrade cannot change the prefix.
   claimPrefix: data
 
-# Where the data of a new release comes from; by default it starts empty. Only helm install acts on this. Keep it set afterwards:
-# it also stops pods without data from bootstrapping an empty cluster. See "Restoring, importing and recovering" in docs/guides/kubernetes.md.
+# The source of the initial data for a new release. By default, the cluster starts empty. Only 'helm install' loads the data.
+# Keep these values set afterwards, because they also prevent pods without data from bootstrapping an empty cluster.
+# See "Restoring, importing and recovering" in docs/guides/kubernetes.md.
 bootstrap:
-  # restore (a backup), import (a snapshot of etcd) or recover (what is left of a cluster that lost its majority).
+  # One of the following:
+  #   restore  restores a backup
+  #   import   imports an etcd snapshot
+  #   recover  rebuilds a cluster that has lost its majority from the surviving peers
   method: ""
-  # CLAIM/PATH, or to restore also s3://BUCKET/PREFIX, which is read with backup.secret. To recover, several, separated by spaces.
+  # The location of the data, as CLAIM/PATH. The method restore also accepts s3://BUCKET/PREFIX, and then uses the credentials
+  # in backup.secret. The method recover accepts several locations, separated by spaces.
   from: ""
-  # To restore: a revision, or a time such as 2026-12-24T14:05:00Z. Empty for the latest state.
+  # The point in time for the method restore: a revision, or a time such as 2026-12-24T14:05:00Z. If empty, the latest state
+  # is restored.
   at: ""
 
-# A peer sizes its heap, buffers and caches by the memory limit, 256Mi at least, and may use all of it: request as much.
+# A peer sizes its heap, buffers and caches according to the memory limit, which must be at least 256Mi. The peer may use
+# all of that memory, so set the memory request equal to the limit.
 resources:
   requests: {cpu: 500m, memory: 1Gi}
   limits: {memory: 1Gi}
 
-# Peers on one node fail together. preferred: on different nodes if there are enough; required: otherwise they wait.
+# Controls how peers are spread across nodes. Peers that share a node fail together.
+#   preferred  schedules the peers on different nodes if there are enough nodes
+#   required   leaves a peer pending until a separate node is available
 antiAffinity: preferred
 
 tls:
-  # A secret with tls.crt, tls.key and ca.crt. With it, clients and peers speak TLS only. The certificate must be valid for
-  # *.RELEASE-peers.NAMESPACE.svc, RELEASE-peers.NAMESPACE.svc, RELEASE.NAMESPACE.svc and 127.0.0.1.
+  # The name of a Secret that contains tls.crt, tls.key and ca.crt. If set, client and peer connections require TLS.
+  # The certificate must be valid for *.RELEASE-peers.NAMESPACE.svc, RELEASE-peers.NAMESPACE.svc, RELEASE.NAMESPACE.svc
+  # and 127.0.0.1.
   secret: ""
-  # Or let cert-manager issue and renew it: {name: my-issuer, kind: ClusterIssuer}. It must be a CA's, not a self-signed one.
+  # As an alternative to tls.secret, a cert-manager issuer that issues and renews the certificate, for example
+  # {name: my-issuer, kind: ClusterIssuer}. The issuer must sign with a CA. A self-signed issuer does not work.
   issuer: {}
-  # TLS alone encrypts the traffic and authenticates the peers. It asks clients for no certificate, so until you enable users, every pod
-  # that reaches the peers can read and change everything. With true, clients need a certificate that the CA in ca.crt has issued.
+  # If true, clients must present a certificate issued by the CA in ca.crt. If false, TLS only encrypts the traffic and
+  # authenticates the peers. Every pod that can reach the peers can then read and change all data until you enable authentication.
   requireClientCertificate: false
 
 backup:
-  # Runs 'cairn backup schedule' in a pod of its own.
+  # If true, 'cairn backup schedule' runs in a separate pod.
   enabled: false
-  # s3://BUCKET/PREFIX, or this directory on the volume of that pod.
+  # The backup location: either s3://BUCKET/PREFIX, or the default directory, which is on the volume of the backup pod.
   target: /var/lib/cairn/backups
   every: 6h
-  # Also archive the Raft log, so that losing every peer loses at most 5 s of writes, and any moment can be restored.
+  # If true, the schedule also archives the Raft log. This enables point-in-time recovery, and limits data loss to 5 seconds
+  # of writes if every peer is lost.
   continuous: false
   keep: {hourly: 24, daily: 7, weekly: 4}
-  # A secret whose keys become variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, and AWS_REGION or AWS_ENDPOINT_URL.
-  # They are also files in /s3: for a private CA, add its certificate as ca.crt, and AWS_CA_BUNDLE=/s3/ca.crt.
+  # The name of a Secret with the S3 settings. Its keys become environment variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY,
+  # and AWS_REGION or AWS_ENDPOINT_URL. The keys are also mounted as files in /s3. If the object store uses a private CA,
+  # add the CA certificate to the Secret as ca.crt, and add the key AWS_CA_BUNDLE with the value /s3/ca.crt.
   secret: ""
-  # For S3, space for two backups, which are verified here first. For a directory, space for all that are kept.
+  # The volume of the backup pod. For an S3 target, it needs space for two backups, because backups are verified locally
+  # before the upload. For a directory target, it needs space for all retained backups.
   storage: {size: 20Gi, className: ""}
   resources:
     requests: {cpu: 100m, memory: 512Mi}
     limits: {memory: 2Gi}
 
 metrics:
-  # For the Prometheus operator.
+  # If true, the chart creates a ServiceMonitor for the Prometheus Operator.
   serviceMonitor: false

@@ -28,6 +28,7 @@
 {{- end }}
 # Fills the claim of the first peer, once: upgrades and rollbacks do not run these hooks. The other peers join it. A job for each would
 # bind all claims to one node, since the jobs run one after the other and may all need the source's volume.
+# An init container would restore again whenever a claim is lost. Writes have only one copy until the second peer has caught up.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
