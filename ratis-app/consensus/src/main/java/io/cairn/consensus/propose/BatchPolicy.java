@@ -6,13 +6,13 @@ import io.cairn.consensus.raft.Pipelining;
  * Decides when waiting commands may be sent: as the next batch of a peer, or as the next entry of the leader.
  *
  * <p>Between distant peers, several batches or entries are in flight, at even intervals. Between nearby peers, every
- * entry has a fixed cost, so commands linger so that more commands can join them. Clients that got their responses
- * together usually send again together. If the commands that queued up meanwhile were sent without waiting for these
- * clients, the clients would stay split into groups that take turns, and every peer would pay for an entry per group.
+ * entry has a fixed cost, so commands linger to let more commands join them. Clients that got their responses together
+ * usually send again together. If the commands that queued up meanwhile were sent without waiting for these clients,
+ * the clients would stay split into groups that alternate, and every peer would pay for an entry per group.
  *
- * <p>Only the leader can tell how many commands to linger for, because etcd's clients send each request to a different
- * peer. So the leader has one entry in flight, while a peer sends a few small batches that overlap and can share that
- * entry.
+ * <p>Only the leader knows how many commands to linger for, because etcd's clients send each request to a different
+ * peer. The leader therefore has one entry in flight, while a peer sends a few small batches that overlap and can share
+ * that entry.
  *
  * <p>Times are monotonic nanoseconds. Thread-safe.
  */
@@ -21,14 +21,14 @@ final class BatchPolicy {
     static final long FULL = Long.MAX_VALUE;
 
     /**
-     * The number of overlapping batches that a peer sends per write latency. More batches cost more messages; with
+     * The number of overlapping batches that a peer sends per write latency. More batches cost more messages. With
      * fewer, the leader waits longer for the last batch.
      */
     static final int BATCHES_PER_LATENCY = 3;
 
     /**
-     * How many batches or entries distant peers should be processing at a time, not counting those on the network. Busy
-     * peers take longer, and so get fewer and fuller batches or entries.
+     * The number of batches or entries that distant peers should be processing at a time, not counting those on the
+     * network. Busy peers take longer, so they receive fewer and fuller batches or entries.
      */
     private static final int IN_PROCESSING = 2;
 
@@ -40,7 +40,7 @@ final class BatchPolicy {
     private long sentNanos;
     private long latencyNanos;
 
-    /** How many commands are worth lingering for, and until when; 0 for none. */
+    /** The number of commands to linger for until {@link #deadlineNanos}, or 0 if there is no reason to linger. */
     private int expected;
 
     private long deadlineNanos;
@@ -65,7 +65,7 @@ final class BatchPolicy {
     /**
      * Returns how much longer the queued commands must wait: 0, a duration, or {@link #FULL}.
      *
-     * @param roundTripNanos the network round-trip time; 0 if the leader has not reported one, in which case it might
+     * @param roundTripNanos the network round-trip time, or 0 if the leader has not reported one. Such a leader might
      *     not keep overlapping batches in order
      */
     synchronized long remaining(long roundTripNanos, int commands, long bytes, long nowNanos) {
@@ -160,8 +160,8 @@ final class BatchPolicy {
     }
 
     /**
-     * Whether lingering is paused. It pauses when it keeps timing out, because commands that arrive independently of
-     * responses gain nothing from it.
+     * Returns whether lingering is paused. It pauses when it keeps timing out, because commands that arrive
+     * independently of responses gain nothing from it.
      */
     private boolean isPaused(long nowNanos) {
         if (misses >= ProposalLimits.LINGER_MISSES_MAX

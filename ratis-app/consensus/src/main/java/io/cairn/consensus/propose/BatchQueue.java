@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The batches that wait for the leader's Raft log, released in the order in which each peer made them. A batch that has
- * overtaken its predecessor stays here until the predecessor is in the Raft log. A Raft log is only ever committed from
- * its start, so whichever leader commits the batch also commits the predecessor. Not thread-safe.
+ * overtaken its predecessor stays here until the predecessor is in the Raft log. A Raft log is committed in order, so
+ * whichever leader commits the batch also commits the predecessor. Not thread-safe.
  */
 final class BatchQueue {
     /** @param appended a future that is completed by whoever removes the batch from the queue */
@@ -28,8 +28,8 @@ final class BatchQueue {
     }
 
     /**
-     * The scope of sequence numbers: one process in one term. They restart in each process, and a later leader's Raft
-     * log may lack batches that an earlier leader had.
+     * The scope of sequence numbers: one process in one term. Sequence numbers restart in each process, and a later
+     * leader's Raft log may lack batches that an earlier leader had.
      */
     private record Source(long term, long origin, long nonce) {
         static Source of(Proposed proposed) {
@@ -51,8 +51,8 @@ final class BatchQueue {
     }
 
     /**
-     * Returns false if the queue is full. Batches with a predecessor may fill only half of the queue, so that they
-     * cannot crowd out the predecessors that they wait for.
+     * Adds a batch, or returns false if the queue is full. Batches with a predecessor may fill only half of the queue,
+     * so that they cannot crowd out the predecessors that they wait for.
      */
     boolean offer(Waiting waiting) {
         int share = waiting.proposed().after() == 0 ? 1 : 2;
@@ -82,7 +82,9 @@ final class BatchQueue {
         return commands;
     }
 
-    /** Rejects the batches of other terms, and successors that have waited so long that their peers will resend them. */
+    /**
+     * Rejects the batches of other terms, and successors that have waited so long that their peers will resend them.
+     */
     void rejectStale(long term, long nowNanos) {
         for (Waiting waiting : List.copyOf(queue)) {
             if (waiting.proposed().term() != term) {
@@ -100,7 +102,10 @@ final class BatchQueue {
         return waiting;
     }
 
-    /** Removes the batches of the next entry, in order; none if all wait for a predecessor. */
+    /**
+     * Removes and returns the batches of the next entry, in order. The list is empty if every batch waits for a
+     * predecessor.
+     */
     List<Waiting> poll() {
         List<Waiting> entry = new ArrayList<>();
         Map<Source, Long> before = new HashMap<>(appended);

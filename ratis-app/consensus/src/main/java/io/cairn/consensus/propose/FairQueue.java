@@ -12,9 +12,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue in which clients take turns by cost, so that a client with a long backlog does not delay the others. Each
- * client's items stay in order. As in weighted fair queueing, an item is due at the virtual time at which it would
- * finish if all clients were served at the same rate.
+ * A queue that serves clients round-robin, weighted by cost, so that a client with a long backlog does not delay the
+ * others. Each client's items stay in order. As in weighted fair queueing, an item is due at the virtual time at which
+ * it would finish if all clients were served at the same rate.
  *
  * <p>The owner must bound the queue, with {@link #pollLongest}. Not thread-safe. Adding and polling take logarithmic
  * time in the number of clients that wait.
@@ -38,7 +38,10 @@ public final class FairQueue<T> {
 
     private final Map<ClientId, Backlog<T>> backlogs = new HashMap<>();
 
-    /** Ordered by their first entries; a backlog leaves this set before its first entry changes. */
+    /**
+     * The backlogs, ordered by their first entries. A backlog must be removed from this set before its first entry
+     * changes.
+     */
     private final TreeSet<Backlog<T>> turns =
             new TreeSet<>(Comparator.<Backlog<T>>comparingLong(b -> b.first().finish())
                     .thenComparingLong(b -> b.first().arrival()));
@@ -60,12 +63,12 @@ public final class FairQueue<T> {
         }
     }
 
-    /** The item whose turn is next, or null if the queue is empty. */
+    /** Returns the item whose turn is next, or null if the queue is empty. */
     public @Nullable T peek() {
         return turns.isEmpty() ? null : turns.first().first().item();
     }
 
-    /** Removes the item whose turn is next; null if the queue is empty. */
+    /** Removes and returns the next item, or returns null if the queue is empty. */
     public @Nullable T poll() {
         Backlog<T> backlog = turns.pollFirst();
         if (backlog == null) {
@@ -79,8 +82,8 @@ public final class FairQueue<T> {
     }
 
     /**
-     * Removes the newest item of the client whose backlog costs most; null if the queue is empty. Takes linear time in
-     * the number of clients.
+     * Removes and returns the newest item of the client with the most costly backlog, or returns null if the queue is
+     * empty. Takes linear time in the number of clients.
      */
     public @Nullable T pollLongest() {
         Backlog<T> longest = null;
@@ -118,13 +121,16 @@ public final class FairQueue<T> {
         return removed;
     }
 
-    /** Whether the client has at least an equal share of the given number of items, counting one more client that may yet come. */
+    /**
+     * Returns whether the client has at least an equal share of the given number of items. The shares allow for one
+     * more client than are currently waiting.
+     */
     public boolean hasShareOf(ClientId client, int items) {
         Backlog<T> backlog = backlogs.get(client);
         return backlog != null && backlog.entries.size() >= items / (backlogs.size() + 1);
     }
 
-    /** Whether the client has an item in the queue. */
+    /** Returns whether the client has an item in the queue. */
     public boolean has(ClientId client) {
         return backlogs.containsKey(client);
     }
@@ -137,7 +143,7 @@ public final class FairQueue<T> {
         return size == 0;
     }
 
-    /** The sum of the costs of all items. */
+    /** Returns the sum of the costs of all items. */
     public long cost() {
         return cost;
     }

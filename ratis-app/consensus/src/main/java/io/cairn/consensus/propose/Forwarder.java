@@ -40,7 +40,7 @@ public final class Forwarder {
         this.calls = calls;
     }
 
-    /** The size of the forwarded batches that the leader has not responded to yet. Thread-safe. */
+    /** Returns the size of the forwarded batches that the leader has not responded to yet. Thread-safe. */
     public long forwardingBytes() {
         return forwardingBytes.get();
     }
@@ -50,8 +50,8 @@ public final class Forwarder {
     }
 
     /**
-     * The network's part in the latency of this peer's writes, as the last leader reported it; 0 if no leader has
-     * reported it.
+     * Returns the part of this peer's write latency that is spent on the network, as the last leader reported it, or 0
+     * if no leader has reported it.
      */
     long roundTripNanos() {
         return raft.leader() == ownId ? raft.roundTripNanos(ownId) : reportedRoundTripNanos;
@@ -109,7 +109,10 @@ public final class Forwarder {
                 : calls.call(leader, request, timeout);
     }
 
-    /** Backs off longer if a leader on an older build cannot decode the batch: only a new leader can help. */
+    /**
+     * Returns the delay before a retry. It is longer if a leader with an older build cannot decode the batch, because
+     * only a new leader can accept it.
+     */
     private static Duration pause(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         boolean unreadable =

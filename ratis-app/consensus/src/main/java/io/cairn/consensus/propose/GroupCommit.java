@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 
 /**
  * Combines the queued batches of all peers into entries of the leader's Raft log. Each entry has a fixed cost on every
- * peer, so the next entry collects batches until the {@link BatchPolicy} allows it to be appended. Thread-safe; one
+ * peer, so the next entry collects batches until the {@link BatchPolicy} allows it to be appended. Thread-safe. One
  * thread appends at a time, outside the lock.
  */
 public final class GroupCommit implements ProposalTarget {
@@ -43,9 +43,10 @@ public final class GroupCommit implements ProposalTarget {
     private long timerNanos;
 
     /**
-     * @param clusterMillis the timestamp for an entry, in milliseconds since the epoch; empty while it is not known
+     * @param clusterMillis the timestamp for an entry, in milliseconds since the epoch, or empty while it is not known
      * @param holdNanos maps an entry's size to how long the next entry must wait
-     * @param pumper wakes a thread to call {@link #pump}; the apply thread completes entries but must not append
+     * @param pumper wakes a thread to call {@link #pump}, because the apply thread completes entries but must not
+     *     append
      */
     public GroupCommit(
             LeaderRaftLog raftLog,
@@ -92,7 +93,7 @@ public final class GroupCommit implements ProposalTarget {
         return waiting.appended();
     }
 
-    /** The size of the entries that are appended and not applied yet. */
+    /** Returns the size of the entries that are appended and not applied yet. */
     public synchronized long bytesInFlight() {
         return policy.bytesInFlight();
     }

@@ -11,17 +11,17 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A batch in flight. Its sequence number and bytes stay the same across retries. Only its execution decides
- * the outcome: a leader's response, or lack of one, says nothing about the copies already sent.
+ * A batch in flight. Its sequence number and bytes stay the same across retries. Only its execution decides the
+ * outcome. A leader's response, or the lack of one, does not show whether an earlier copy was appended.
  */
 final class InFlight {
     /** State of the latest copy. */
     private enum State {
-        /** Needs sending: no copy was sent, or the latest copy is not in any Raft log. */
+        /** The batch must be sent, because no copy was sent, or the latest copy is not in any Raft log. */
         UNSENT,
-        /** Sent; no response yet. */
+        /** The copy was sent and has no response yet. */
         SENT,
-        /** In the Raft log of the leader of its term. */
+        /** The copy is in the Raft log of the leader of its term. */
         APPENDED
     }
 
@@ -63,12 +63,12 @@ final class InFlight {
         return batch.sequence();
     }
 
-    /** When the batch's commands left the queue. */
+    /** Returns the time at which the batch's commands left the queue. */
     long sinceNanos() {
         return sinceNanos;
     }
 
-    /** The command that has waited longest. */
+    /** Returns the command that has waited longest. */
     PendingCommand oldest() {
         return Collections.min(waiting, (a, b) -> Long.signum(a.deadlineNanos() - b.deadlineNanos()));
     }
@@ -77,7 +77,7 @@ final class InFlight {
         return Objects.requireNonNull(copy.get());
     }
 
-    /** The number of times that the batch was sent. */
+    /** Returns the number of times that the batch was sent. */
     int copies() {
         return latest().number();
     }
@@ -86,13 +86,13 @@ final class InFlight {
         return done;
     }
 
-    /** Whether a copy must be sent to this term's leader because it has none. */
+    /** Returns whether a copy must be sent to this term's leader because it has none. */
     boolean needsCopyFor(long term) {
         Copy newest = latest();
         return newest.state() == State.UNSENT || newest.term() < term;
     }
 
-    /** Numbers the copy that is about to be sent. */
+    /** Records that a copy is about to be sent, and returns its number. */
     int sending(long term) {
         int number = latest().number() + 1;
         copy.set(new Copy(State.SENT, term, number));
@@ -105,19 +105,22 @@ final class InFlight {
         copy.updateAndGet(c -> c.number() == number ? new Copy(State.APPENDED, c.term(), number) : c);
     }
 
-    /** Records that the copy may have been lost; resending is safe. */
+    /** Records that the copy may have been lost. Resending it is safe. */
     void failed(int number) {
         copy.updateAndGet(c -> c.number() == number && c.state() == State.SENT ? lost(c) : c);
     }
 
-    /** An entry of a higher term was applied and the batch was not executed: its older copies are in no Raft log. */
+    /**
+     * Records that an entry of the given term was applied before this batch was executed. Copies from earlier terms can
+     * then no longer be committed.
+     */
     void reachedTerm(long term) {
         copy.updateAndGet(c -> c.term() < term ? lost(c) : c);
     }
 
     /**
      * Called when the preceding batch is done and will not be sent again. Unless that batch reached the Raft log of the
-     * same leader, the leader would hold back this batch's copy in vain, so the copy is resent.
+     * same leader, the leader would keep waiting for it and never append this batch's copy, so the copy is resent.
      */
     void predecessorDone(InFlight predecessor) {
         Copy before = predecessor.latest();
@@ -132,7 +135,8 @@ final class InFlight {
     }
 
     /**
-     * The number of commands that were queued when this batch was executed, before its own clients could send again.
+     * Returns the number of commands that were queued when this batch was executed, before its own clients could send
+     * again.
      */
     int waitingAtEnd() {
         return waitingAtEnd;
@@ -148,7 +152,7 @@ final class InFlight {
         }
     }
 
-    /** Fails all commands: the batch will not be executed here, or its outcomes are unavailable. */
+    /** Fails all commands, because the batch will not be executed here, or its outcomes are unavailable. */
     void giveUp(UnavailableException.Reason reason) {
         done = true;
         waiting.forEach(w -> w.fail(reason));
@@ -160,8 +164,8 @@ final class InFlight {
     }
 
     /**
-     * Times out expired commands. The batch stays in flight, unless it was never sent: then it is in no Raft log and
-     * ends with its last command. Sending thread only.
+     * Times out expired commands. The batch stays in flight, unless it was never sent. In that case it is in no Raft
+     * log, and it is done when its last command has timed out. Call only on the proposer thread.
      *
      * @return the number of commands that this call timed out
      */

@@ -24,7 +24,7 @@ record PendingCommand(
         return nowNanos - deadlineNanos >= 0;
     }
 
-    /** Returns false if the command was already completed. */
+    /** Fails the command. Returns false if the command was already completed. */
     boolean fail(UnavailableException.Reason reason) {
         if (trace != null) {
             trace.failed(reason);

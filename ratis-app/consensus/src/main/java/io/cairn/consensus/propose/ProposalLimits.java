@@ -5,10 +5,10 @@ import java.time.Duration;
 
 /** Limits and timeouts of the write path. */
 public final class ProposalLimits {
-    /** As in etcd: 5 s plus two election timeouts. */
+    /** The timeout of a write. As in etcd, it is 5 s plus two election timeouts. */
     public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
-    /** Maximum queued commands per peer. At 20,000 writes a second, less than half a second of work. */
+    /** Maximum queued commands per peer. At 20,000 writes per second, this is less than half a second of work. */
     static final int WAITING_MAX = 8192;
 
     /** The cost of a command in the fair queue, in addition to its size: about the heap that its call uses. */
@@ -29,7 +29,7 @@ public final class ProposalLimits {
      */
     static final int SHORT_BATCH_BYTES_GOAL = 256 << 10;
 
-    /** How many batches are short after a quiet client's write: some seconds' worth. */
+    /** The number of short batches after a quiet client's write. This many batches take several seconds. */
     static final int SHORT_BATCHES = 128;
 
     /**
@@ -62,7 +62,10 @@ public final class ProposalLimits {
      */
     static final int LINGER_MISSES_MAX = 4;
 
-    /** How long lingering pauses: the time of about a hundred entries, so that few writes pay for the next attempt. */
+    /**
+     * How long lingering pauses. This is the time of about a hundred entries, so that few writes pay for the next
+     * attempt.
+     */
     static final Duration LINGER_PAUSE = Duration.ofMillis(250);
 
     /** Target entry size when combining batches. */
@@ -71,7 +74,7 @@ public final class ProposalLimits {
     /** Maximum batches queued on the leader. Half of it holds the full windows of eight peers. */
     static final int WAITING_BATCHES_MAX = 16 * Pipelining.DEPTH_MAX;
 
-    /** Maximum encoded command size; above the largest that the API accepts (10 MiB). */
+    /** Maximum encoded command size. It exceeds the largest request that the API accepts (10 MiB). */
     static final int COMMAND_BYTES_MAX = 21 << 19;
 
     /** A batch of up to this size is forwarded as a quick call: appending it takes less time than a thread switch. */
@@ -80,24 +83,26 @@ public final class ProposalLimits {
     /** Timeout after which a forwarded batch is resent to the leader or its successor. */
     static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Minimum supported bandwidth between peers; used to extend the timeout for large batches. */
+    /** Minimum supported bandwidth between peers, which is used to extend the timeout for large batches. */
     private static final long LINE_BYTES_PER_SECOND = 1L << 20;
 
-    /** Pause after a rejection: an election or a full queue needs a moment, not a busy loop. */
+    /**
+     * The delay before a retry after a rejection. It avoids a busy loop during an election or while a queue is full.
+     */
     static final Duration RETRY_AFTER = Duration.ofMillis(5);
 
     /** How often deadlines and leadership are checked in the absence of wakeups. */
     static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    /** The check interval when idle; any new command wakes the proposer. */
+    /** The check interval when idle. Any new command wakes the proposer. */
     static final Duration IDLE_POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Maximum committed but unapplied entries; beyond this, responses would be too late. As in etcd. */
+    /** Maximum committed but unapplied entries, as in etcd. With more, responses would arrive too late. */
     public static final long LAG_MAX = 5000;
 
     private ProposalLimits() {}
 
-    /** Round-trip timeout for forwarding a batch; the bytes include those of the batches ahead of it. */
+    /** Returns the timeout for forwarding a batch. The bytes include those of the batches ahead of it. */
     static Duration forwardTimeout(long bytes) {
         return FORWARD_TIMEOUT.plusMillis(1000L * bytes / LINE_BYTES_PER_SECOND);
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Groups commands into batches, and retries each across leader changes. Each batch names the preceding batch in flight,
- * so batches are executed in order. The proposer thread owns the batches in flight; the apply thread reports their
+ * so batches are executed in order. The proposer thread owns the batches in flight, and the apply thread reports their
  * execution.
  */
 public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
@@ -41,16 +41,19 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     private final StepLoop loop;
     private final BatchPolicy policy = BatchPolicy.ofPeer();
     private final WaitingQueue queue;
-    /** Oldest first. Only the proposer thread changes it. */
+    /** The batches in flight, oldest first. Only the proposer thread changes it. */
     private final List<InFlight> inFlight = new CopyOnWriteArrayList<>();
 
     private volatile boolean closed;
-    /** Whether the proposer wakes by itself when the window opens. Until then, commands need not wake it. */
+    /** Whether the proposer wakes automatically when the window opens. Until then, commands need not wake it. */
     private volatile boolean paced;
 
     private long sequence;
 
-    /** @param loop the proposer thread; wake it when the leader changes or a hold ends */
+    /**
+     * @param loop the proposer thread, which must be woken when the leader changes or when sending may resume after a
+     *     pause
+     */
     public Proposer(
             ProposerIdentity identity,
             Forwarder forwarder,
@@ -74,7 +77,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
         loop.start(this::step);
     }
 
-    /** The number of commands not yet batched. */
+    /** Returns the number of commands not yet batched. */
     public int waiting() {
         return queue.size();
     }
@@ -112,12 +115,15 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
             queue.failAll(Reason.STOPPED);
             return StepLoop.DONE;
         }
-        // Batches of other peers are appended even while this peer's own are held.
+        // Batches of other peers are appended even while this peer's own batches are paused.
         forwarder.pump();
         return Math.min(resend(), sendNext());
     }
 
-    /** After the first send, client timeouts do not stop the retries, because a copy may be in some Raft log. */
+    /**
+     * Resends the batches in flight if necessary. After the first send, client timeouts do not stop the retries,
+     * because a copy may be in some Raft log.
+     */
     private long resend() {
         long now = clock.nanoTime();
         long wait = ProposalLimits.IDLE_POLL_INTERVAL.toNanos();
@@ -166,17 +172,24 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
         }
     }
 
-    /** Without a leader, commands stay queued, where they expire individually and are known not to have been sent. */
+    /**
+     * Returns why sending is paused, or null. Without a leader, commands stay queued, where they expire individually
+     * and are known not to have been sent.
+     */
     private @Nullable Reason hold() {
         Reason held = admission.hold();
         return held == null && !forwarder.knowsLeader() ? Reason.NOT_SENT : held;
     }
 
     private void expire(long now, Reason reason) {
-        explain(queue.expire(now, reason), reason == Reason.NOT_SENT ? NO_LEADER : "waiting for their turn, " + reason);
+        explain(queue.expire(now, reason), reason == Reason.NOT_SENT ? NO_LEADER : "still queued on this peer, " + reason);
     }
 
-    /** @param late the number of writes that timed out */
+    /**
+     * Logs why writes timed out.
+     *
+     * @param late the number of writes that timed out
+     */
     private void explain(int late, String reason) {
         if (late > 0) {
             slow.took(
@@ -235,7 +248,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
         return switch (reason) {
             // The batch was executed in an entry that a snapshot has replaced.
             case DUPLICATE, COVERED -> Reason.OUTCOME_LOST;
-            // This process is not, or no longer, a member: its batches will never be executed.
+            // This process is not, or no longer, a member, so its batches will never be executed.
             case UNKNOWN_ORIGIN, OLD_INCARNATION, CLONED -> Reason.STOPPED;
         };
     }
@@ -258,7 +271,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
         loop.wake();
     }
 
-    /** Pending commands are failed by the proposer thread, or by the caller if that thread never ran. */
+    /** Stops the proposer. Queued commands fail immediately, and the proposer thread fails those in flight. */
     @Override
     public void close() {
         closed = true;
@@ -268,11 +281,13 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
 
     /** Decides whether commands are accepted and whether they must wait. Called for every command, on any thread. */
     public interface Admission {
-        /** The reason to reject the command, or null to accept it. */
+        /** Returns the reason to reject the command, or null to accept it. */
         @Nullable
         Reason rejection(Command command);
 
-        /** Why sending is on hold, or null if it is not. Commands that time out meanwhile fail with this reason. */
+        /**
+         * Returns why sending is paused, or null if it is not. Commands that time out meanwhile fail with this reason.
+         */
         @Nullable
         Reason hold();
     }

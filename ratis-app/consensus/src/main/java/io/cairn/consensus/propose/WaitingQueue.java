@@ -9,9 +9,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Unbatched commands, bounded by count and size. The cluster's own commands go first; clients take turns by bytes. Any
- * thread may add or fail them; only the proposer takes and expires them. Futures are completed outside the lock,
- * because their dependents may propose again.
+ * The commands that are not in a batch yet, bounded by count and size. The cluster's own commands go first, and clients
+ * are served round-robin by bytes. Any thread may add or fail commands, but only the proposer takes and expires them.
+ * Futures are completed outside the lock, because their callbacks may propose again.
  */
 final class WaitingQueue {
     /**
@@ -36,7 +36,10 @@ final class WaitingQueue {
         this.bytesMax = bytesMax;
     }
 
-    /** If the queue is full, fails the newest commands of the longest backlog; the added command may be among them. */
+    /**
+     * Adds a command. If the queue is full, the newest commands of the longest backlog fail, which may include this
+     * one.
+     */
     void add(PendingCommand command) {
         for (PendingCommand rejected : admit(command)) {
             rejected.fail(UnavailableException.Reason.TOO_MANY_REQUESTS);
@@ -68,8 +71,8 @@ final class WaitingQueue {
     }
 
     /**
-     * Removes and returns the commands for the next batch; empty if no command is waiting. Drops the cancelled commands
-     * that it comes across.
+     * Removes and returns the commands for the next batch, or an empty list if no command is waiting. Drops the
+     * cancelled commands that it comes across.
      */
     List<PendingCommand> takeBatch() {
         List<PendingCommand> batch = new ArrayList<>();

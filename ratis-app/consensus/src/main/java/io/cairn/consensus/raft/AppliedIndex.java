@@ -29,7 +29,7 @@ public final class AppliedIndex {
         return reached;
     }
 
-    /** Apply thread only. The index never decreases. */
+    /** Publishes a new applied index, which must never decrease. Call only on the apply thread. */
     public void publish(long index) {
         published.set(index);
         Map.Entry<Long, CompletableFuture<Void>> first;

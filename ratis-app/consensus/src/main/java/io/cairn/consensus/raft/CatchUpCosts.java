@@ -2,7 +2,9 @@ package io.cairn.consensus.raft;
 
 import java.time.Duration;
 
-/** Estimates how long a follower would take to catch up from the Raft log or from a snapshot. Thread-safe; never blocks. */
+/**
+ * Estimates how long a follower would take to catch up from the Raft log or from a snapshot. Thread-safe; never blocks.
+ */
 public interface CatchUpCosts {
     /** Estimates for which a snapshot is never worth it. */
     CatchUpCosts PREFER_LOG = new CatchUpCosts() {
@@ -17,9 +19,9 @@ public interface CatchUpCosts {
         }
     };
 
-    /** The time to append and apply this many of the most recent entries. */
+    /** Returns the time to append and apply this many of the most recent entries. */
     Duration replayTime(long entries);
 
-    /** The time to fetch and install a current snapshot over a fast link. */
+    /** Returns the time to fetch and install a current snapshot over a fast link. */
     Duration installTime();
 }

@@ -11,20 +11,23 @@ import org.jspecify.annotations.Nullable;
  * exception from an apply method stops the process.
  */
 public interface CommitListener extends EntryConsumer {
-    /** The last entry received, {@link EntryId#START} before the first. Any thread; lock-free. */
+    /** Returns the last entry received, or {@link EntryId#START} before the first. Thread-safe and lock-free. */
     EntryId delivered();
 
-    /** The purge limit last reported to the Raft log; never decreases. Thread-safe and lock-free. */
+    /**
+     * Returns the purge limit that was last reported to the Raft log. It never decreases. Thread-safe and lock-free.
+     */
     EntryId reported();
 
     /** Reports the new purge limit to the Raft log: the last entry of a finished snapshot. */
     EntryId report();
 
     /**
-     * Fetches a snapshot because the leader has purged entries that this peer needs. Any thread; must not block.
+     * Fetches a snapshot because the leader has purged entries that this peer needs. May be called on any thread, and
+     * must not block.
      *
      * @param first the oldest entry that the leader still has
-     * @param members the leader's configuration; this peer's own may be too old to know any of these members
+     * @param members the leader's configuration, because this peer's own may be too old to contain any of these members
      * @return the last entry of the verified snapshot, or null if the leader has none. The Raft log fails this future
      *     if it no longer needs a snapshot.
      */
@@ -32,13 +35,19 @@ public interface CommitListener extends EntryConsumer {
 
     /**
      * Installs the most recently fetched snapshot. The Raft log is closed meanwhile, and then delivers the entries
-     * after {@link #reported}. Any thread; blocks.
+     * after {@link #reported}. May be called on any thread, and may block.
      */
     void install() throws IOException;
 
-    /** The leader or term changed, or the leader became ready. Called under Ratis' locks, so hand off any work. */
+    /**
+     * Reports that the leader or the term changed, or the leader became ready. Called under Ratis' locks, so any work
+     * must run on another thread.
+     */
     void leadershipChanged();
 
-    /** The Ratis division has closed, or its Raft log failed: the process must stop. Any thread. */
+    /**
+     * Reports that the Ratis division has closed or that its Raft log has failed. The process must stop. May be called
+     * on any thread.
+     */
     void failed(String what, Throwable cause);
 }

@@ -5,15 +5,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** Entry-level access to the leader's Raft log. Thread-safe; never blocks. */
 public interface LeaderRaftLog {
-    /** Raft's current term; 0 while there is no Raft log. */
+    /** Returns the current Raft term, or 0 while there is no Raft log. */
     long term();
 
-    /** Raft id of the current leader, or 0 if unknown. */
+    /** Returns the Raft id of the current leader, or 0 if unknown. */
     long leader();
 
     /**
-     * On the leader: how long a write through the given peer, which may be the leader, spends on the network. 0 if it
-     * is unknown.
+     * Returns how long a write through the given peer spends on the network, or 0 if that is unknown. The peer may be
+     * the leader itself. Call on the leader.
      */
     long roundTripNanos(long peer);
 
@@ -22,8 +22,8 @@ public interface LeaderRaftLog {
      *
      * @param term the term in which the proposers believe this peer is the leader
      * @param bytes the encoded entry
-     * @return a future that completes, normally or not, when the entry is no longer in flight; does not imply it was
-     *     executed
+     * @return a future that completes, normally or not, when the entry is no longer in flight. Completion does not
+     *     imply that the entry was executed.
      */
     CompletableFuture<?> append(long term, Entry entry, byte[] bytes) throws RefusedException;
 }

@@ -10,26 +10,30 @@ import org.jspecify.annotations.Nullable;
 /** Membership operations on the leader. Thread-safe; never blocks. */
 public interface MemberChanges extends RaftState {
     /**
-     * Changes the configuration if it still equals {@code from}; completes when the change is committed. Fails with
-     * {@link RefusedException} if nothing changed. After any other failure, the change may still take effect.
+     * Changes the configuration if it still equals {@code from}. The result completes when the change is committed.
+     * Fails with {@link RefusedException} if nothing changed. After any other failure, the change may still take
+     * effect.
      *
      * @throws IllegalArgumentException if more than one voter is added or removed
      */
     CompletableFuture<?> reconfigure(Configuration from, List<Participant> to);
 
-    /** Transfers leadership to a voter; completes when that voter is the leader. */
+    /** Transfers leadership to a voter. The result completes when that voter is the leader. */
     CompletableFuture<?> transfer(@Nullable Long target, Duration timeout);
 
     /**
-     * Whether a member, voter or learner, can take the next entry. This is the one definition that membership changes,
-     * leadership transfers, failure tolerance and diagnostics share.
+     * Returns whether a voter or learner can accept the next entry, and if not, why. This is the single definition that
+     * membership changes, leadership transfers, failure tolerance and diagnostics share.
      */
     ReplicationState replication(long member);
 
-    /** Commit index that a peer has reported to this leader; 0 when it never did. */
+    /** Returns the commit index that a peer has reported to this leader, or 0 if it has reported none. */
     long commitOf(long peer);
 
-    /** Milliseconds since a peer last responded to this leader. If it never did, two election timeouts more than this
-     * leader has been trying; {@link Long#MAX_VALUE} if this peer does not replicate to it. */
+    /**
+     * Returns the milliseconds since a peer last responded to this leader. For a peer that has never responded, the
+     * result is the time since replication to it began, plus two election timeouts. It is {@link Long#MAX_VALUE} if
+     * this peer does not replicate to it.
+     */
     long silentMillis(long peer);
 }

@@ -3,13 +3,13 @@ package io.cairn.consensus.raft;
 import java.time.Duration;
 
 /**
- * How much may be in flight between peers. Each entry has a fixed cost on every peer, so nearby peers do best with one
- * full entry at a time. Distant peers would spend most of their time waiting for the network.
+ * Limits on what may be in flight between peers. Each entry has a fixed cost on every peer, so nearby peers do best
+ * with one full entry at a time. Distant peers would spend most of their time waiting for the network.
  */
 public final class Pipelining {
     /**
-     * Roughly the time to process an entry, excluding the network. Entries that followed each other faster would only
-     * queue.
+     * Roughly the time to process an entry, excluding the network. Entries that are sent at shorter intervals only wait
+     * in a queue.
      */
     public static final Duration STEP = Duration.ofMillis(2);
 
@@ -27,7 +27,7 @@ public final class Pipelining {
 
     private Pipelining() {}
 
-    /** The number of batches or entries in flight that suits a round trip: 1 to {@link #DEPTH_MAX}. */
+    /** Returns the number of batches or entries in flight that suits a round trip: 1 to {@link #DEPTH_MAX}. */
     public static int depth(long roundTripNanos) {
         return (int) Math.min(DEPTH_MAX, 1 + roundTripNanos / STEP.toNanos());
     }

@@ -4,15 +4,15 @@ import java.util.concurrent.CompletableFuture;
 
 /** Accepts proposals on the leader. Thread-safe; never blocks. */
 public interface ProposalTarget {
-    /** Raft's current term; 0 while there is no Raft log. */
+    /** Returns the current Raft term, or 0 while there is no Raft log. */
     long term();
 
-    /** Raft id of the current leader, or 0 if unknown. */
+    /** Returns the Raft id of the current leader, or 0 if unknown. */
     long leader();
 
     /**
-     * Appends a batch to the local Raft log. This peer must be the leader. Completes on append, before commit; fails
-     * with {@link RefusedException}.
+     * Appends a batch to the local Raft log. This peer must be the leader. The result completes when the batch is
+     * appended, before it is committed. It fails with {@link RefusedException} if the batch is rejected.
      */
     CompletableFuture<Void> append(Proposed proposed);
 

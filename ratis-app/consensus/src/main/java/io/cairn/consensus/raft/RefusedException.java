@@ -1,6 +1,6 @@
 package io.cairn.consensus.raft;
 
-/** The Raft log rejected a proposal or configuration change; this attempt appended nothing. */
+/** The Raft log rejected a proposal or configuration change. This attempt appended nothing. */
 public final class RefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -1,10 +1,11 @@
 package io.cairn.consensus.raft;
 
 /**
- * Whether a member can take the next entry, as the leader sees it, and if it cannot, why. Answering heartbeats is not
- * enough: a member that receives a snapshot, or whose disk hangs, answers them and still adds nothing to a quorum.
+ * Describes whether a member can accept the next entry, as the leader sees it, and if not, why. Responding to
+ * heartbeats is not enough. For example, a member that is receiving a snapshot, or whose disk hangs, responds to
+ * heartbeats but contributes nothing to a quorum.
  *
- * <p>The state is about the member's Raft log. It says nothing about how far the member has applied that log.
+ * <p>The state is about the member's Raft log. It does not show how far the member has applied that log.
  */
 public enum ReplicationState {
     /**
@@ -16,7 +17,7 @@ public enum ReplicationState {
     /** The member acknowledges entries, but has fallen further behind than {@link #IN_SYNC} allows. */
     LAGGING,
 
-    /** The member answers heartbeats and lacks entries, but has acknowledged none for four election timeouts. */
+    /** The member responds to heartbeats and lacks entries, but has acknowledged none for four election timeouts. */
     STALLED,
 
     /** The leader has purged entries that the member needs, so the member must first install a snapshot. */
@@ -25,17 +26,17 @@ public enum ReplicationState {
     /** The member has reported that its disk is full, and is sent no entries. */
     NO_SPACE,
 
-    /** The last heartbeat failed, or the member has not answered one for four election timeouts. */
+    /** The last heartbeat failed, or the member has not responded to one for four election timeouts. */
     UNREACHABLE,
 
     /**
-     * This peer is not the leader, does not replicate to the member, or has only just begun to. After an election or the
-     * addition of a member, a healthy member leaves this state with its first acknowledgement, and any other within
+     * This peer is not the leader, does not replicate to the member, or has only just begun to. After an election or
+     * the addition of a member, a healthy member leaves this state with its first acknowledgement, and any other within
      * four election timeouts.
      */
     UNKNOWN;
 
-    /** Whether the member can take the next entry, and so may be counted toward a quorum. */
+    /** Returns whether the member can accept the next entry, and therefore counts toward a quorum. */
     public boolean isInSync() {
         return this == IN_SYNC;
     }

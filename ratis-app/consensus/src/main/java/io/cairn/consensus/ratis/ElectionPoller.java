@@ -6,7 +6,7 @@ import io.cairn.consensus.ratis.workaround.ElectionTimer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
-/** Polls the {@link ElectionTimer} at the intervals that it asks for. Thread-safe. */
+/** Polls the {@link ElectionTimer} at the intervals that it requests. Thread-safe. */
 final class ElectionPoller implements AutoCloseable {
     private final ElectionTimer timer;
     private final Runnable poll;

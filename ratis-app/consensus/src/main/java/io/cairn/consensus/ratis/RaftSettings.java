@@ -40,7 +40,7 @@ final class RaftSettings {
     }
 
     private static void elections(RaftProperties p, Duration timeout) {
-        // The ElectionTimer begins and ends elections, so Ratis' own timeouts must not expire first.
+        // The ElectionTimer starts and stops elections, so Ratis' own timeouts must not expire first.
         TimeDuration unused = millis(ElectionTimer.ratisTimeout(timeout).toMillis());
         Rpc.setTimeoutMin(p, unused);
         Rpc.setTimeoutMax(p, unused);
@@ -49,7 +49,7 @@ final class RaftSettings {
         // A leader steps down after a pause of its process that is longer than this.
         LeaderElection.setLeaderStepDownWaitTime(p, millis(timeout.toMillis()));
 
-        // A long pause must not close the server; terms keep a resumed leader from doing harm.
+        // A long pause must not close the server. Terms keep a resumed leader from doing harm.
         RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(1, TimeUnit.DAYS));
     }
 
@@ -60,7 +60,7 @@ final class RaftSettings {
         Log.setWriteBufferSize(p, SizeInBytes.valueOf(RaftLogFiles.ENTRY_BYTES_MAX + (1 << 10)));
         Log.setForceSyncNum(p, 1024);
         Log.setSegmentCacheNumMax(p, 2);
-        // Followers learn of commits from heartbeats; an entry for each commit would double the Raft log.
+        // Followers learn of commits from heartbeats. An entry for each commit would double the Raft log.
         Log.setLogMetadataEnabled(p, false);
         Log.setReadLockEnabled(p, false);
         Log.setPurgeUptoSnapshotIndex(p, true);
@@ -85,7 +85,7 @@ final class RaftSettings {
 
     private static void snapshots(RaftProperties p) {
         Snapshot.setAutoTriggerEnabled(p, false);
-        // Otherwise a stop would purge what lagging followers and the archive have yet to read.
+        // Otherwise a shutdown would purge what lagging followers and the archive have yet to read.
         Snapshot.setTriggerWhenStopEnabled(p, false);
         // Cairn transfers snapshots itself, so Ratis moves no files and swaps no directories.
         Log.Appender.setInstallSnapshotEnabled(p, false);

@@ -106,12 +106,12 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
                 .resolve("current");
     }
 
-    /** The files of a cluster's Raft log, whether or not it is open. */
+    /** Returns the files of a cluster's Raft log, whether or not it is open. */
     public static RaftLogFiles files(Path directory, long clusterId) {
         return new RaftLogFiles(directory(directory, clusterId));
     }
 
-    /** Whether the Raft log exists yet. */
+    /** Returns whether the Raft log exists yet. */
     public boolean isOpen() {
         return running != null;
     }
@@ -161,8 +161,8 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
     }
 
     /**
-     * The highest commit index seen from any peer. During catch-up it exceeds {@link #commit}, which is limited to the
-     * local Raft log.
+     * Returns the highest commit index seen from any peer. During catch-up it exceeds {@link #commit}, which is limited
+     * to the local Raft log.
      */
     public long clusterCommit() {
         return clusterCommit.value();
@@ -186,7 +186,9 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
         return last == null ? commit() : last.getIndex() + 1;
     }
 
-    /** The last index that is on this peer's disk. It trails {@link #lastIndex} while entries are being written. */
+    /**
+     * Returns the last index that is on this peer's disk. It trails {@link #lastIndex} while entries are being written.
+     */
     public long flushIndex() {
         Division current = division();
         return current == null ? 0 : current.getRaftLog().getFlushIndex() + 1;
@@ -200,7 +202,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
         }
     }
 
-    /** Whether this peer follows a leader that it has heard from within the election timeout. */
+    /** Returns whether this peer follows a leader that it has heard from within the election timeout. */
     public boolean hearsLeader() {
         Running current = running;
         return current != null && current.timer().hearsLeader();
@@ -222,8 +224,9 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
     }
 
     /**
-     * The host:port of a member, or of the current leader if this peer's configuration is too old to have it; otherwise
-     * null. A peer whose disk is full takes no entries, and must still be able to tell a leader that has joined since.
+     * Returns the host:port of a member, or null if it is unknown. The address of the current leader is known even if
+     * this peer's configuration is too old to contain it. A peer whose disk is full accepts no entries, but must still
+     * be able to report its full disk to a leader that has joined since.
      */
     public @Nullable String address(long member) {
         return configuration().address(member).orElseGet(() -> {
@@ -232,7 +235,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
         });
     }
 
-    /** Records the address that a leader sends along to a follower that lags. */
+    /** Records the address that a leader includes in its requests to a lagging follower. */
     void leaderAnnounced(RaftPeerProto leader) {
         announcedLeader = new Participant(RaftIds.id(RaftPeerId.valueOf(leader.getId())), leader.getAddress(), true);
     }
@@ -258,7 +261,8 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
         try {
-            // An immediate reply means the entry was not appended. Later outcomes come from apply, not this reply.
+            // An immediate reply means the entry was not appended. Later outcomes are reported when the entry is
+            // applied, and not through this reply.
             CompletableFuture<RaftClientReply> reply =
                     ((RaftClientAsynchronousProtocol) current).submitClientRequestAsync(request);
             if (reply.isDone()) {
@@ -313,8 +317,8 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
         Division division = running().division();
         SnapshotInfo reported = division.getStateMachine().getLatestSnapshot();
         if (reported != null && reported.getIndex() == division.getInfo().getLastAppliedIndex()) {
-            // Ratis would ignore the request. But after a start, what it takes for its snapshot is the store's last
-            // entry, and nothing is purged yet.
+            // Ratis would ignore the request. After startup, however, Ratis treats the store's last entry as its
+            // snapshot although nothing is purged yet, so the purge is requested directly.
             return CompletableFuture.anyOf(
                     running().closed(), division.getRaftLog().purge(reported.getIndex()));
         }
@@ -334,7 +338,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
         });
     }
 
-    /** With a null target, steps down without choosing a successor. */
+    /** Transfers leadership. With a null target, steps down without choosing a successor. */
     @Override
     public CompletableFuture<?> transfer(@Nullable Long target, Duration timeout) {
         RaftPeerId newLeader = target == null ? null : RaftIds.peerId(target);
@@ -365,7 +369,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
 
     /**
      * Rejects a change of more than one voter. A leader that Ratis elects during joint consensus drops the old members
-     * at once, whether or not the joint configuration is committed. That is safe only if every majority of the old
+     * immediately, whether or not the joint configuration is committed. That is safe only if every majority of the old
      * voters overlaps every majority of the new ones (Ongaro's dissertation, section 4.1).
      */
     private static void requireOneVoterAtMost(List<Participant> from, List<Participant> to) {

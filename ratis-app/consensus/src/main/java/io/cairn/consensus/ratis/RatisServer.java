@@ -52,7 +52,7 @@ import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.jspecify.annotations.Nullable;
 
-/** Runs Ratis behind the peer port, with Cairn's workarounds from the {@code repair} package. Thread-safe. */
+/** Runs Ratis behind the peer port, with Cairn's workarounds from the {@code workaround} package. Thread-safe. */
 public final class RatisServer implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
@@ -79,7 +79,8 @@ public final class RatisServer implements AutoCloseable {
      *
      * @param raft the Raft log, which exposes Ratis' state once there is a cluster
      * @param handler the handler of non-Raft calls on the peer port
-     * @param paused whether a peer, this one included, accepts no entries for lack of disk space; called for every message
+     * @param paused whether a peer, this one included, accepts no entries for lack of disk space; called for every
+     *     message
      */
     public record Connections(
             RatisLog raft, CommitListener consumer, PeerHandler handler, LongPredicate paused, CatchUpCosts costs) {}
@@ -98,10 +99,13 @@ public final class RatisServer implements AutoCloseable {
     private final RaftRpc rpc;
     private final PeerTraffic traffic;
 
-    /** Null before the start. Ratis creates threads with a server, and ends them only if it was started. */
+    /**
+     * The server, or null before {@link #start}. It is built late because Ratis creates threads along with a server,
+     * and terminates them only if the server was started.
+     */
     private volatile @Nullable RaftServer started;
 
-    /** Null unless the Raft log is open. */
+    /** The resources of the open Raft log, or null while it is closed. */
     private volatile @Nullable Opened opened;
 
     private boolean closed;
@@ -155,7 +159,8 @@ public final class RatisServer implements AutoCloseable {
     /**
      * Creates the server without starting it.
      *
-     * @param clusterId the cluster's id, or 0 if this peer has no cluster yet; {@link #createRaftLog} supplies it later
+     * @param clusterId the cluster's id, or 0 if this peer has no cluster yet, in which case {@link #createRaftLog}
+     *     supplies it later
      * @param members the initial configuration, if there is a cluster
      */
     public static RatisServer open(Options options, Connections connections, long clusterId, Configuration members)
@@ -209,7 +214,7 @@ public final class RatisServer implements AutoCloseable {
         rpc.sendThrough(others);
     }
 
-    /** For tests, which call it on behalf of other peers. */
+    /** Returns the guard, which tests call on behalf of other peers. */
     RaftCallGuard guard() {
         return guard;
     }
@@ -246,8 +251,9 @@ public final class RatisServer implements AutoCloseable {
     }
 
     /**
-     * Installs a fetched snapshot as at startup: with Ratis closed, so that Ratis reads the Raft log and the
-     * configuration again. The peer port stays open, but no Raft message passes meanwhile.
+     * Installs a fetched snapshot in the same way as at startup. Ratis is closed and reopened, so that it reads the
+     * Raft log and the configuration again. The peer port stays open, but no Raft messages are sent or accepted in the
+     * meantime.
      */
     private synchronized void install() throws IOException {
         if (closed) {
@@ -274,7 +280,7 @@ public final class RatisServer implements AutoCloseable {
                 ClientId.randomId(), server().getId(), 1, division.getMemberId().getGroupId(), false, false))));
     }
 
-    /** Stops the repairs, and lets Ratis close the division. */
+    /** Stops the workarounds, and lets Ratis close the division. */
     private void closeLog(Closeable ratis) throws IOException {
         Opened last = opened;
         opened = null;

@@ -50,17 +50,30 @@ import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cairn's Ratis state machine. Turns Ratis' callbacks into calls to a {@link CommitListener} and to Cairn's workarounds for Ratis.
+ * Connects Ratis to the rest of the peer by turning Ratis' callbacks into calls to a {@link CommitListener} and to
+ * Cairn's workarounds. This class holds none of the replicated data, and is unrelated to an application's state
+ * machine.
  *
- * <p>Snapshots are not taken here, because Ratis calls {@link #takeSnapshot} on the apply thread, which would stop all writes meanwhile.
- * The {@code consensus.snapshot} package takes them on a thread of its own, and this class only reports them to Ratis.
+ * <p>Snapshots are not taken in this class. {@code Snapshotter}, in the package {@code io.cairn.consensus.snapshot},
+ * takes them on its own thread whenever {@code SnapshotSchedule} decides that one is due. There are two reasons:
+ *
+ * <ul>
+ *   <li>Ratis calls {@link #takeSnapshot} on the apply thread, so a snapshot taken there would stop all writes until it
+ * was complete.
+ *   <li>Ratis purges the Raft log up to the index that {@link #takeSnapshot} returns. Cairn usually purges only up to
+ * an older snapshot, because lagging followers, snapshot transfers and continuous backups may still need later entries.
+ * </ul>
+ *
+ * <p>{@link #takeSnapshot} therefore only reports a snapshot that is already durable, which triggers the purge. Cairn
+ * also transfers snapshots itself, and installs them while Ratis is closed, because Ratis' own install keeps entries
+ * that the snapshot contradicts and loses the snapshot's configuration (see {@link InstallRequests}).
  */
 final class RatisStateMachine extends BaseStateMachine {
     private static final CompletableFuture<Message> DONE = CompletableFuture.completedFuture(Message.EMPTY);
 
     /**
-     * Bounds how much of its commit index and its synced index a peer can lose in a power loss. The loss lasts until the
-     * peer reaches a majority.
+     * Bounds how much of its commit index and its synced index a peer can lose in a power loss. The loss lasts until
+     * the peer reaches a majority.
      */
     private static final Duration COMMIT_SYNC_INTERVAL = Duration.ofSeconds(1);
 
@@ -88,7 +101,7 @@ final class RatisStateMachine extends BaseStateMachine {
         this.install = install;
     }
 
-    /** Ratis only needs the term and index of a snapshot's last entry; Cairn manages the files. */
+    /** Ratis only needs the term and index of a snapshot's last entry, because Cairn manages the files. */
     private record LastIncluded(TermIndex termIndex) implements SnapshotInfo {
         @Override
         public TermIndex getTermIndex() {
@@ -114,7 +127,7 @@ final class RatisStateMachine extends BaseStateMachine {
         getLifeCycle().startAndTransition(() -> {});
     }
 
-    /** The last index that this peer has recorded as committed, in this run or an earlier one. */
+    /** Returns the last index that this peer has recorded as committed, in this run or an earlier one. */
     long storedCommit() {
         return commitIndex().index();
     }
@@ -151,8 +164,8 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Whether the entry has an auth command. Access that this peer has revoked must stay revoked, even after a power
-     * loss.
+     * Returns whether the entry has an auth command. Access that this peer has revoked must stay revoked, even after a
+     * power loss.
      */
     private static boolean changesAccess(Entry entry) {
         for (Batch batch : entry.batches()) {
@@ -179,7 +192,10 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Ratis counts from 0, so the first index that it deletes is the last one that stays in Cairn's numbering. */
+    /**
+     * Records a truncation of the Raft log. Ratis counts from 0, so the first index that it deletes is the last one
+     * that stays in Cairn's numbering.
+     */
     @Override
     public CompletableFuture<Void> truncate(long index) {
         try {
@@ -220,12 +236,15 @@ final class RatisStateMachine extends BaseStateMachine {
                 .build();
     }
 
-    /** Runs under the server's monitor, so the current term is the term that the entry gets. */
+    /**
+     * Rejects a proposal that was made for another term. This runs under the server's monitor, so the current term is
+     * the term that the entry gets.
+     */
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
         if (transaction.getStateMachineContext() instanceof Proposal proposal && proposal.term() != raft.term()) {
             throw new StateMachineException(
-                    "made for term " + proposal.term(),
+                    "the proposal was made for term " + proposal.term(),
                     new RefusedException(RefusedException.Reason.WRONG_TERM),
                     false);
         }
@@ -293,11 +312,14 @@ final class RatisStateMachine extends BaseStateMachine {
         Division division = division();
         long term = division.getInfo().getCurrentTerm();
         if (!votes.elect(RaftIds.id(self.getPeerId()), term, RaftGroups.configuration(division.getRaftConf()))) {
-            throw fatal("the election", new IllegalStateException("about to lead term " + term + " without its votes"));
+            throw fatal("the election", new IllegalStateException("about to lead term " + term + " without the votes of a majority"));
         }
     }
 
-    /** It comes from the server, because a sole voter may be elected before {@link RatisLog} is open. */
+    /**
+     * Returns the division. It is looked up in the server, because a sole voter may be elected before {@link RatisLog}
+     * is open.
+     */
     private Division division() {
         return JavaUtils.callAsUnchecked(() -> getServer().join().getDivision(getGroupId()));
     }
@@ -309,7 +331,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLogFailed(Throwable cause, LogEntryProto failed) {
-        // A close interrupts the idle log writer, which may take an entry at that very moment. Ratis drops such entries
+        // A close interrupts the idle log writer, which may dequeue an entry at the same time. Ratis drops such entries
         // anyway.
         if (!closing || !Thread.currentThread().isInterrupted()) {
             consumer.failed("write of the Raft log", cause);

@@ -15,7 +15,7 @@ final class Freshness {
 
     private final Clock clock;
 
-    /** Origin for timestamps, so that they can be compared numerically. */
+    /** The origin of all timestamps, so that they can be compared numerically. */
     private final long start;
 
     private final AtomicLong known = new AtomicLong(NEVER);
@@ -25,7 +25,7 @@ final class Freshness {
         this.start = clock.nanoTime();
     }
 
-    /** A timestamp for {@link #proved}; take it before sending the request to the leader. */
+    /** Returns a timestamp for {@link #proved}. Take it before sending the request to the leader. */
     long now() {
         return clock.nanoTime() - start;
     }
@@ -35,12 +35,15 @@ final class Freshness {
         known.accumulateAndGet(requested, Math::max);
     }
 
-    /** The latest proof of freshness. To bound a view's age, call this before taking the view. */
+    /**
+     * Returns the latest timestamp at which the view is known to have been up to date. To bound a view's age, call this
+     * before taking the view.
+     */
     long proof() {
         return known.get();
     }
 
-    /** The time since the proof; null if there has been no proof yet. */
+    /** Returns the time since a result of {@link #proof}, or null if the view was not yet known to be up to date. */
     @Nullable
     Duration age(long proof) {
         return proof == NEVER ? null : Duration.ofNanos(now() - proof);

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 
 /**
- * Makes reads linearizable on any peer: gets a read index from the leader that covers all acknowledged writes and waits
- * for the applied index to reach it. Reads that arrive while a request is in flight share the next one.
+ * Makes reads linearizable on any peer. It gets a read index from the leader that covers all acknowledged writes, and
+ * waits for the applied index to reach that index. Reads that arrive while a request is in flight share the next one.
  */
 public final class LinearizableReads implements ReadBarrier, AutoCloseable {
     private final AppliedIndex applied;
@@ -42,7 +42,8 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
 
     /**
      * @param cutOff whether this peer rejects entries, in which case reads must not wait for an apply
-     * @param starter sends each request for a read index; reads that arrive until it does so share that request
+     * @param starter sends each request for a read index. Reads that arrive before a request is sent share that
+     *     request.
      */
     public LinearizableReads(
             AppliedIndex applied,
@@ -131,7 +132,7 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
         ReadRound round = new ReadRound(reads, readIndex.term(), clock.nanoTime());
         inProgress.add(round);
         if (closed) {
-            // The close may have come while these reads were neither queued nor in progress.
+            // This object may have been closed while these reads were neither queued nor in progress.
             stop();
             return;
         }
@@ -175,7 +176,7 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
         rounds.startNext();
     }
 
-    /** Each read has its own deadline, whether it is queued or in a round. */
+    /** Fails the reads that have timed out. Each read has its own deadline, whether it is queued or in a round. */
     private void failExpired() {
         long now = clock.nanoTime();
         for (ReadRound round : inProgress) {

@@ -20,7 +20,8 @@ public final class QuorumProbe {
     }
 
     /**
-     * Whether a majority responded, counting this peer if it votes. Completes within {@link ReadLimits#TERM_TIMEOUT}.
+     * Returns whether a majority responded, counting this peer if it votes. Completes within
+     * {@link ReadLimits#TERM_TIMEOUT}.
      */
     public CompletableFuture<Boolean> reachesMajority() {
         TermQuorum tally = new TermQuorum(raft.configuration(), self);

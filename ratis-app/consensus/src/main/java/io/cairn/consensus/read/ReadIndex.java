@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes a read index on the leader that covers every acknowledged write. It reads the term, checks readiness, reads
- * the commit index, and only then asks all voters for their terms. If a majority reports the same term, no other leader
- * can have committed anything before the request. The index includes what followers may have committed early, so it
- * may be beyond the leader's own commit index, and may not be reached if the term ends.
+ * the commit index, and only then requests the terms of all voters. If a majority reports the same term, no other
+ * leader can have committed anything before the request. The index includes what followers may have committed early, so
+ * it may be beyond the leader's own commit index, and may not be reached if the term ends.
  */
 public final class ReadIndex {
     private record Commit(long own, long early) {}
@@ -41,9 +41,12 @@ public final class ReadIndex {
         return raft.term();
     }
 
-    /** An index that covers every write acknowledged before the call, on any peer. Fails if no leader confirms it. */
+    /**
+     * Returns an index that covers every write acknowledged before the call, on any peer. Fails if no leader confirms
+     * it.
+     */
     public CompletableFuture<Long> fromLeader() {
-        // Sending the term lets the leader respond at once.
+        // Sending the term lets the leader respond immediately.
         long term = raft.term();
         long leader = raft.leader();
         if (leader == 0) {
@@ -58,7 +61,10 @@ public final class ReadIndex {
                 .thenApply(response -> response.getBarrier().getIndex());
     }
 
-    /** The read index of this peer as the leader; fails with {@link UnavailableException}. Any thread. */
+    /**
+     * Returns a read index if this peer is the leader, and otherwise fails with {@link UnavailableException}.
+     * Thread-safe.
+     */
     public CompletableFuture<Long> index() {
         CompletableFuture<Long> index = new CompletableFuture<>();
         rounds.waiting().add(index);
@@ -67,8 +73,8 @@ public final class ReadIndex {
     }
 
     /**
-     * Variant for a peer that sends its term with the request. That counts as its confirmation, so a three-peer cluster
-     * needs no further round trip. Thread-safe.
+     * Returns a read index for a peer that has sent its term with the request. That term counts as the peer's
+     * confirmation, so a cluster of three needs no further round trip. Thread-safe.
      */
     CompletableFuture<Long> index(long sender, long senderTerm) {
         long term = raft.term();
@@ -121,7 +127,9 @@ public final class ReadIndex {
         }
     }
 
-    /** Records a peer's response, and returns whether a majority confirmed the term; null while that is undecided. */
+    /**
+     * Records a peer's response, and returns whether a majority confirmed the term, or null while that is undecided.
+     */
     private @Nullable Boolean count(TermQuorum tally, long peer, boolean sameTerm) {
         synchronized (tally) {
             tally.record(peer, sameTerm);

@@ -4,13 +4,16 @@ import java.time.Duration;
 
 /** Limits and timeouts for reads that wait. */
 final class ReadLimits {
-    /** Same as the write timeout. */
+    /** The timeout of a linearizable read, which is the same as that of a write. */
     static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
     /** A peer that does not report its term within this time counts as unresponsive for the round. */
     static final Duration TERM_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Covers the leader's confirmation round, its apply and the network round trip. */
+    /**
+     * The timeout of a read index request. It covers the leader's confirmation round, its wait for entries to be
+     * applied, and the network round trip.
+     */
     static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(3);
 
     /**
@@ -25,7 +28,7 @@ final class ReadLimits {
     /** How late after its deadline a read may fail. */
     static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** Maximum waiting reads per peer; further reads are rejected. */
+    /** Maximum waiting reads per peer. Further reads are rejected. */
     static final int WAITING_MAX = 65_536;
 
     private ReadLimits() {}

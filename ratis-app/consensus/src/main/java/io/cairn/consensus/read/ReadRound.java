@@ -20,15 +20,15 @@ final class ReadRound {
         this.left = joined;
     }
 
-    /** The leader has responded; the reads now wait for the local apply. */
+    /** Records that the leader has responded. The reads now wait until this peer has applied the read index. */
     void receivedIndex(long nowNanos) {
         indexNanos = nowNanos;
         indexKnown = true;
     }
 
     /**
-     * Whether the round waits for an index from a former leader, which the new leader's Raft log may be too short to
-     * reach.
+     * Returns whether the round waits for an index from a former leader. The new leader's Raft log may be too short to
+     * reach that index.
      */
     boolean isOutdated(long currentTerm) {
         return indexKnown && term < currentTerm;

@@ -21,14 +21,14 @@ final class RoundBatcher<T> {
 
     /**
      * @param round starts a round, which ends by calling {@link #finished} and then {@link #startNext}
-     * @param starter runs {@code round}; requests that arrive until it does so join that round
+     * @param starter runs {@code round}. Requests that arrive before the round runs join that round.
      */
     RoundBatcher(Consumer<List<T>> round, Executor starter) {
         this.round = round;
         this.starter = starter;
     }
 
-    /** The requests for the next round. Call {@link #startNext} after adding to them. */
+    /** Returns the requests for the next round. Call {@link #startNext} after adding to them. */
     Queue<T> waiting() {
         return waiting;
     }

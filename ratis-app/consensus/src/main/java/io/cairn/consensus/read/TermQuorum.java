@@ -9,7 +9,7 @@ import java.util.Set;
 /**
  * Counts the voters that still report the leader's term. A newer leader would need a majority in a higher term, and any
  * two majorities overlap. A joint configuration needs a majority in both halves. The leader counts only if it is a
- * voter. Not thread-safe; callers synchronize.
+ * voter. Not thread-safe, so callers must synchronize.
  */
 final class TermQuorum {
     private final Configuration configuration;
@@ -21,7 +21,7 @@ final class TermQuorum {
         record(self, true);
     }
 
-    /** The ids of all voters except this peer, without duplicates. */
+    /** Returns the ids of all voters except this peer, without duplicates. */
     List<Long> others(long self) {
         Set<Long> ids = new HashSet<>();
         for (List<Participant> half : List.of(configuration.current(), configuration.previous())) {
@@ -45,7 +45,7 @@ final class TermQuorum {
         return configuration.isMajority(confirmed);
     }
 
-    /** Whether every voter has responded or failed to. */
+    /** Returns whether every voter has responded or failed to. */
     boolean complete(long self) {
         return responded.containsAll(others(self));
     }

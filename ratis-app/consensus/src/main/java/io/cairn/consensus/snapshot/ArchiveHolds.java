@@ -8,11 +8,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Adds the holds of continuous backups to those of transfers. A backup that reads the Raft log from this peer holds
- * what it has not stored yet. Thread-safe.
+ * Combines the retention holds of continuous backups with those of snapshot transfers. A backup that reads the Raft log
+ * from this peer has a hold on the entries that it has not archived yet. Thread-safe.
  */
 final class ArchiveHolds implements RaftLogHolds {
-    /** A schedule reads twice a second, so after this long it has stopped or moved to another peer. */
+    /** A continuous backup reads twice per second, so after this long it has stopped or moved to another peer. */
     static final Duration IDLE_MAX = Duration.ofSeconds(10);
 
     private record Read(long index, long nanos) {}

@@ -5,8 +5,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Verifies RocksDB's own checksums in a received snapshot. The manifest's checksums cannot replace them: a file may have been damaged
- * before its snapshot was taken. Both methods throw a {@link io.cairn.store.model.FaultException} for damage.
+ * Verifies RocksDB's own checksums in a received snapshot. The manifest's checksums are not enough, because a file may
+ * have been corrupted before its snapshot was taken. Both methods throw a {@link io.cairn.store.model.FaultException}
+ * if they find corruption.
  */
 interface BlockCheck {
     /** The check for the files of a store. */

@@ -12,7 +12,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Runs and waits for work that blocks. In a wait, a failure, a timeout or an interrupt becomes an {@link IOException}. */
+/**
+ * Runs and waits for work that blocks. In a wait, a failure, a timeout or an interrupt becomes an {@link IOException}.
+ */
 final class Blocking {
     interface Call<T> {
         T run() throws IOException;

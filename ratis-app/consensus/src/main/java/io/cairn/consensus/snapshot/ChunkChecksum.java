@@ -3,11 +3,11 @@ package io.cairn.consensus.snapshot;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** The checksum of one chunk. TCP's checksum misses one damaged packet in 65536, which is too many for large files. */
+/** The checksum of one chunk. TCP's checksum misses one corrupt packet in 65536, which is too many for large files. */
 final class ChunkChecksum {
     private ChunkChecksum() {}
 
-    /** Consumes the buffer. */
+    /** Returns the CRC-32C of the buffer's remaining bytes, and consumes them. */
     static int of(ByteBuffer data) {
         CRC32C sum = new CRC32C();
         sum.update(data);

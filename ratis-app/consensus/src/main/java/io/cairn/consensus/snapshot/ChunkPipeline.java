@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Keeps a {@link TransferWindow} of chunk requests in flight, and writes the responses in order. Not thread-safe. */
 final class ChunkPipeline {
-    /** Bounds the requests for small files; far below the limit of a connection. */
+    /** Bounds the requests for small files. It is far below the limit of a connection. */
     private static final int REQUESTS_MAX = 64;
 
     private record Request(Missing chunk, long sentNanos, CompletableFuture<PeerResponse> response) {}
@@ -47,7 +47,7 @@ final class ChunkPipeline {
         this.clock = clock;
     }
 
-    /** Receives and writes the next chunk, and returns its length; 0 if nothing is missing. Blocks. */
+    /** Receives and writes the next chunk, and returns its length, or 0 if nothing is missing. Blocks. */
     int receiveNext() throws IOException {
         fillWindow();
         Request oldest = inFlight.poll();

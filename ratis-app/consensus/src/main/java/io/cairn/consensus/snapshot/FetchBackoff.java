@@ -5,9 +5,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spaces out the attempts to fetch a snapshot while they fail. The leader asks again ten times a second, but a source
- * with damaged data or a link that drops large frames will not be repaired by then. One thread records, and any may
- * call {@link #lastingFailure}.
+ * Spaces out the attempts to fetch a snapshot while they fail. The leader repeats its request ten times per second, but
+ * a source with corrupt data or a link that drops large frames does not recover that quickly. One thread records
+ * attempts, and any thread may call {@link #lastingFailure}.
  */
 final class FetchBackoff {
     /** A single failure is usually a restart or an election, so the first retry is quick. */
@@ -16,7 +16,7 @@ final class FetchBackoff {
     /** Well below {@link TransferLimits#HOLD_IDLE_MAX}, so that the leader retains its Raft log between attempts. */
     private static final Duration DELAY_MAX = Duration.ofSeconds(10);
 
-    /** An operator is told once this many attempts in a row have failed. */
+    /** The failures are reported to operators once this many attempts in a row have failed. */
     private static final int FAILURES_REPORTED = 3;
 
     private record Failures(long leader, int count, Duration delay, long lastNanos, String reason) {}
@@ -28,7 +28,10 @@ final class FetchBackoff {
         this.clock = clock;
     }
 
-    /** Forgets the failures under another leader, which has other snapshots, and those of an earlier catch-up. */
+    /**
+     * Records a request from a leader. Resets the backoff if the failures occurred under another leader, which has
+     * other snapshots, or during an earlier catch-up.
+     */
     void requested(long leader) {
         Failures last = failures;
         if (last != null && (last.leader != leader || since(last).compareTo(DELAY_MAX) > 0)) {
@@ -36,7 +39,7 @@ final class FetchBackoff {
         }
     }
 
-    /** Whether the next attempt must still wait. */
+    /** Returns whether the next attempt must still wait. */
     boolean isWaiting() {
         Failures last = failures;
         return last != null && since(last).compareTo(last.delay) < 0;
@@ -57,7 +60,10 @@ final class FetchBackoff {
         failures = null;
     }
 
-    /** Describes the failures, as a clause that follows the peer's name, if they have lasted; otherwise empty. */
+    /**
+     * Returns a description of repeated failures, as a clause that follows the peer's name, or an empty string if there
+     * have been too few to report.
+     */
     String lastingFailure() {
         Failures last = failures;
         return last == null || last.count < FAILURES_REPORTED

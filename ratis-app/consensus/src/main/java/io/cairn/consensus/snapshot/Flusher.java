@@ -9,17 +9,17 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Bounds the time that a restart spends on replay. The store has no write-ahead log of its own, so after a crash it applies
- * everything since its last flush again. A flush is much cheaper than a snapshot, and does not affect the Raft log. Confined to its
- * scheduler.
+ * Bounds the time that a restart spends on replay. The store has no write-ahead log of its own, so after a crash it
+ * applies everything since its last flush again. A flush is much cheaper than a snapshot, and does not affect the Raft
+ * log. Confined to its scheduler.
  */
 final class Flusher {
     /** The replay time at which a busy peer flushes. */
     static final Duration BUSY_REPLAY_MAX = Duration.ofSeconds(1);
 
     /**
-     * A peer flushes when it becomes idle, if it has applied this much since it last did so. Without a minimum, a trickle of writes would
-     * leave a set of files for each write.
+     * A peer flushes when it becomes idle, if it has applied this much since it last did so. Without a minimum, a
+     * trickle of writes would leave a set of files for each write.
      */
     static final Duration IDLE_REPLAY_MAX = Duration.ofMillis(50);
 
@@ -36,7 +36,8 @@ final class Flusher {
 
     /**
      * @param replayTime the time that it would take to replay all entries that this process has applied
-     * @param hasSpace whether the disk has room for a flush. A failed flush stops the peer, which a shorter replay is not worth
+     * @param hasSpace whether the disk has room for a flush. A failed flush stops the peer, and a shorter replay is not
+     *     worth that risk.
      */
     Flusher(ReplicatedState store, Supplier<Duration> replayTime, BooleanSupplier hasSpace, FailStop failStop) {
         this.store = store;

@@ -5,13 +5,14 @@ import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.model.Configuration;
 
-/** Tells the members on which the quorum depends, now or once they have caught up, from those that stay learners. */
+/** Distinguishes voters, and members that will vote once they have caught up, from members that remain learners. */
 final class FutureVoters {
     private FutureVoters() {}
 
     /**
-     * Whether a member votes, or is catching up in order to vote. A replacement for a lost voter has no invitation. It is
-     * recognized by not having published its name yet, while that voter is still in the configuration. Call on the leader.
+     * Returns whether a member votes, or is catching up in order to vote. A replacement for a lost voter has no
+     * invitation. It is recognized by not having published its name yet, while that voter is still in the
+     * configuration. Call on the leader.
      */
     static boolean includes(long member, MemberChanges leader, ClusterState applied) {
         Configuration configuration = leader.configuration();

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  *
  * @param peer the sender's id
  * @param reused bytes that were already available locally
- * @param received the bytes that are on disk, verified or not; for the receiving thread only
+ * @param received the bytes that are on disk, verified or not. Only the receiving thread may read this value.
  * @param progress the progress of both receiving and verifying
  */
 record IncomingTransfer(
@@ -21,12 +21,12 @@ record IncomingTransfer(
         LongSupplier received,
         TransferRate progress) {
 
-    /** Bytes still to be fetched. */
+    /** Returns the number of bytes that remain to be fetched. */
     long missing() {
         return total - received.getAsLong();
     }
 
-    /** Thread-safe. */
+    /** Returns the status of the transfer. Thread-safe. */
     TransferStatus status(long nanos) {
         return new TransferStatus(
                 false,

@@ -7,14 +7,17 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the leader to retain its Raft log after a snapshot fetched from a follower, and reports progress to it. */
+/**
+ * Requests a retention hold on the leader's Raft log for a snapshot that is fetched from a follower, and reports the
+ * progress of the transfer to the leader.
+ */
 record LeaderHold(PeerCalls calls, String ownName) {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderHold.class);
 
     /**
-     * Asks the leader for the hold. Blocks.
+     * Requests the retention hold from the leader. Blocks.
      *
-     * @throws IOException if the leader did not respond; without its Raft log the snapshot is useless
+     * @throws IOException if the leader did not respond. The snapshot is useless without the leader's later entries.
      */
     void acquire(long leader, IncomingTransfer receiving, long minIndex) throws IOException {
         Blocking.get(

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** This peer's state machine, how far the Raft log is applied to it, and its snapshots on disk. */
+/** This peer's store, its progress in applying the Raft log, and its snapshots on disk. */
 public record LocalState(
         ReplicatedState store,
         ApplyProgress progress,
@@ -20,13 +20,16 @@ public record LocalState(
         CopySources copySources,
         Received received)
         implements CatchUpCosts {
-    /** The part of an install that does not depend on its size: a new snapshot on the sender, and reopening the store and Ratis. */
+    /**
+     * The part of an install that does not depend on its size: a new snapshot on the sender, and reopening the store
+     * and Ratis.
+     */
     static final Duration INSTALL_OVERHEAD = Duration.ofMillis(400);
 
-    /** About what a gigabit link or a cloud disk moves. */
+    /** The approximate throughput of a gigabit link or a cloud disk. */
     private static final long INSTALL_BYTES_PER_SECOND = 100L << 20;
 
-    /** Makes the snapshot that was received from another peer this peer's state. */
+    /** Installs the snapshot that was received from another peer. */
     @FunctionalInterface
     public interface Received {
         /** Returns the ID of the entry that the Raft log continues from. The Raft log must be closed. */

@@ -54,7 +54,7 @@ final class OutgoingTransfer {
         completeAt = nanos;
     }
 
-    /** Records the peer's commit index as seen by the leader; an increase shows that the peer is alive. */
+    /** Records the peer's commit index as seen by the leader. An increase shows that the peer is alive. */
     void committed(long nanos, long index) {
         if (index > commit) {
             commit = index;
@@ -66,14 +66,14 @@ final class OutgoingTransfer {
         return nanos - heardAt > longest.toNanos();
     }
 
-    /** Whether the Raft log was purged too early for this transfer or an earlier one. */
+    /** Returns whether the Raft log was purged too early for an earlier transfer to this peer. */
     boolean isOutrun() {
         return outrun;
     }
 
     /**
-     * Whether to throttle writes for this peer. Throttling ends after a time limit if the peer cannot even keep up with
-     * the Raft log.
+     * Returns whether to throttle writes for this peer. Throttling ends after a time limit if the peer cannot even keep
+     * up with the Raft log.
      */
     boolean needsThrottle(long nanos) {
         boolean following = isComplete() && nanos - completeAt > TransferLimits.CATCH_UP_THROTTLE_MAX.toNanos();
@@ -81,8 +81,8 @@ final class OutgoingTransfer {
     }
 
     /**
-     * Whether the peer has begun but not finished fetching chunks. An offer alone does not count: a peer that requests
-     * no chunks may have found a better source.
+     * Returns whether the peer has begun but not finished fetching chunks. An offer alone does not count: a peer that
+     * requests no chunks may have found a better source.
      */
     boolean isInProgress() {
         return started && !isComplete();
@@ -104,13 +104,16 @@ final class OutgoingTransfer {
                 progress.bytesPerSecond(nanos));
     }
 
-    /** Estimated time until the transfer completes. */
+    /** Returns the estimated milliseconds until the transfer completes. */
     long needMillis(long nanos) {
         return isComplete() ? 0 : Math.max(0, status(nanos).etaMillis());
     }
 
     /**
-     * @param throttles whether this peer throttles writes for this receiver if its previous transfer was outrun by a purge
+     * Returns the retention hold for this transfer.
+     *
+     * @param throttles whether this peer throttles writes for this receiver if the Raft log was purged during its
+     *     previous transfer
      */
     RaftLogHolds.Hold hold(long nanos, boolean throttles) {
         String source = transferred.isOwn() ? "" : " from " + transferred.from();
@@ -120,7 +123,7 @@ final class OutgoingTransfer {
                 : " is receiving the snapshot at " + transferred.lastIncluded().index() + source + " ("
                         + status(nanos).progress() + ")";
         String throttled =
-                outrun && throttles ? "; writes are throttled because they outran its previous transfer" : "";
+                outrun && throttles ? "; writes are throttled because the Raft log was purged during its previous transfer" : "";
         return new RaftLogHolds.Hold(
                 Math.max(transferred.lastIncluded().index(), commit),
                 "transfer to " + peerName + ": it" + phase + throttled);
@@ -129,7 +132,7 @@ final class OutgoingTransfer {
     /**
      * A snapshot that a peer is receiving.
      *
-     * @param lastIncluded the snapshot's last entry; the peer needs the Raft log after that entry
+     * @param lastIncluded the snapshot's last entry, after which the peer needs the Raft log
      * @param bytes the total size of the snapshot's files
      * @param from the sender's name; empty for this peer
      */

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the peers that fetch a snapshot from this peer, or from a follower of this leader. Each such peer has a hold
- * on the Raft log after its snapshot until it has caught up or gone silent. Thread-safe.
+ * Tracks the peers that fetch a snapshot from this peer, or from a follower of this leader. Each such peer has a
+ * retention hold on the Raft log after its snapshot until it has caught up or gone silent. Thread-safe.
  */
 public final class OutgoingTransfers implements RaftLogHolds {
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingTransfers.class);
@@ -35,8 +35,8 @@ public final class OutgoingTransfers implements RaftLogHolds {
     /**
      * @param newestSnapshot the index of this peer's newest snapshot, or 0
      * @param commits a peer's last known commit index, or 0 if unknown
-     * @param throttlesFor whether to throttle writes for a peer whose transfer was outrun by a purge; true only on the
-     *     leader, and only of {@link FutureVoters}
+     * @param throttlesFor whether to throttle writes for a peer if the Raft log was purged during its transfer. This is
+     *     true only on the leader, and only for {@link FutureVoters}.
      */
     public OutgoingTransfers(
             LongSupplier newestSnapshot, LongUnaryOperator commits, LongPredicate throttlesFor, Clock clock) {
@@ -56,7 +56,7 @@ public final class OutgoingTransfers implements RaftLogHolds {
         hold(peer, name, TransferredSnapshot.own(lastIncluded, bytes), minIndex);
     }
 
-    /** Whether the peer is known to be receiving exactly this snapshot. */
+    /** Returns whether the peer is known to be receiving exactly this snapshot. */
     boolean isHeldFor(long peer, TransferredSnapshot transferred) {
         OutgoingTransfer transfer = byPeer.get(peer);
         return transfer != null && transfer.transferred().equals(transferred);
@@ -90,7 +90,7 @@ public final class OutgoingTransfers implements RaftLogHolds {
         }
     }
 
-    /** Whether the peer needs a newer snapshot because the Raft log after its previous snapshot was purged. */
+    /** Returns whether the peer needs a newer snapshot because the Raft log after its previous snapshot was purged. */
     private static boolean isOutrun(@Nullable OutgoingTransfer before, long minIndex, long now) {
         return before != null
                 && !before.isSilent(now, TransferLimits.HOLD_IDLE_MAX)
@@ -117,12 +117,12 @@ public final class OutgoingTransfers implements RaftLogHolds {
         }
     }
 
-    /** Bytes sent since the process started. */
+    /** Returns the bytes sent since the process started. */
     public long sentBytes() {
         return sentBytes.get();
     }
 
-    /** The transfers that this peer is currently sending. */
+    /** Returns the transfers that this peer is currently sending. */
     public List<TransferStatus> transfers() {
         long now = clock.nanoTime();
         return byPeer.values().stream()

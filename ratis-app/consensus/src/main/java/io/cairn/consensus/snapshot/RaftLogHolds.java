@@ -2,12 +2,14 @@ package io.cairn.consensus.snapshot;
 
 import java.util.List;
 
-/** The peers and archives that need Raft log entries which a snapshot already covers. Thread-safe. */
+/**
+ * The retention holds of peers and archives that need Raft log entries which a snapshot already covers. Thread-safe.
+ */
 @FunctionalInterface
 public interface RaftLogHolds {
 
     /**
-     * One peer's need for the entries after an index.
+     * A retention hold on the entries after an index.
      *
      * @param index the last entry that the peer does not need
      * @param holder "transfer" or "archive"
@@ -19,11 +21,12 @@ public interface RaftLogHolds {
         }
     }
 
-    /** The active holds; at most one per peer. */
+    /** Returns the active holds, at most one per peer. */
     List<Hold> holds();
 
     /**
-     * Estimates how much longer the Raft log is needed by voters whose previous transfer was outrun by a purge.
+     * Estimates how much longer the Raft log is needed by voters whose previous transfer failed to finish before a
+     * purge.
      *
      * @return milliseconds, or -1 if there is no such peer
      */

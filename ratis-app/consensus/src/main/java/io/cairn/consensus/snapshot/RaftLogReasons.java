@@ -39,7 +39,7 @@ record RaftLogReasons(long covered, List<RaftLogHolds.Hold> holds, long holdLimi
                                 + " the space"));
     }
 
-    /** The hold with the lowest index that needs this segment. */
+    /** Returns the hold with the lowest index that needs this segment. */
     private Optional<RaftLogHolds.Hold> holder(RaftLogExtent extent) {
         return holds.stream()
                 .filter(hold -> hold.index() < extent.lastIndex())

@@ -36,20 +36,23 @@ record SnapshotAdmin(
     /** Roughly the time that it takes to delete a segment. */
     private static final Duration DELETION_POLL_INTERVAL = Duration.ofMillis(5);
 
-    /** Replacing a snapshot reads the whole store. */
+    /** The timeout for replacing a corrupt snapshot, which reads the whole store. */
     private static final Duration REPLACE_TIMEOUT = Duration.ofMinutes(30);
 
-    /** How long a truncation waits for its entry, and then for those who need the Raft log. The slowest is a continuous backup, which stores a file every 2 s. */
+    /**
+     * How long a truncation waits for its entry, and then for the readers that still need the Raft log. The slowest
+     * reader is a continuous backup, which stores a file every 2 s.
+     */
     static final Duration WAIT_MAX = Duration.ofSeconds(6);
 
     private static final Duration WAIT_POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** What a truncation needs of the other peers. Never blocks. */
+    /** The operations of a truncation that involve other peers. They never block. */
     interface Cluster {
         /** Proposes an entry that changes nothing, and completes when this peer has applied it. */
         CompletableFuture<?> tick();
 
-        /** Whether no follower that responds to this peer lacks the entry. */
+        /** Returns whether every responsive follower has the entry. */
         boolean isReplicated(long index);
     }
 
@@ -88,7 +91,10 @@ record SnapshotAdmin(
         return before;
     }
 
-    /** The last entry is never purged, so a new one must follow the closed segment. The snapshot is taken in any case. */
+    /**
+     * Appends an empty entry. The last entry is never purged, so a new one must follow the closed segment. The result
+     * completes even if that fails, so that the snapshot is still taken.
+     */
     private CompletableFuture<?> tick() {
         return CompletableFuture.anyOf(cluster.tick().handle((applied, failure) -> true), snapshotter.delay(WAIT_MAX));
     }
@@ -116,7 +122,7 @@ record SnapshotAdmin(
         }
         String heldBy = holdBefore(result.snapshot().lastIncluded().index())
                 .map(Hold::reason)
-                .orElse("the cluster committed no entry after its last segment; repeat this when it has a leader");
+                .orElse("the cluster committed no entry after the last segment; try again when the cluster has a leader");
         return new SnapshotResult(
                 result.snapshot(), result.tookMicros(), result.gaps(), result.before(), result.after(), heldBy);
     }

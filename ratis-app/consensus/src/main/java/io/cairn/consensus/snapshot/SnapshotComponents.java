@@ -46,7 +46,7 @@ public final class SnapshotComponents implements AutoCloseable {
      * Creates the components and registers their services with the network.
      *
      * @param incoming the directory for a snapshot that is being received
-     * @param scheduler takes the snapshots, which blocks; closed with these components
+     * @param scheduler takes the snapshots, which blocks. It is closed with these components.
      */
     public SnapshotComponents(
             ConsensusOptions options,
@@ -112,7 +112,7 @@ public final class SnapshotComponents implements AutoCloseable {
                 snapshots.maxAge());
     }
 
-    /** Call once the Raft log exists. */
+    /** Starts the periodic tasks. Call once the Raft log exists. */
     public void start() {
         snapshotter.start();
         flusher.start(scheduler);
@@ -135,13 +135,13 @@ public final class SnapshotComponents implements AutoCloseable {
         return fetcher;
     }
 
-    /** The transfers in progress. Thread-safe. */
+    /** Returns the transfers in progress. Thread-safe. */
     public List<TransferStatus> transfers() {
         return Stream.concat(Stream.ofNullable(fetcher.transfer()), outgoing.transfers().stream())
                 .toList();
     }
 
-    /** Stops fetching and takes a final snapshot, so that the next start has nothing to replay. Blocks. */
+    /** Stops fetching and takes a final snapshot, so that the next startup has nothing to replay. Blocks. */
     public void stop() {
         CloseStack.inOrder(fetcher, snapshotter::stop);
     }

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches a snapshot for a peer that cannot start without one. Any peer in the cluster will do, not only the leader,
- * because committed state is the same everywhere. Blocks.
+ * Fetches a snapshot for a peer that cannot start without one. Any peer in the cluster can send it, not only the
+ * leader, because committed state is the same everywhere. Blocks.
  */
 public final class SnapshotDownload {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDownload.class);
@@ -64,6 +64,8 @@ public final class SnapshotDownload {
     }
 
     /**
+     * Fetches and verifies a snapshot.
+     *
      * @param minIndex the minimum snapshot index
      * @param sources a filter for the ids of the peers that may send the snapshot
      * @param directory destination of the verified snapshot
@@ -72,7 +74,7 @@ public final class SnapshotDownload {
      */
     public void fetch(long minIndex, LongPredicate sources, SnapshotStore local, Path directory) throws IOException {
         if (addresses.isEmpty()) {
-            throw new IOException("this peer knows of no other");
+            throw new IOException("this peer knows of no other peer to fetch a snapshot from");
         }
         SnapshotReceiver receiver =
                 new SnapshotReceiver(directory, hello.self().getName(), local, copySources, blocks, () -> 0, clock);

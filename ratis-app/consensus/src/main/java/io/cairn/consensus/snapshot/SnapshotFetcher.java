@@ -28,10 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches a snapshot when the leader has purged entries that this peer needs, or expects a snapshot to be faster. Uses a follower's snapshot if the leader
- * agrees to retain the Raft log after it, otherwise the leader's. Files are fsynced and verified in a separate
- * directory before Ratis is notified. An interrupted transfer resumes from any available peer, and data in local
- * snapshots is reused.
+ * Fetches a snapshot when the leader has purged entries that this peer needs, or expects a snapshot to be faster. Uses
+ * a follower's snapshot if the leader agrees to retain the Raft log after it, otherwise the leader's. Files are fsynced
+ * and verified in a separate directory before Ratis is notified. An interrupted transfer resumes from any available
+ * peer, and data in local snapshots is reused.
  */
 public final class SnapshotFetcher implements Installs, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetcher.class);
@@ -48,7 +48,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     private final SpaceCheck space;
     private final FetchBackoff backoff;
 
-    /** The last entry that had been delivered when the last transfer failed; null if it did not fail. */
+    /** The last entry that had been delivered when the last transfer failed, or null if it did not fail. */
     private volatile @Nullable EntryId failedAt;
 
     /**
@@ -93,12 +93,15 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         this.backoff = new FetchBackoff(clock);
     }
 
-    /** Call once the Raft log exists. */
+    /** Starts the periodic deletion of unused partial snapshots. Call once the Raft log exists. */
     void start() {
         scheduler.every(TransferLimits.LEFTOVER_POLL_INTERVAL, this::deleteLeftover);
     }
 
-    /** Deletes a snapshot that this peer began to fetch and has since passed with the Raft log. Its links would keep deleted tables on disk. */
+    /**
+     * Deletes a partly fetched snapshot once this peer has caught up past it from the Raft log. Its hard links would
+     * keep deleted tables on disk.
+     */
     private synchronized void deleteLeftover() {
         try {
             EntryId leftover = IncomingSnapshot.partialPosition(self.directory());
@@ -145,8 +148,8 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
     }
 
     /**
-     * True from the leader's install request until the snapshot has arrived or is no longer needed. Stays true after a
-     * failed transfer until the Raft log advances. Thread-safe.
+     * Returns true from the leader's install request until the snapshot has arrived or is no longer needed. Stays true
+     * after a failed transfer until the Raft log advances. Thread-safe.
      */
     public boolean inProgress() {
         EntryId failed = failedAt;
@@ -158,7 +161,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         space.await();
         EntryId lastIncluded = fetchFromAny(request);
         if (lastIncluded == null) {
-            backoff.failed(request.leader, "no member has one that the leader's Raft log continues");
+            backoff.failed(request.leader, "no member has a snapshot that the leader's Raft log continues from");
             LOG.info("the leader has no snapshot to send; its Raft log begins at {}", request.minIndex + 1);
         } else {
             backoff.succeeded();
@@ -240,7 +243,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         private final LeaderHold hold;
         private long bytesBefore = receiver.fetchedBytes();
 
-        /** When the source last sent data; undefined until it has. */
+        /** The time at which the source last sent data. Valid only if {@link #sent} is true. */
         private long sentAt;
 
         private boolean sent;
@@ -272,7 +275,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
             }
         }
 
-        /** Whether to retry the source. Allows at least one retry, however long this peer itself was paused. */
+        /** Returns whether to retry the source. Allows at least one retry, however long this peer itself was paused. */
         boolean shouldRetry() {
             recordProgress();
             boolean recent = clock.nanoTime() - sentAt < TransferLimits.SOURCE_SILENCE_MAX.toNanos();
@@ -299,28 +302,34 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         }
     }
 
-    /** A human-readable message if lack of disk space blocks a needed fetch; otherwise empty. Thread-safe. */
+    /**
+     * Returns a message for operators if a lack of disk space blocks a needed fetch, and otherwise an empty string.
+     * Thread-safe.
+     */
     public String noSpace() {
         return inProgress() ? space.reason() : "";
     }
 
-    /** A human-readable message if a needed fetch has failed several times in a row; otherwise empty. Thread-safe. */
+    /**
+     * Returns a message for operators if a needed fetch has failed several times in a row, and otherwise an empty
+     * string. Thread-safe.
+     */
     public String lastingFailure() {
         return inProgress() ? backoff.lastingFailure() : "";
     }
 
-    /** The transfer in progress, or null. Thread-safe. */
+    /** Returns the transfer in progress, or null. Thread-safe. */
     @Nullable
     TransferStatus transfer() {
         return receiver.transfer();
     }
 
-    /** Bytes fetched since the process started, including failed transfers. */
+    /** Returns the bytes fetched since the process started, including failed transfers. */
     public long fetchedBytes() {
         return receiver.fetchedBytes();
     }
 
-    /** Bytes that did not have to be fetched because a local snapshot had them. */
+    /** Returns the bytes that did not have to be fetched because a local snapshot had them. */
     long reusedBytes() {
         return receiver.reusedBytes();
     }
@@ -336,7 +345,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         scheduler.close();
     }
 
-    /** The fetch was cancelled: the leader has changed, or no longer asks for it. */
+    /** The fetch was cancelled, because the leader has changed or no longer requests it. */
     static final class CancelledException extends IOException {
         private static final long serialVersionUID = 1L;
 

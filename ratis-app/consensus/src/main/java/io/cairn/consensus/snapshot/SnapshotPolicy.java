@@ -3,7 +3,7 @@ package io.cairn.consensus.snapshot;
 import java.time.Duration;
 
 /**
- * When to take a snapshot and how much of the Raft log to retain.
+ * Defines when to take a snapshot and how much of the Raft log to retain.
  *
  * @param raftLogMaxBytes maximum Raft log size on disk, including preallocation
  * @param segmentBytes size of one Raft log file, the unit in which the Raft log grows and is purged
@@ -37,42 +37,48 @@ public record SnapshotPolicy(
     }
 
     /**
-     * Whether a due snapshot can wait for its turn. If not, it is taken immediately: writers may fill the other half of
-     * the Raft log while the snapshot is written, and must not be blocked.
+     * Returns whether a due snapshot can wait for its turn. If not, it is taken immediately: writers may fill the other
+     * half of the Raft log while the snapshot is written, and must not be blocked.
      */
     boolean canWait(long raftLogBytes) {
         return raftLogBytes < raftLogMaxBytes * WAIT_UNTIL;
     }
 
-    /** Whether the Raft log is too full to keep anything that a snapshot covers. */
+    /** Returns whether the Raft log is too full to keep anything that a snapshot covers. */
     boolean isUrgent(long raftLogBytes) {
         return raftLogBytes >= raftLogMaxBytes * RETAIN_UNTIL;
     }
 
-    /** Whether another segment could exceed the limit, so writes must stop until a snapshot frees space. */
+    /**
+     * Returns whether another segment could exceed the limit, in which case writes must stop until a snapshot frees
+     * space.
+     */
     boolean isFull(long raftLogBytes) {
         return raftLogBytes >= raftLogMaxBytes - SEGMENTS_AHEAD * segmentBytes;
     }
 
     /**
-     * Whether the Raft log is too full to be retained for a peer that is receiving a snapshot. Triggers early enough to
-     * purge before writes would have to stop.
+     * Returns whether the Raft log is too full to be retained for a peer that is receiving a snapshot. Triggers early
+     * enough to purge before writes would have to stop.
      */
     boolean overridesHolds(long raftLogBytes) {
         return raftLogBytes >= holdLimitBytes();
     }
 
-    /** The Raft log size at which holds are ignored. */
+    /** Returns the Raft log size at which holds are ignored. */
     long holdLimitBytes() {
         return Math.max(0, raftLogMaxBytes - (SEGMENTS_AHEAD + 1) * segmentBytes);
     }
 
-    /** How much the Raft log may grow before holds are ignored, allowing for the next segment. */
+    /** Returns how much the Raft log may grow before holds are ignored, allowing for the next segment. */
     long headroomBytes(long raftLogBytes) {
         return holdLimitBytes() - segmentBytes - raftLogBytes;
     }
 
-    /** Bytes of the Raft log to keep behind the reported snapshot, for followers that lag. */
+    /**
+     * Returns how many bytes of entries must follow a snapshot before the Raft log is purged up to it, for followers
+     * that lag.
+     */
     long retainBytes() {
         return everyBytes;
     }

@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives a snapshot into a dedicated directory, and verifies each file while the next ones arrive. Reuses local data and resumes
- * interrupted transfers. One transfer at a time; the status accessors are thread-safe.
+ * Receives a snapshot into a dedicated directory, and verifies each file while the next ones arrive. Reuses local data
+ * and resumes interrupted transfers. It runs one transfer at a time. The status accessors are thread-safe.
  */
 final class SnapshotReceiver {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
@@ -55,21 +55,21 @@ final class SnapshotReceiver {
     private final AtomicLong reusedBytes = new AtomicLong();
     private volatile @Nullable IncomingTransfer receiving;
 
-    /** Null before the first transfer. */
+    /** The buffer for chunks, or null before the first transfer. */
     private @Nullable ByteBuffer buffer;
 
-    /** The last snapshot of each sender that had a bad block, so that it is not fetched over and over. */
+    /** The last snapshot of each sender that had a corrupt block, so that it is not fetched repeatedly. */
     private final Map<Long, Manifest> rejected = new HashMap<>();
 
-    /** The file of each sender that last had a bad block. The sender's later snapshots link to the same file. */
+    /** The file of each sender that last had a corrupt block. The sender's later snapshots link to the same file. */
     private final Map<Long, FileSum> damagedFiles = new ConcurrentHashMap<>();
 
-    /** The sender's snapshot matches its manifest, but was taken of a table that was already damaged. */
+    /** The sender's snapshot matches its manifest, but was taken of a table that was already corrupt. */
     static final class BadBlockException extends IOException {
         private static final long serialVersionUID = 1L;
 
         BadBlockException(String sender, @Nullable String detail) {
-            super("the data of " + sender + " is damaged (" + detail + "); `cairn check` finds and repairs that");
+            super("the data of " + sender + " is corrupt (" + detail + "); run `cairn check` to find and repair the corruption");
         }
     }
 
@@ -84,7 +84,7 @@ final class SnapshotReceiver {
         /** Called before anything is changed locally. */
         default void offered(IncomingTransfer offer) throws IOException {}
 
-        /** Called before the first byte (once reusable data is known), about once a second, and on completion. */
+        /** Called before the first byte (once reusable data is known), about once per second, and on completion. */
         void progressed(IncomingTransfer receiving) throws IOException;
     }
 
@@ -92,7 +92,7 @@ final class SnapshotReceiver {
      * @param directory a dedicated directory on the store's file system
      * @param name this peer's name
      * @param local snapshots whose files need not be fetched
-     * @param raftTerm the local term; no snapshot from a later term is received, unless the local term is 0
+     * @param raftTerm the local term. No snapshot from a later term is received, unless the local term is 0.
      */
     SnapshotReceiver(
             Path directory,
@@ -253,7 +253,10 @@ final class SnapshotReceiver {
         }
     }
 
-    /** A byte counts half when it has arrived and half when it is verified, so that the time left covers both. */
+    /**
+     * Returns the progress in bytes. A byte counts half when it has arrived and half when it is verified, so that the
+     * estimate of the remaining time covers both steps.
+     */
     private static long done(IncomingSnapshot incoming) {
         return (incoming.bytesReceived() + incoming.bytesVerified()) / 2;
     }
@@ -292,19 +295,19 @@ final class SnapshotReceiver {
         return Blocking.get(response, TransferLimits.CHUNK_TIMEOUT.multipliedBy(2), "request to the sender failed");
     }
 
-    /** The transfer in progress, or null. */
+    /** Returns the transfer in progress, or null. */
     @Nullable
     TransferStatus transfer() {
         IncomingTransfer current = receiving;
         return current == null ? null : current.status(clock.nanoTime());
     }
 
-    /** Bytes fetched, including failed transfers. */
+    /** Returns the bytes fetched, including failed transfers. */
     long fetchedBytes() {
         return fetchedBytes.get();
     }
 
-    /** Bytes reused from local files. */
+    /** Returns the bytes reused from local files. */
     long reusedBytes() {
         return reusedBytes.get();
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when to take a snapshot, how far to purge the Raft log, and when to slow or stop writes. It does no I/O and
- * never blocks; {@link Snapshotter} carries out its decisions, in this order every {@link #POLL_INTERVAL}:
+ * never blocks. {@link Snapshotter} carries out its decisions, in this order every {@link #POLL_INTERVAL}:
  *
  * <ol>
  *   <li>{@link #raftLogMeasured}
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe, except where stated.
  */
 public final class SnapshotSchedule {
-    /** At 100 MB of Raft log a second, the Raft log grows by about one segment between polls. */
+    /** At 100 MB per second, the Raft log grows by about one segment between polls. */
     public static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /**
@@ -38,7 +38,7 @@ public final class SnapshotSchedule {
 
     /** Keeps the peers of a cluster from taking their snapshots at the same time. Never blocks. */
     public interface Turns {
-        /** Whether it is this peer's turn. Called at each poll while a snapshot is due. */
+        /** Returns whether it is this peer's turn. Called at each poll while a snapshot is due. */
         boolean tryAcquire();
 
         /** Called after each attempt at a snapshot, with or without a turn. */
@@ -77,7 +77,9 @@ public final class SnapshotSchedule {
         throttle.update(policy.headroomBytes(bytes), holds.outrunNeedMillis());
     }
 
-    /** Whether the policy calls for a snapshot and it is this peer's turn, or the Raft log is too full to wait. */
+    /**
+     * Returns whether the policy calls for a snapshot and it is this peer's turn, or the Raft log is too full to wait.
+     */
     public boolean isDue(ApplyPoint applied) {
         if (policy.isUrgent(raftLogBytes) && isBehind(applied)) {
             // A new snapshot frees nothing while a hold pins the Raft log at or before the last one.
@@ -88,7 +90,7 @@ public final class SnapshotSchedule {
                 && (!policy.canWait(raftLogBytes) || turns.tryAcquire());
     }
 
-    /** Whether anything was applied since the last snapshot. */
+    /** Returns whether anything was applied since the last snapshot. */
     public boolean isBehind(ApplyPoint applied) {
         return applied.index() > last.index();
     }
@@ -112,8 +114,8 @@ public final class SnapshotSchedule {
     }
 
     /**
-     * The snapshot to purge the Raft log to, or null. While space allows this is an older snapshot, so that a follower
-     * that was briefly down can catch up from the Raft log.
+     * Returns the snapshot to purge the Raft log to, or null. While space allows this is an older snapshot, so that a
+     * follower that was briefly down can catch up from the Raft log.
      */
     public @Nullable EntryId purgeTarget(ApplyPoint applied) {
         return newestPurgeable(snapshot -> policy.isUrgent(raftLogBytes)
@@ -123,15 +125,19 @@ public final class SnapshotSchedule {
     }
 
     /**
-     * Like {@link #purgeTarget}, on request: retains nothing for lagging followers, but honours holds. What they hold is
-     * purged as soon as they end.
+     * Returns the target of a purge that an operator has requested. Unlike {@link #purgeTarget}, it retains nothing for
+     * lagging followers. It honors retention holds, and the retained entries are purged as soon as the holds are
+     * released.
      */
     public @Nullable EntryId forcedPurgeTarget() {
         requestedIndex = last.index();
         return newestPurgeable(snapshot -> true);
     }
 
-    /** The newest snapshot, whatever followers and holds would retain; null if the Raft log is purged up to it. */
+    /**
+     * Returns the newest snapshot regardless of followers and retention holds, or null if the Raft log is already
+     * purged up to it.
+     */
     @Nullable
     EntryId newestUnpurged() {
         return unpurged.isEmpty() ? null : unpurged.getFirst().lastIncluded();
@@ -147,7 +153,7 @@ public final class SnapshotSchedule {
         return null;
     }
 
-    /** The last entry that no hold needs. Holds are overridden before writes would have to stop. */
+    /** Returns the last entry that no hold needs. Holds are overridden before writes would have to stop. */
     private long purgeLimit() {
         long limit = Long.MAX_VALUE;
         for (RaftLogHolds.Hold hold : holds.holds()) {
@@ -161,18 +167,19 @@ public final class SnapshotSchedule {
         unpurged.removeIf(snapshot -> snapshot.index() <= target.index());
     }
 
-    /** The Raft log's size on disk when it was last measured. Thread-safe. */
+    /** Returns the Raft log's size on disk when it was last measured. Thread-safe. */
     public long raftLogBytes() {
         return raftLogBytes;
     }
 
-    /** Whether writes must wait until a purge has freed space. Thread-safe. */
+    /** Returns whether writes must wait until a purge has freed space. Thread-safe. */
     public boolean isRaftLogFull() {
         return policy.isFull(raftLogBytes);
     }
 
     /**
-     * How long to delay the next Raft log entry after an entry of this size; see {@link WriteThrottle}. Thread-safe.
+     * Returns how long to delay the next Raft log entry after an entry of this size; see {@link WriteThrottle}.
+     * Thread-safe.
      */
     public long writeDelayNanos(long entryBytes) {
         return throttle.delayNanos(entryBytes);

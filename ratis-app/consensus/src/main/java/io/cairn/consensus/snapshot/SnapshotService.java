@@ -46,7 +46,7 @@ final class SnapshotService implements AutoCloseable {
 
     private static final class InUse {
         private final Pin pin;
-        /** The files of which a receiver has been sent the last chunk. */
+        /** The files whose last chunk has been sent to a receiver. */
         private final Set<SentFile> sent = new HashSet<>();
 
         private long lastUseNanos;
@@ -87,7 +87,10 @@ final class SnapshotService implements AutoCloseable {
         /** Reports a corrupt snapshot. The snapshot is no longer offered once the listener has set it aside. */
         void damaged(Snapshot snapshot, CorruptSnapshotException found);
 
-        /** A peer is about to fetch the newest snapshot, and needs one at this index or later. Completes once any new snapshot for it is taken. */
+        /**
+         * Reports that a peer is about to fetch the newest snapshot, and needs one at this index or later. Completes
+         * once any new snapshot for it is taken.
+         */
         CompletableFuture<?> wanted(long index);
     }
 
@@ -140,7 +143,7 @@ final class SnapshotService implements AutoCloseable {
 
     private PeerResponse.Builder manifest(PeerRequest request) {
         if (source.withheld().getAsBoolean()) {
-            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "only the leader sends disputed data");
+            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "only the leader sends snapshots while the data is disputed");
         }
         SnapshotRequest wanted = request.getSnapshot();
         Snapshot resumed = resumed(wanted);
@@ -165,7 +168,8 @@ final class SnapshotService implements AutoCloseable {
     }
 
     /**
-     * The snapshot that the peer has partly received, if the Raft log still continues from it; otherwise null.
+     * Returns the snapshot that the peer has partly received if the Raft log still continues from it, and otherwise
+     * null.
      */
     private @Nullable Snapshot resumed(SnapshotRequest request) {
         EntryId part = new EntryId(request.getResumeTerm(), request.getResumeIndex());
@@ -225,8 +229,9 @@ final class SnapshotService implements AutoCloseable {
     }
 
     /**
-     * The receiver compares each file with the manifest, so the sender need not read it beforehand. A receiver asks for a file again if it did
-     * not match. Only then does the sender check whether its own copy is at fault.
+     * Verifies a file that a receiver has requested a second time. The receiver compares each file with the manifest
+     * and requests it again if it does not match. Only then does the sender need to check whether its own copy is
+     * corrupt.
      */
     private void verify(InUse use, String file) throws IOException {
         try {
@@ -273,7 +278,7 @@ final class SnapshotService implements AutoCloseable {
             this.freeAt = nanos;
         }
 
-        /** The maximum chunk size, chosen so that no receiver waits for long. */
+        /** Returns the maximum chunk size, chosen so that no receiver waits for long. */
         int chunkBytes() {
             long most = bytesPerSecond == 0 ? Long.MAX_VALUE : bytesPerSecond / TransferLimits.CHUNKS_PER_SECOND_MIN;
             return (int) Math.max(1, Math.min(TransferLimits.CHUNK_BYTES, most));

@@ -35,8 +35,9 @@ final class SnapshotSources {
     }
 
     /**
-     * The sources in order. The sender of a partial transfer comes first, since other peers' files rarely match. Followers that do not
-     * answer a ping come last, since each would cost the timeout of an offer. Blocks for the pings.
+     * Returns the sources in the order in which to try them. The sender of a partial transfer comes first, since other
+     * peers' files rarely match. Followers that do not respond to a ping come last, since each would cost the timeout
+     * of an offer. Blocks for the pings.
      */
     List<Long> inOrder(long leader, Configuration members, PeerCalls calls) {
         List<Long> order = new ArrayList<>();
@@ -74,7 +75,10 @@ final class SnapshotSources {
                 .toList();
     }
 
-    /** Any other failure is quick, and version 1.0.0 refuses pings. */
+    /**
+     * Returns whether a ping timed out. Other failures do not count, because they are quick and because version 1.0.0
+     * rejects pings.
+     */
     private static boolean isTimeout(@Nullable Throwable failure) {
         return failure != null && (failure instanceof SocketTimeoutException || isTimeout(failure.getCause()));
     }

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out the {@link SnapshotSchedule}: takes snapshots concurrently with apply, and purges the Raft log. All
- * changes to the snapshot directory run on its scheduler. Thread-safe, except where stated.
+ * Carries out the {@link SnapshotSchedule}: takes snapshots while entries are being applied, and purges the Raft log.
+ * All changes to the snapshot directory run on its scheduler. Thread-safe, except where stated.
  */
 final class Snapshotter implements SnapshotService.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(Snapshotter.class);
@@ -40,7 +40,10 @@ final class Snapshotter implements SnapshotService.Listener {
     /** Time to finish a snapshot in progress and take a final snapshot. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-    /** About the time that a new snapshot takes, so a receiver is better off replaying anything less. */
+    /**
+     * The longest replay that a receiver is left with before this peer takes a new snapshot for it. A new snapshot
+     * takes about as long.
+     */
     private static final Duration REPLAY_AFTER_TRANSFER_MAX = Duration.ofMillis(50);
 
     /** @param gaps how long work waited for the apply thread while the snapshot was written */
@@ -58,7 +61,7 @@ final class Snapshotter implements SnapshotService.Listener {
     /** A failure can recur ten times per second, and its stack trace is long. */
     private final LogInterval failureLogInterval;
 
-    /** The result of the final task; null until shutdown begins. */
+    /** The result of the final task, or null until shutdown begins. */
     private @Nullable CompletableFuture<Boolean> stopped;
 
     /**
@@ -83,7 +86,7 @@ final class Snapshotter implements SnapshotService.Listener {
         this.failureLogInterval = LogInterval.immediate(clock);
     }
 
-    /** Call once the Raft log exists. */
+    /** Starts polling the schedule. Call once the Raft log exists. */
     void start() {
         scheduler.every(SnapshotSchedule.POLL_INTERVAL, this::poll);
     }
@@ -102,7 +105,7 @@ final class Snapshotter implements SnapshotService.Listener {
                         new NoSuchFileException(raftLog.files().directory().toString()));
             }
         } catch (IOException | RuntimeException | Error e) {
-            // The next poll retries; if it keeps failing, the Raft log fills up and writes are rejected.
+            // The next poll retries. If it keeps failing, the Raft log fills up and writes are rejected.
             if (failureLogInterval.tryAcquire()) {
                 LOG.error("snapshot or Raft log purge failed: {}", e.toString(), e);
             }
@@ -129,8 +132,9 @@ final class Snapshotter implements SnapshotService.Listener {
     }
 
     /**
-     * Replaces a corrupt part of the Raft log with a snapshot, which the follower that needs it then receives instead. The
-     * store has applied those entries, so nothing is lost. Holds are ignored, since they would keep the corrupt segment.
+     * Replaces a corrupt part of the Raft log with a snapshot, which the follower that needs it then receives instead.
+     * The store has applied those entries, so nothing is lost. Holds are ignored, since they would keep the corrupt
+     * segment.
      */
     private void purgeUnreadable(long index) throws IOException {
         if (schedule.isBehind(state.applied())) {
@@ -202,14 +206,17 @@ final class Snapshotter implements SnapshotService.Listener {
         return snapshot;
     }
 
-    /** Damage stops the peer while its earlier snapshots and its Raft log can still rebuild the store. */
+    /**
+     * Writes a checkpoint of the store. Corruption stops the peer, while its earlier snapshots and its Raft log can
+     * still rebuild the store.
+     */
     private void writeCheckpoint(Path directory, EntryId lastIncluded) throws IOException {
         try {
             state.store().writeCheckpoint(directory);
             Inspection.requireIncluded(directory, lastIncluded);
         } catch (FaultException fault) {
             failStop.stop(String.valueOf(fault.getMessage()), fault);
-            // The fault is handled. To a client that asked for the snapshot, this peer is just unavailable.
+            // The fault is handled. To a client that requested the snapshot, this peer is unavailable.
             throw new UnavailableException(UnavailableException.Reason.STOPPED);
         }
     }
@@ -247,7 +254,10 @@ final class Snapshotter implements SnapshotService.Listener {
         });
     }
 
-    /** Takes a snapshot early if there is none at this index or later, or if the receiver would have much to replay after the newest. */
+    /**
+     * Takes a snapshot early if there is none at this index or later, or if the receiver would have much to replay
+     * after the newest.
+     */
     @Override
     public CompletableFuture<?> wanted(long index) {
         if (!lacksSnapshot(index)) {
@@ -286,7 +296,7 @@ final class Snapshotter implements SnapshotService.Listener {
         abandoned.incrementAndGet();
     }
 
-    /** Stops after a final snapshot, so that the next start has nothing to replay. Blocks. */
+    /** Stops after a final snapshot, so that the next startup has nothing to replay. Blocks. */
     void stop() {
         stopAfter(() -> {
             if (schedule.isBehind(state.applied())) {
@@ -305,7 +315,7 @@ final class Snapshotter implements SnapshotService.Listener {
         CompletableFuture<Boolean> last;
         synchronized (this) {
             if (stopped == null) {
-                stopped = run("the final snapshot failed; the next start replays the Raft log", task);
+                stopped = run("the final snapshot failed; the next startup replays the Raft log", task);
             }
             last = stopped;
         }
@@ -329,7 +339,7 @@ final class Snapshotter implements SnapshotService.Listener {
                 : CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.STOPPED));
     }
 
-    /** Completes on the scheduler after a delay; never, if this peer stops before. */
+    /** Completes on the scheduler after a delay. It never completes if this peer stops first. */
     CompletableFuture<Void> delay(Duration delay) {
         CompletableFuture<Void> passed = new CompletableFuture<>();
         scheduler.schedule(delay, () -> passed.complete(null));

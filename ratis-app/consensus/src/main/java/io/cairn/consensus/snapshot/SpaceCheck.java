@@ -33,7 +33,11 @@ final class SpaceCheck {
         this.logInterval = new LogInterval(clock, Duration.ZERO, TransferLimits.SPACE_LOG_INTERVAL);
     }
 
-    /** @param missing snapshot bytes still to be fetched */
+    /**
+     * Throws if the rest of the snapshot does not fit on the disk.
+     *
+     * @param missing snapshot bytes still to be fetched
+     */
     void require(long missing) throws NoSpaceException {
         if (missing > freeBytes.getAsLong()) {
             lacking = missing;
@@ -73,7 +77,9 @@ final class SpaceCheck {
         return failure;
     }
 
-    /** A human-readable description of the shortage; empty if the last check passed. Thread-safe. */
+    /**
+     * Returns a description of the shortage for operators, or an empty string if the last check passed. Thread-safe.
+     */
     String reason() {
         long bytes = lacking;
         return bytes == 0
@@ -86,7 +92,7 @@ final class SpaceCheck {
         return bytes >> MIB_SHIFT;
     }
 
-    /** The snapshot would fill the disk. Already logged for the operator. */
+    /** The snapshot would fill the disk. This has already been logged. */
     static final class NoSpaceException extends IOException {
         private static final long serialVersionUID = 1L;
 

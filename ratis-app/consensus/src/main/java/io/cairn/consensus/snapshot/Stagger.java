@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays a due snapshot by this peer's rank. All peers count the same entries, so they would otherwise take their snapshots at the same
- * time. The followers go first, in the order of their ids, and the leader last. Not thread-safe.
+ * Delays a due snapshot by this peer's rank. All peers count the same entries, so they would otherwise take their
+ * snapshots at the same time. The followers go first, in the order of their ids, and the leader last. Not thread-safe.
  */
 final class Stagger implements SnapshotSchedule.Turns {
     /** About the time that a snapshot takes under load. */
@@ -20,7 +20,7 @@ final class Stagger implements SnapshotSchedule.Turns {
     private final LongSupplier leader;
     private final Clock clock;
 
-    /** Null unless a snapshot is due. */
+    /** The time at which the snapshot became due, or null if none is due. */
     private @Nullable Long dueSinceNanos;
 
     /** @param leader supplies the id of the leader, or 0 if it is unknown */
@@ -40,7 +40,7 @@ final class Stagger implements SnapshotSchedule.Turns {
         return now - dueSinceNanos >= rank() * STEP.toNanos();
     }
 
-    /** The number of voters that go before this peer. */
+    /** Returns the number of voters that go before this peer. */
     private long rank() {
         long leaderId = leader.getAsLong();
         return members.get().voterIds().stream()

@@ -4,28 +4,38 @@ import java.time.Duration;
 
 /** Limits and timeouts for snapshot transfers. */
 final class TransferLimits {
-    /** The largest chunk: large enough to make the cost of a request negligible, small enough to stay in a CPU's cache. */
+    /**
+     * The largest chunk: large enough to make the cost of a request negligible, small enough to stay in a CPU's cache.
+     */
     static final int CHUNK_BYTES = 512 << 10;
 
-    /** How long a sender delays its offer for a new snapshot; well below {@link #OFFER_TIMEOUT}. */
+    /** How long a sender delays its offer for a new snapshot. It is well below {@link #OFFER_TIMEOUT}. */
     static final Duration NEW_SNAPSHOT_TIMEOUT = Duration.ofSeconds(2);
 
     /** How often a peer checks whether it has caught up without the snapshot that it began to fetch. */
     static final Duration LEFTOVER_POLL_INTERVAL = Duration.ofMinutes(1);
 
-    /** While one thread waits for a file to be synced, the other verifies the next. */
+    /**
+     * The number of threads that verify files. While one thread waits for a file to be synced, the other verifies the
+     * next.
+     */
     static final int VERIFIER_THREADS = 2;
 
-    /** Timeout for a chunk request; the transfer then resumes where it stopped. */
+    /** Timeout for a chunk request. The transfer then resumes where it stopped. */
     static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(10);
 
-    /** A follower that does not answer a ping in this time is the last choice as a source. Longer than a round trip around the world. */
+    /**
+     * A follower that does not respond to a ping in this time is the last choice as a source. It is longer than a round
+     * trip around the world.
+     */
     static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Several packets, so that a link that is thin or drops large packets fails the ping. */
+    /**
+     * The size of a ping. It spans several packets, so that a link that is slow or drops large packets fails the ping.
+     */
     static final int PING_BYTES = 16 << 10;
 
-    /** Timeout for a peer's snapshot offer; the next peer is then tried. */
+    /** Timeout for a peer's snapshot offer. The next peer is then tried. */
     static final Duration OFFER_TIMEOUT = Duration.ofSeconds(5);
 
     /**
@@ -37,7 +47,7 @@ final class TransferLimits {
     /** Delay between retries to an unresponsive source. */
     static final Duration SOURCE_RETRY_INTERVAL = Duration.ofMillis(250);
 
-    /** How often a transfer from a follower reports progress to the leader; well below {@link #HOLD_IDLE_MAX}. */
+    /** How often a transfer from a follower reports progress to the leader. It is well below {@link #HOLD_IDLE_MAX}. */
     static final Duration HOLD_RENEW_INTERVAL = Duration.ofSeconds(1);
 
     /** How often a peer without space for a snapshot rechecks its disk. */
@@ -64,10 +74,10 @@ final class TransferLimits {
     /** A receiver's hold on the Raft log expires after this long without contact. */
     static final Duration HOLD_IDLE_MAX = Duration.ofSeconds(30);
 
-    /** How long writes stay throttled once a peer has its snapshot; it must eventually keep up unaided. */
+    /** How long writes stay throttled once a peer has its snapshot. The peer must eventually keep up unaided. */
     static final Duration CATCH_UP_THROTTLE_MAX = Duration.ofSeconds(60);
 
-    /** Bounds the delay between chunks; a lower rate limit uses smaller chunks. */
+    /** Bounds the delay between chunks. A lower rate limit uses smaller chunks. */
     static final long CHUNKS_PER_SECOND_MIN = 4;
 
     private TransferLimits() {}

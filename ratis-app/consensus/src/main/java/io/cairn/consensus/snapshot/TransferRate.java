@@ -12,7 +12,7 @@ final class TransferRate {
     /** The byte count at a point in time. */
     private record Mark(long nanos, long bytes) {}
 
-    /** The starts of the previous and current windows, and the latest sample; replaced atomically. */
+    /** The starts of the previous and current windows, and the latest sample. The state is replaced atomically. */
     private record State(Mark from, Mark recent, Mark now) {}
 
     private volatile State state;
@@ -35,7 +35,7 @@ final class TransferRate {
         return state.now().bytes();
     }
 
-    /** The rate since the start of the previous window; 0 if nothing arrived. */
+    /** Returns the rate since the start of the previous window, or 0 if nothing arrived. */
     long bytesPerSecond(long nanos) {
         State known = state;
         long took = nanos - known.from().nanos();

@@ -3,15 +3,20 @@ package io.cairn.consensus.snapshot;
 import java.time.Duration;
 
 /**
- * How many bytes a snapshot transfer may have requested and not yet received. Like TCP's congestion window, it starts small and doubles
- * with each round trip. It stops growing once responses take a second, so it fills a fast or distant link, while a slow link never queues
- * enough for a request to time out. Not thread-safe.
+ * How many bytes a snapshot transfer may have requested and not yet received. Like TCP's congestion window, it starts
+ * small and doubles with each round trip. It stops growing once responses take a second, so it fills a fast or distant
+ * link, while a slow link never queues enough for a request to time out. Not thread-safe.
  */
 final class TransferWindow {
-    /** Takes a second at 130 kbit/s. Its chunks arrive within {@link TransferLimits#CHUNK_TIMEOUT} down to about 15 kbit/s. */
+    /**
+     * The smallest window. It takes one second at 130 kbit/s. Its chunks arrive within
+     * {@link TransferLimits#CHUNK_TIMEOUT} down to about 15 kbit/s.
+     */
     private static final int BYTES_MIN = 16 << 10;
 
-    /** Enough for 160 MB/s at a round trip of 50 ms, and a small part of the smallest heap. */
+    /**
+     * The largest window. It is enough for 160 MB/s at a round trip of 50 ms, and a small part of the smallest heap.
+     */
     private static final int BYTES_MAX = 8 << 20;
 
     /** With this many chunks in flight, the sender reads while the link transmits and the receiver writes. */
@@ -27,7 +32,7 @@ final class TransferWindow {
         return bytes;
     }
 
-    /** The length of the next request. */
+    /** Returns the length of the next request. */
     int chunkBytes() {
         return Math.min(chunkBytesMax, bytes / CHUNKS_MIN);
     }

@@ -6,11 +6,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Throttles writes for a voter's snapshot transfer that writes have already outrun once by forcing a purge of the Raft log. On
- * the first attempt writes have priority: the Raft log is retained until it is full, then purged, and the receiver
- * starts over with what has changed. If it cannot fetch the changes before the Raft log fills again, this would repeat
- * forever. So from the second attempt on, Raft log growth is limited to make the remaining space last. Updated by the
- * {@link SnapshotSchedule}; any thread may query it.
+ * Throttles writes during a voter's snapshot transfer if writes have already forced a purge of the Raft log during its
+ * previous transfer.
+ *
+ * <p>On the first attempt, writes have priority. The Raft log is retained until it is full and is then purged, and the
+ * receiver starts over with the files that have changed. If the receiver cannot fetch those before the Raft log fills
+ * again, this would repeat forever. From the second attempt on, the growth of the Raft log is therefore limited, so
+ * that the remaining space lasts until the transfer is complete.
+ *
+ * <p>The {@link SnapshotSchedule} updates the throttle, and any thread may query it.
  */
 final class WriteThrottle {
     private static final Logger LOG = LoggerFactory.getLogger(WriteThrottle.class);
@@ -47,11 +51,11 @@ final class WriteThrottle {
             LOG.info(
                     needMillis < 0
                             ? "writes are no longer throttled"
-                            : "throttling writes: they outran the previous snapshot transfer to a peer");
+                            : "throttling writes: the Raft log was purged during the previous snapshot transfer to a peer");
         }
     }
 
-    /** How long to delay the next Raft log entry after an entry of the given size. */
+    /** Returns how long to delay the next Raft log entry after an entry of the given size. */
     long delayNanos(long entryBytes) {
         long limit = bytesPerSecond;
         return limit == NO_LIMIT

@@ -23,7 +23,7 @@ final class AddressResolver {
      */
     static final AddressResolver SYSTEM = new AddressResolver(InetAddress::getAllByName);
 
-    /** How long a lookup may take if there is an address to fall back on; short compared to an election. */
+    /** How long a lookup may take if there is an address to fall back on. It is short compared to an election. */
     private static final long FALL_BACK_AFTER_MILLIS = 250;
 
     interface NameService {
@@ -44,7 +44,7 @@ final class AddressResolver {
         this.names = names;
     }
 
-    /** The addresses to try, in order; never empty. */
+    /** Returns the addresses to try, in order. The list is never empty. */
     CompletableFuture<List<InetAddress>> resolve(String host) {
         CompletableFuture<List<InetAddress>> lookup = lookups.compute(
                 host,

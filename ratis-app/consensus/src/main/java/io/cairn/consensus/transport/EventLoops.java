@@ -9,13 +9,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that serve clients. A response is built on the loop that read its request, and the proposer and calls to other
- * peers share one of the loops. That saves thread switches, and the responses of a batch leave in one system call per connection.
+ * The threads that serve clients. A response is built on the loop that read its request, and the proposer and calls to
+ * other peers share one of the loops. That saves thread switches, and the responses of a batch leave in one system call
+ * per connection.
  */
 public final class EventLoops implements AutoCloseable {
     private static final FastThreadLocal<Executor> CURRENT = new FastThreadLocal<>();
 
-    /** One loop per two cores; the others are left to the Raft log, the store and the JIT. */
+    /** One loop per two cores. The other cores are left to the Raft log, the store and the JIT. */
     private final EventLoopGroup group =
             Sockets.loops("client-io", Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 
@@ -24,12 +25,15 @@ public final class EventLoops implements AutoCloseable {
         group.forEach(loop -> loop.execute(() -> CURRENT.set(loop)));
     }
 
-    /** The loop that runs the caller, or null on any other thread. */
+    /** Returns the loop that runs the caller, or null on any other thread. */
     public static @Nullable Executor current() {
         return CURRENT.getIfExists();
     }
 
-    /** Runs a task once the caller's loop has read what its sockets have; on any other thread, at once. */
+    /**
+     * Runs a task after the caller's event loop has read the data that is available on its sockets. On any other
+     * thread, runs the task immediately.
+     */
     public static void afterReading(Runnable task) {
         Executor loop = current();
         if (loop == null) {
@@ -43,17 +47,20 @@ public final class EventLoops implements AutoCloseable {
         return group;
     }
 
-    /** The type of listening socket that fits {@link #group}. */
+    /** Returns the type of listening socket that fits {@link #group}. */
     public Class<? extends ServerChannel> listenerType() {
         return Sockets.listenerType();
     }
 
-    /** A transport on one of the loops. Closing it ends that loop, so close the client port first. */
+    /**
+     * Returns a transport that runs on one of the loops. Closing it terminates that loop, so close the client port
+     * first.
+     */
     public PeerTransport transport(@Nullable TlsEndpoint tls) {
         return new PeerTransport(group.next(), tls);
     }
 
-    /** Does not wait for the threads to end. */
+    /** Shuts down the threads without waiting for them to terminate. */
     @Override
     public void close() {
         group.shutdownGracefully(0, 0, TimeUnit.SECONDS);

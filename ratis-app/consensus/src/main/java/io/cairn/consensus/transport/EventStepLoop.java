@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 /** A {@link StepLoop} whose steps are tasks of an event loop. */
 final class EventStepLoop implements StepLoop {
     private final EventLoop loop;
-    /** Whether wakeups are needless: before the start, while a step is queued, and after the end. */
+    /**
+     * Whether {@link #wake} has nothing to do. This is the case before the start, while a step is queued, and after the
+     * last step.
+     */
     private final AtomicBoolean awake = new AtomicBoolean(true);
 
     private final Runnable run = this::run;
@@ -44,7 +47,7 @@ final class EventStepLoop implements StepLoop {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException stopped) {
-            // The steps end with the event loop.
+            // The event loop has terminated, so no more steps run.
         }
     }
 

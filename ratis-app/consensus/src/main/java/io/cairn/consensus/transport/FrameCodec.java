@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The wire format. Each side first sends {@link #PREFACE}, then frames: the body's length (4 bytes, big-endian), the type
- * (1), the id (4) and the body. Also sends keep-alives and closes a silent connection.
+ * The wire format. Each side first sends {@link #PREFACE}, then frames: the body's length (4 bytes, big-endian), the
+ * type (1), the id (4) and the body. Also sends keep-alives and closes a silent connection.
  */
 final class FrameCodec extends ByteToMessageDecoder {
     /** "CAIRN/2\n" in ASCII. Unreleased builds sent version 1, and must not form a cluster with this build. */
@@ -93,7 +93,7 @@ final class FrameCodec extends ByteToMessageDecoder {
         } else if (idle.state() == IdleState.WRITER_IDLE) {
             FrameWriter.send(ctx.channel(), new Frame(Frame.KEEP_ALIVE, 0, new byte[0]));
         } else {
-            ctx.fireExceptionCaught(new IOException("silent for " + TransportLimits.SILENCE_MAX.toSeconds() + " s"));
+            ctx.fireExceptionCaught(new IOException("nothing received for " + TransportLimits.SILENCE_MAX.toSeconds() + " s"));
         }
     }
 }

@@ -7,8 +7,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * Writes one frame in the format of {@link FrameCodec}. A large frame is sent in slices. The socket usually takes each slice at once, so the
- * next one reuses a buffer that is still in the CPU cache, and the buffer pool does not have to grow and shrink for each frame.
+ * Writes one frame in the format of {@link FrameCodec}. A large frame is sent in slices. The socket usually accepts
+ * each slice immediately, so the next one reuses a buffer that is still in the CPU cache, and the buffer pool does not
+ * have to grow and shrink for each frame.
  */
 final class FrameWriter extends OutputStream {
     /** Large enough to amortize the system call, and an eighth of a chunk of the buffer pool. */
@@ -30,12 +31,15 @@ final class FrameWriter extends OutputStream {
         this.slice = allocate();
     }
 
-    /** Thread-safe. A failure is reported to the pipeline. */
+    /** Sends a frame. A failure is reported to the pipeline. Thread-safe. */
     static void send(Channel connection, Frame frame) {
         send(connection, frame.type(), frame.id(), Payload.of(frame.body()));
     }
 
-    /** Thread-safe. A failure is reported to the pipeline, which must close the connection because the frame may be incomplete. */
+    /**
+     * Sends a frame. A failure is reported to the pipeline, which must close the connection because the frame may be
+     * incomplete. Thread-safe.
+     */
     static void send(Channel connection, int type, int id, Payload body) {
         FrameWriter out = new FrameWriter(connection, FrameCodec.HEADER_BYTES + body.size());
         try {
@@ -79,7 +83,7 @@ final class FrameWriter extends OutputStream {
         ByteBuf full = slice;
         slice = Unpooled.EMPTY_BUFFER;
         connection.writeAndFlush(full).addListener(write -> {
-            // A closed connection has already reported its failure, and has no handlers left: Netty would log each
+            // A closed connection has already reported its failure, and has no handlers left, so Netty would log each
             // pending write.
             if (!write.isSuccess() && connection.isActive()) {
                 connection.pipeline().fireExceptionCaught(write.cause());

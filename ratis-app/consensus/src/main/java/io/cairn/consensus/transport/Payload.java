@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * The body of an outgoing message. It is written straight into network buffers, so a large message is not first copied to an array.
+ * The body of an outgoing message. It is written straight into network buffers, so a large message is not first copied
+ * to an array.
  *
  * @param size the number of bytes that the writer writes
  */
@@ -15,7 +16,7 @@ public record Payload(int size, Writer writer) {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /** Shares the array. */
+    /** Returns a payload that wraps the array without copying it. */
     public static Payload of(byte[] bytes) {
         return new Payload(bytes.length, out -> out.write(bytes));
     }

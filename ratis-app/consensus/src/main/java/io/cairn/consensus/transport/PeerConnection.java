@@ -24,7 +24,9 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** One outgoing connection and its requests in flight. Once it has failed, it stays failed. Confined to its event loop. */
+/**
+ * One outgoing connection and its requests in flight. Once it has failed, it stays failed. Confined to its event loop.
+ */
 final class PeerConnection {
     private record Request(RpcMethod method, int id, Payload body) {}
 
@@ -59,7 +61,7 @@ final class PeerConnection {
                         loop);
     }
 
-    /** The host, without the brackets of an IPv6 address. */
+    /** Returns the host, without the brackets of an IPv6 address. */
     private String host() {
         return address.replaceAll("[\\[\\]]|:\\d*$", "");
     }
@@ -68,7 +70,10 @@ final class PeerConnection {
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
-    /** Tries each address of the host, since a peer may listen on only one of them. Even a late success is remembered. */
+    /**
+     * Tries each address of the host, since a peer may listen on only one of them. An address that works is remembered,
+     * even if the requests have timed out by then.
+     */
     private void connect(Iterator<InetAddress> targets) {
         if (loop.isShuttingDown()) {
             return;
@@ -85,7 +90,7 @@ final class PeerConnection {
         });
     }
 
-    /** Whether a new connection should take this one's place. */
+    /** Returns whether this connection has failed and is old enough to be replaced. */
     boolean isReplaceable() {
         return failure != null && System.nanoTime() - createdNanos >= TransportLimits.RECONNECT_AFTER.toNanos();
     }

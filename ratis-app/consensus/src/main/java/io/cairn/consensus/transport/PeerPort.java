@@ -32,7 +32,7 @@ public final class PeerPort implements AutoCloseable {
     /** Handles the requests of one connection, on the port's thread. */
     @FunctionalInterface
     public interface Responder {
-        /** The caller receives the message of any failure. */
+        /** Handles one request. The remote caller receives the message of any failure. */
         CompletableFuture<byte[]> respond(RpcMethod method, byte[] request) throws IOException;
 
         default void disconnected() {}
@@ -84,7 +84,7 @@ public final class PeerPort implements AutoCloseable {
         connection.pipeline().addLast(new Requests(responder));
     }
 
-    /** The bound port, even if port 0 was requested. */
+    /** Returns the bound port, even if port 0 was requested. */
     public int port() {
         return ((InetSocketAddress) listener.localAddress()).getPort();
     }
@@ -92,7 +92,7 @@ public final class PeerPort implements AutoCloseable {
     /** Closes the port and all its connections. Blocks. */
     @Override
     public void close() {
-        // An event loop that is shut down in the middle of a task ends without closing its channels.
+        // An event loop that is shut down in the middle of a task terminates without closing its channels.
         channels.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
         loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
     }

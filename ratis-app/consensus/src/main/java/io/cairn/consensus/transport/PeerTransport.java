@@ -39,12 +39,15 @@ public final class PeerTransport implements AutoCloseable {
         this.tls = tls;
     }
 
-    /** The thread on which responses arrive. Rejects tasks after {@link #close}. */
+    /** Returns the thread on which responses arrive. Rejects tasks after {@link #close}. */
     public ScheduledExecutorService thread() {
         return loop;
     }
 
-    /** A loop on {@link #thread}, so that its requests leave without a thread switch. It ends with this transport. */
+    /**
+     * Returns a loop that runs on {@link #thread}, so that its requests are sent without a thread switch. It terminates
+     * with this transport.
+     */
     public StepLoop newStepLoop() {
         return new EventStepLoop(loop);
     }
@@ -75,7 +78,9 @@ public final class PeerTransport implements AutoCloseable {
         return response;
     }
 
-    /** Sends a request that gets no response, and is dropped if its connection is down or full. Call on {@link #thread}. */
+    /**
+     * Sends a request that gets no response, and is dropped if its connection is down or full. Call on {@link #thread}.
+     */
     public void sendOneWay(String address, RpcMethod method, Payload request) {
         PeerConnection connection = connections.get(new Route(address, method));
         if (connection != null) {
@@ -102,7 +107,7 @@ public final class PeerTransport implements AutoCloseable {
         return new IOException("this peer is stopping");
     }
 
-    /** Fails all requests and ends the thread, without waiting for either. */
+    /** Fails all requests and terminates the thread, without waiting for either. */
     @Override
     public void close() {
         try {

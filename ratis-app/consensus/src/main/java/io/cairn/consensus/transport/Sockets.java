@@ -25,7 +25,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 final class Sockets {
     private static final int PAGE_BYTES = 8 << 10;
 
-    /** Chunks of 2 MiB, which hold a snapshot chunk. */
+    /** Gives the buffer pool chunks of 2 MiB, which is large enough for a snapshot chunk. */
     private static final int CHUNK_ORDER = 8;
 
     private static final int CACHED_SMALL_BUFFERS = 32;
@@ -37,7 +37,10 @@ final class Sockets {
     private static final WriteBufferWaterMark UNSENT =
             new WriteBufferWaterMark(TransportLimits.UNSENT_BYTES_MAX, TransportLimits.UNSENT_BYTES_MAX);
 
-    /** Reads grow up to this size while a large frame arrives. With Netty's 64 KiB, a snapshot would take eight times as many. */
+    /**
+     * Reads grow up to this size while a large frame arrives. With Netty's 64 KiB, a snapshot would take eight times as
+     * many reads.
+     */
     private static final int READ_BYTES_MAX = 512 << 10;
 
     private static final RecvByteBufAllocator READS = new AdaptiveRecvByteBufAllocator(

@@ -138,7 +138,7 @@ class OutgoingTransfersTest {
         assertTrue(outgoing.holds()
                 .get(0)
                 .reason()
-                .endsWith("writes are throttled because they outran its previous transfer"));
+                .endsWith("writes are throttled because the Raft log was purged during its previous transfer"));
         advance(SECOND);
         sendChunk(900, 100);
         assertEquals(0, outgoing.outrunNeedMillis(), "until it has caught up from the log");

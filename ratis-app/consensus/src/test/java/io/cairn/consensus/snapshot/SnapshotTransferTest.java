@@ -364,7 +364,7 @@ class SnapshotTransferTest {
         leaderSnapshots.create(
                 new SnapshotInfo(leader.progress().lastIncluded(), 1, 1, 9), this::writeDamaged, () -> false);
         String refusal = assertThrows(ExecutionException.class, () -> fetch(3)).getMessage();
-        assertTrue(refusal.contains("the data of n2 is damaged"), refusal);
+        assertTrue(refusal.contains("the data of n2 is corrupt"), refusal);
         assertNull(peer.snapshots.adoptIfFinished(peer.incoming));
 
         long fetchedOnce = fetcher.fetchedBytes();
@@ -474,7 +474,7 @@ class SnapshotTransferTest {
 
         SnapshotDownload alone = new SnapshotDownload(hello, List.of(), peer.copySources, () -> Long.MAX_VALUE, time);
         IOException refusal = assertThrows(IOException.class, () -> alone.fetch(1, id -> true, local, incoming));
-        assertEquals("this peer knows of no other", refusal.getMessage());
+        assertEquals("this peer knows of no other peer to fetch a snapshot from", refusal.getMessage());
         new SnapshotDownload(hello, List.of("2"), peer.copySources, () -> Long.MAX_VALUE, time)
                 .fetch(1, id -> true, local, incoming);
 

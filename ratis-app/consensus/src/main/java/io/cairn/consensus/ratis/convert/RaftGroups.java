@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts configurations between Cairn's types and Ratis'.
  *
- * <p>Ratis ignores a change that only affects addresses, but not one that affects priorities. So all peers share one
- * priority, which favors none of them, and it is toggled whenever an address changes.
+ * <p>Ratis ignores a change that only affects addresses, but not one that affects priorities. All peers therefore share
+ * one priority, which favors none of them, and that priority is toggled whenever an address changes.
  */
 public final class RaftGroups {
     private RaftGroups() {}
@@ -41,7 +41,9 @@ public final class RaftGroups {
                 .build();
     }
 
-    /** The priority shared by all peers. A joining peer needs it too, or it would never or always be the leader. */
+    /**
+     * Returns the priority shared by all peers. A joining peer needs it too, or it would never or always be the leader.
+     */
     private static int priority(RaftConfiguration present) {
         return present.getCurrentPeers().stream()
                 .mapToInt(RaftPeer::getPriority)

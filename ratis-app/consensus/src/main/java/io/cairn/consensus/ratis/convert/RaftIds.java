@@ -27,7 +27,10 @@ public final class RaftIds {
         return HexFormat.fromHexDigitsToLong(id.toString());
     }
 
-    /** Derived from the cluster id alone, so that one number identifies a cluster everywhere. */
+    /**
+     * Returns the Ratis group id. It is derived from the cluster id alone, so that one number identifies a cluster
+     * everywhere.
+     */
     public static RaftGroupId groupId(long clusterId) {
         return RaftGroupId.valueOf(new UUID(clusterId, ~clusterId));
     }

@@ -3,10 +3,10 @@ package io.cairn.consensus.ratis.rpc;
 import io.cairn.consensus.raft.Pipelining;
 
 /**
- * The requests in flight to one follower, heartbeats aside. Requests overlap only while the follower accepts them. After
- * a failure, the leader waits for the rest, and then sends one at a time until one succeeds.
+ * The requests in flight to one follower, except for heartbeats. Requests overlap only while the follower accepts them.
+ * After a failure, the leader waits for the remaining requests, and then sends one at a time until one succeeds.
  *
- * <p>The replicator's thread changes it. Other threads read it to avoid waking that thread for nothing.
+ * <p>Only the replicator's thread changes the window. Other threads read it to avoid waking that thread unnecessarily.
  */
 final class AppendWindow {
     /** Each entry may be followed by its commit index, and a follower may be further away than the majority. */
@@ -27,12 +27,12 @@ final class AppendWindow {
         return requests == 0;
     }
 
-    /** Whether a request may follow those in flight. */
+    /** Returns whether a request may follow those in flight. */
     boolean canOverlap() {
         return state == State.STREAMING && requests < REQUESTS_MAX && bytes < Pipelining.BYTES_MAX;
     }
 
-    /** The index after the entries in flight; {@code acknowledged} if there are none. */
+    /** Returns the index after the entries in flight, or {@code acknowledged} if there are none. */
     long next(long acknowledged) {
         return isEmpty() ? acknowledged : Math.max(next, acknowledged);
     }
@@ -43,7 +43,7 @@ final class AppendWindow {
         count(1, requestBytes);
     }
 
-    /** Lets no request follow those in flight. */
+    /** Prevents further requests until those in flight have completed. */
     void drain() {
         state = State.DRAINING;
     }

@@ -6,15 +6,20 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides whether a follower that was away gets a snapshot although the Raft log still has all that it needs. Only a follower that
- * returns, or that a new leader finds behind, is considered: one that is merely slow has clients, whose pending writes and watches an install would disturb.
+ * Decides whether a follower that was down gets a snapshot although the Raft log still has all the entries that it
+ * needs. This applies only to a follower that rejoins, or that is behind when a new leader is elected. A follower that
+ * is merely slow has clients, and an install would disturb their pending writes and watches.
  *
- * <p>The estimates know nothing of the link, the follower's free space or the state of the snapshot. So the snapshot has a deadline,
- * after which the follower gets the Raft log after all. It also gets the Raft log whenever commits depend on it, since it
- * acknowledges nothing during a transfer. Confined to the replicator's thread.
+ * <p>The estimates do not account for the link, the follower's free space or the state of the snapshot. The snapshot
+ * therefore has a deadline, after which the leader falls back to sending the Raft log. The leader also sends the Raft
+ * log whenever commits depend on this follower, because a follower acknowledges nothing during a transfer. Confined to
+ * the replicator's thread.
  */
 final class CatchUpChoice {
-    /** The replay must take this many times as long as the install, and the install may take this many times as long as the replay. */
+    /**
+     * A snapshot is chosen if the estimated replay takes more than this many times as long as the estimated install. It
+     * is abandoned after this many times the estimated replay time.
+     */
     private static final int MARGIN = 2;
 
     private final CatchUpCosts costs;
@@ -41,7 +46,10 @@ final class CatchUpChoice {
         returning = false;
     }
 
-    /** Whether to send a snapshot to the follower, which lacks this many committed entries. True at most once for each return. */
+    /**
+     * Returns whether to send a snapshot to the follower, which lacks this many committed entries. Returns true at most
+     * once each time that the follower rejoins.
+     */
     boolean choosesSnapshot(long entries) {
         if (!returning) {
             return false;
@@ -55,7 +63,7 @@ final class CatchUpChoice {
         return true;
     }
 
-    /** Whether the snapshot that was chosen last is no longer worth waiting for. */
+    /** Returns whether the snapshot that was chosen last is no longer worth waiting for. */
     boolean isAbandoned() {
         return clock.nanoTime() - deadlineNanos >= 0 || !hasQuorumWithoutIt.getAsBoolean();
     }

@@ -6,20 +6,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * Decides when one follower hears of commits: at once if one of its clients waits, with the next entry if it has readers, and otherwise
- * at intervals. Indices are in Ratis' numbering. Thread-safe.
+ * Decides when the commit index is sent to one follower. It is sent immediately if a client of the follower is waiting,
+ * with the next entry if the follower has readers, and otherwise at intervals. Indexes are in Ratis' numbering.
+ * Thread-safe.
  */
 final class CommitTiming {
-    /** If no client of the follower is waiting, the next entry gets this long to carry the commit index for free. */
+    /**
+     * How long the leader waits for another entry that can carry the commit index, if no client of the follower is
+     * waiting.
+     */
     private static final Duration DELAY = Duration.ofMillis(3);
 
     /**
-     * A follower without readers hears of commits only this often. It then applies several entries in a row, which costs a fraction of
-     * waking for each.
+     * A follower without readers receives the commit index only this often. It then applies several entries in a row,
+     * which costs a fraction of waking up for each entry.
      */
     private static final Duration INTERVAL = Duration.ofMillis(20);
 
-    /** A peer whose clients watch keys or follow a log asks for a read index every two seconds. */
+    /** A peer whose clients watch keys or subscribe to a log requests a read index every two seconds. */
     private static final Duration READERS_TIMEOUT = Duration.ofSeconds(5);
 
     private final Clock clock;
@@ -49,17 +53,17 @@ final class CommitTiming {
         return awaited.get();
     }
 
-    /** Whether clients of the follower have read lately, or may be waiting for changes. */
+    /** Returns whether clients of the follower have read lately, or may be waiting for changes. */
     boolean hasReaders() {
         return clock.nanoTime() - readersUntilNanos < 0;
     }
 
-    /** The highest commit index to tell the follower for now. */
+    /** Returns the highest commit index that may currently be sent to the follower. */
     long limit() {
         return hasReaders() ? Long.MAX_VALUE : awaited.get();
     }
 
-    /** How long after an entry its commit is sent at the latest. */
+    /** Returns the longest delay between an entry and the message that commits it. */
     Duration delay() {
         return hasReaders() ? DELAY : INTERVAL;
     }

@@ -15,11 +15,12 @@ import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
  * Lets a distant follower commit entries without waiting for the leader to do so, which saves its clients a round trip.
- * With up to three voters, the leader and one follower are a majority. So an entry of this term that the leader has on
- * disk is committed as soon as the follower has it on disk too, and the leader may say so beforehand.
+ * With up to three voters, the leader and one follower are a majority. An entry of this term that the leader has on
+ * disk is therefore committed as soon as the follower has it on disk too, and the leader may send that commit index in
+ * advance.
  *
- * <p>The follower may then acknowledge a write that the leader does not know to be committed, so read indices must
- * include {@link #index}. Indices are in Ratis' numbering. Thread-safe.
+ * <p>The follower may then acknowledge a write that the leader does not know to be committed, so read indexes must
+ * include {@link #index}. Indexes are in Ratis' numbering. Thread-safe.
  */
 final class EarlyCommit {
     private static final long NONE = RaftLog.INVALID_LOG_INDEX;
@@ -27,18 +28,21 @@ final class EarlyCommit {
 
     private final AtomicReference<TermIndex> highest = new AtomicReference<>(TermIndex.valueOf(0, NONE));
 
-    /** The highest index offered in this term; -1 if there is none. */
+    /** Returns the highest index offered in this term, or -1 if there is none. */
     long index(long term) {
         TermIndex offered = Objects.requireNonNull(highest.get());
         return offered.getTerm() == term ? offered.getIndex() : NONE;
     }
 
-    /** The index up to which the follower may commit what it has on disk, if that is beyond the leader's commit; else -1. */
+    /**
+     * Returns the index up to which the follower may commit the entries that it has on disk, or -1 if it may not commit
+     * beyond the leader's commit index.
+     */
     long offer(Division leader, long term, RaftPeerId follower) throws IOException {
         RaftLog raftLog = leader.getRaftLog();
         long durable = raftLog.getFlushIndex();
         LogEntryProto entry = durable > raftLog.getLastCommittedIndex() ? raftLog.get(durable) : null;
-        // Ratis adopts a configuration after appending it, but before appending the next entry.
+        // Ratis activates a configuration after appending it, but before appending the next entry.
         if (entry == null
                 || entry.getTerm() != term
                 || !entry.hasStateMachineLogEntry()
@@ -49,7 +53,10 @@ final class EarlyCommit {
         return durable;
     }
 
-    /** Whether the two are a majority of the only configuration that can apply to an uncommitted entry. */
+    /**
+     * Returns whether the leader and the follower are a majority of the only configuration that can apply to an
+     * uncommitted entry.
+     */
     static boolean isMajority(Division leader, RaftPeerId follower) {
         RaftConfiguration configuration = leader.getRaftConf();
         return configuration.getLogEntryIndex() <= leader.getRaftLog().getLastCommittedIndex()

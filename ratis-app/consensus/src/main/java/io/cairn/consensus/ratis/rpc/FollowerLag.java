@@ -7,11 +7,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Decides whether a follower keeps up with its leader. Like Kafka's in-sync replicas, it measures lag in time and not in
- * entries, so that neither a burst of writes nor an idle cluster makes a healthy follower look behind. The follower is
- * compared with the leader's disk, so it also stays in sync when all disks are equally slow.
+ * Decides whether a follower keeps up with its leader. Like Kafka's in-sync replicas, it measures lag in time and not
+ * in entries, so that neither a burst of writes nor an idle cluster makes a healthy follower look behind. The follower
+ * is compared with the leader's disk, so it also stays in sync when all disks are equally slow.
  *
- * <p>Indices are in Ratis' numbering. One thread records, and any thread may call {@link #state}.
+ * <p>Indexes are in Ratis' numbering. One thread records, and any thread may call {@link #state}.
  */
 final class FollowerLag {
     /** Twice the longest time that a follower waits for its leader, so that one slow sync or pause does not count. */
@@ -32,7 +32,9 @@ final class FollowerLag {
     private volatile long respondedNanos;
     private volatile boolean hasResponded;
 
-    /** @param lastIndex the leader's last entry, which the follower must acknowledge before it first counts as in sync */
+    /**
+     * @param lastIndex the leader's last entry, which the follower must acknowledge before it first counts as in sync
+     */
     FollowerLag(Clock clock, Duration electionTimeout, long lastIndex) {
         this.clock = clock;
         this.electionTimeout = electionTimeout;
@@ -41,7 +43,7 @@ final class FollowerLag {
         this.baseline = new Sample(respondedNanos, Math.max(0, lastIndex), -1);
     }
 
-    /** Call with each heartbeat. */
+    /** Records the progress of the leader and the follower. Call with each heartbeat. */
     void sample(long leaderFlushIndex, long matchIndex) {
         recent.add(new Sample(clock.nanoTime(), Math.max(leaderFlushIndex, baseline.leaderIndex), matchIndex));
         while (isOld(recent.getFirst().nanos)) {
@@ -49,15 +51,16 @@ final class FollowerLag {
         }
     }
 
-    /** Call with each reply of the follower. */
+    /** Records a reply from the follower. */
     void responded() {
         respondedNanos = clock.nanoTime();
         hasResponded = true;
     }
 
     /**
-     * The time since the follower's last reply. One that has not replied to this leader begins at two election timeouts.
-     * It then neither counts as responsive, nor as gone for so long that another peer may take its place.
+     * Returns the time since the follower's last reply. For a follower that has not replied to this leader, the time
+     * starts at two election timeouts. Such a follower counts neither as responsive nor as down for long enough to be
+     * replaced.
      */
     Duration silence() {
         Duration since = Duration.ofNanos(clock.nanoTime() - respondedNanos);
@@ -68,7 +71,7 @@ final class FollowerLag {
         return isOld(respondedNanos);
     }
 
-    /** The state of a follower that responds, and needs nothing but entries. */
+    /** Returns the state of a follower that responds, and needs nothing but entries. */
     ReplicationState state(long matchIndex) {
         Sample then = baseline;
         if (matchIndex >= then.leaderIndex) {

@@ -22,7 +22,7 @@ public interface FollowerLink extends Executor {
     /** Completes when the follower's port has responded, which involves neither Ratis nor the disk. */
     CompletableFuture<Void> ping(Duration timeout);
 
-    /** Like {@link #heartbeat}, but asks for no reply and reports no failure. Call on this link's thread. */
+    /** Like {@link #heartbeat}, but requests no reply and reports no failure. Call on this link's thread. */
     void announce(AppendEntriesRequestProto request);
 
     CompletableFuture<InstallSnapshotReplyProto> install(InstallSnapshotRequestProto request, Duration timeout);

@@ -24,15 +24,24 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/** What one follower needs next, and what its replies say about its log. Indices are in Ratis' numbering. */
+/**
+ * Builds the next request for one follower, and updates the follower's progress from its replies. Indexes are in Ratis'
+ * numbering.
+ */
 final class FollowerProgress {
     /** Target size of a request: two seconds on a 16 Mbit/s link. A larger entry is sent alone. */
     static final long REQUEST_BYTES_GOAL = 4L << 20;
 
-    /** A second of retries. Ratis reports a lack of file descriptors or a passing I/O error like a corrupt segment. */
+    /**
+     * The number of failed reads after which an entry counts as unreadable, which is one second of retries. Ratis
+     * reports a lack of file descriptors or a transient I/O error in the same way as a corrupt segment.
+     */
     private static final int FAILED_READS_MAX = 10;
 
-    /** Lets followers recognize a delayed request. Shared, because Ratis may replace an appender within a term. */
+    /**
+     * Numbers the requests, so that followers can recognize a delayed one. The counter is shared, because Ratis may
+     * replace an appender within a term.
+     */
     private static final AtomicLong CALL_IDS = new AtomicLong();
 
     private final LogAppender appender;
@@ -45,7 +54,10 @@ final class FollowerProgress {
     /** The ids and the term, which are the same in every request. */
     private final AppendEntriesRequestProto template;
 
-    /** A follower that has begun to fetch a snapshot installs it only when it is asked again. */
+    /**
+     * The install request that the follower has not completed, or null. It is repeated, because a follower installs a
+     * snapshot that it has fetched only when it receives the request again.
+     */
     private volatile @Nullable InstallSnapshotRequestProto unfinishedInstall;
 
     /** Whether the Raft log still has all that the unfinished install would replace. */
@@ -62,8 +74,9 @@ final class FollowerProgress {
     /**
      * Ratis creates appenders under the server's monitor, so the current term is the leader's.
      *
-     * @param commitLimit the highest commit index to tell the follower for now; thread-safe
-     * @param unreadable is told the index of each entry that stays unreadable, for example because its segment is corrupt
+     * @param commitLimit the highest commit index that may currently be sent to the follower; thread-safe
+     * @param unreadable receives the index of each entry that stays unreadable, for example because its segment is
+     *     corrupt
      */
     FollowerProgress(LogAppender appender, LongSupplier commitLimit, LongConsumer unreadable, CatchUpChoice choice) {
         this.choice = choice;
@@ -80,12 +93,18 @@ final class FollowerProgress {
                 .build();
     }
 
-    /** The highest commit index that the follower could accept once it has the entries before {@code next}. Thread-safe. */
+    /**
+     * Returns the highest commit index that the follower could accept once it has the entries before {@code next}.
+     * Thread-safe.
+     */
     long commit(long next) {
         return Math.min(Math.max(limitedCommit(), offered), next - 1);
     }
 
-    /** An early commit is never limited: a follower that has used one confirms its entries only by accepting it again. */
+    /**
+     * Returns the leader's commit index, capped at the current limit. An early commit is never capped, because a
+     * follower that has used one confirms its entries only by accepting it again.
+     */
     private long limitedCommit() {
         return Math.min(raftLog.getLastCommittedIndex(), commitLimit.getAsLong());
     }
@@ -95,7 +114,7 @@ final class FollowerProgress {
         offered = Math.max(offered, early.offer(appender.getServer(), template.getLeaderTerm(), follower.getId()));
     }
 
-    /** The request to fetch a snapshot, or null if the follower is to get the Raft log. */
+    /** Returns the request to fetch a snapshot, or null if the follower is to get the Raft log. */
     @Nullable
     InstallSnapshotRequestProto install() {
         TermIndex first = appender.shouldNotifyToInstallSnapshot();
@@ -113,7 +132,10 @@ final class FollowerProgress {
                 : unfinishedInstall.toBuilder().setServerRequest(nextHeader()).build();
     }
 
-    /** Asks for a snapshot that spares the follower at least half of the entries that it lacks, if that is faster than the Raft log. */
+    /**
+     * Returns a request for a snapshot that covers at least half of the entries that the follower lacks, or null unless
+     * that is faster than replaying them.
+     */
     private @Nullable InstallSnapshotRequestProto optionalInstall() {
         long next = follower.getNextIndex();
         long lacking = raftLog.getLastCommittedIndex() + 1 - next;
@@ -122,7 +144,7 @@ final class FollowerProgress {
         return middle == null ? null : appender.newInstallSnapshotNotificationRequest(middle);
     }
 
-    /** Whether the follower was asked to fetch a snapshot, and has not installed it yet. Thread-safe. */
+    /** Returns whether the follower was requested to fetch a snapshot, and has not installed it yet. Thread-safe. */
     boolean needsSnapshot() {
         return unfinishedInstall != null;
     }
@@ -133,7 +155,10 @@ final class FollowerProgress {
                 .build();
     }
 
-    /** Such a follower needs no previous entry, and would reject another snapshot. */
+    /**
+     * Returns whether the Raft log begins directly after the snapshot that the follower has installed. Such a follower
+     * needs no previous entry, and would reject another snapshot.
+     */
     private boolean continuesSnapshot() {
         long next = follower.getNextIndex();
         return follower.hasAttemptedToInstallSnapshot()
@@ -141,19 +166,22 @@ final class FollowerProgress {
                 && next == raftLog.getStartIndex();
     }
 
-    /** May overtake entries, so its early commit covers only what the follower is known to have on disk. */
+    /**
+     * Returns a heartbeat. It may overtake entries, so its early commit covers only what the follower is known to have
+     * on disk.
+     */
     AppendEntriesRequestProto heartbeat() {
         long durable = Math.max(follower.getMatchIndex(), follower.getCommitIndex());
         return request(follower.getNextIndex(), List.of(), Math.min(offered, durable));
     }
 
-    /** A request without entries, for a follower that has those before {@code next}. */
+    /** Returns a request without entries, for a follower that has those before {@code next}. */
     AppendEntriesRequestProto empty(long next) {
         return request(next, List.of(), offered);
     }
 
     /**
-     * A request with entries from {@code next} on, and before {@code end}.
+     * Returns a request with entries from {@code next}, inclusive, up to at most {@code end}, exclusive.
      *
      * @throws IOException if the entries are unreadable or were purged just now
      */
@@ -203,7 +231,8 @@ final class FollowerProgress {
                     .setLeaderCommit(Math.min(Math.max(commit, early), previous.getIndex() + entries.size()));
         }
         if (request.getLeaderCommit() < commit) {
-            // Shows the follower how far it lags, and where the leader is if it has missed that change of members.
+            // This shows the follower how far it lags. It also carries the leader's address, in case the follower has
+            // missed the membership change that added the leader.
             request.addCommitInfos(
                     ProtoUtils.toCommitInfoProto(appender.getServer().getPeer(), commit));
         }
@@ -211,9 +240,9 @@ final class FollowerProgress {
     }
 
     /**
-     * Records a reply from a follower that recognizes this leader. Entries that both have committed match. Beyond this
-     * leader's commit index that proves nothing, unless the follower has accepted an early commit: it may just have committed
-     * the entries of a successor.
+     * Records a reply from a follower that recognizes this leader. The two Raft logs match up to any index that both
+     * peers have committed. A follower's commit index beyond this leader's proves nothing, because the follower may
+     * have committed the entries of a later leader. The exception is an early commit that the follower has accepted.
      *
      * @param sentCommit the commit index in the request
      */
@@ -229,12 +258,15 @@ final class FollowerProgress {
         }
     }
 
-    /** Steps back after a rejection. Ratis' hint can be below the follower's commit index, which {@code replied} corrects. */
+    /**
+     * Lowers the next index after a rejection. Ratis' hint can be below the follower's commit index, which
+     * {@code replied} corrects.
+     */
     void rejected(AppendEntriesReplyProto reply) {
         follower.setNextIndex(Math.min(reply.getNextIndex(), follower.getNextIndex()));
     }
 
-    /** @return whether the follower has installed a snapshot */
+    /** Records the reply to an install request, and returns whether the follower has installed a snapshot. */
     boolean replied(InstallSnapshotReplyProto reply) {
         if (reply.getResult() != InstallSnapshotResult.IN_PROGRESS) {
             unfinishedInstall = null;

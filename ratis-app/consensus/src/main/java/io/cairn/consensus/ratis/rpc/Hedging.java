@@ -11,21 +11,25 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
 
 /**
- * Spares a follower that the majority does not need from a message and an fsync for each small entry. Once others have
- * acknowledged its entries first, it gets the next ones together, after a short delay. If another follower stalls
- * meanwhile, a write waits for that delay, and this follower takes the other's place. The idea is that of hedged
- * requests (Dean and Barroso, The Tail at Scale). Indices are in Ratis' numbering. Thread-safe.
+ * Saves a message and an fsync per small entry on a follower that the majority does not need. Once other followers have
+ * acknowledged entries before this follower, it receives the next entries together, after a short delay. If another
+ * follower stalls in the meantime, a write waits for that delay, and this follower then replaces the stalled one in the
+ * majority. The idea comes from hedged requests (Dean and Barroso, The Tail at Scale). Indexes are in Ratis' numbering.
+ * Thread-safe.
  *
  * @param matchIndex the match index of a follower of this leader
  */
 record Hedging(ToLongFunction<RaftPeerId> matchIndex) {
-    /** Several fsyncs of an SSD. Writes that are further apart go to all followers at once. */
+    /**
+     * The delay, which is the time of several fsyncs on an SSD. Writes that are further apart are sent to all followers
+     * immediately.
+     */
     static final Duration DELAY = Duration.ofMillis(5);
 
     /** From this size on, the fixed cost of a request no longer matters, and a delay would only limit throughput. */
     private static final int REQUEST_BYTES_MAX = 32 << 10;
 
-    /** Whether to delay the request that follows this one, which the follower has just acknowledged. */
+    /** Returns whether to delay the request that follows this one, which the follower has just acknowledged. */
     boolean delaysAfter(AppendEntriesRequestProto request, Division leader, RaftPeerId follower) {
         int count = request.getEntriesCount();
         return count > 0

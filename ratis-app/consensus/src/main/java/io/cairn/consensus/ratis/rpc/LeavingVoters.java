@@ -13,14 +13,14 @@ import org.apache.ratis.server.RaftConfiguration;
 
 /**
  * Keeps a voter that is being removed from getting the longest log. Ratis does not let it campaign during joint
- * consensus, and it would refuse its vote to everyone else, so a majority could not elect a leader. It is therefore sent
- * only what a majority of the new voters has. Indices are in Ratis' numbering. Thread-safe.
+ * consensus, and it would deny its vote to everyone else, so a majority could not elect a leader. It is therefore sent
+ * only the entries that a majority of the new voters has. Indexes are in Ratis' numbering. Thread-safe.
  *
  * @param matchIndex the match index of a follower of this leader
  */
 record LeavingVoters(ToLongFunction<RaftPeerId> matchIndex) {
     /**
-     * The index after the last entry that the follower may be sent.
+     * Returns the index after the last entry that the follower may be sent.
      *
      * @param end the index after the leader's last entry
      */
@@ -40,8 +40,8 @@ record LeavingVoters(ToLongFunction<RaftPeerId> matchIndex) {
     }
 
     /**
-     * Whether a request must wait, because {@link #end} may have been computed for the wrong voters. Ratis appends a configuration
-     * to the leader's log just before it adopts it.
+     * Returns whether a request must wait, because {@link #end} may have been computed for the wrong voters. Ratis
+     * appends a configuration to the leader's log just before it activates that configuration.
      */
     static boolean hasLaterConfiguration(AppendEntriesRequestProto request, RaftConfiguration adopted) {
         for (LogEntryProto entry : request.getEntriesList()) {

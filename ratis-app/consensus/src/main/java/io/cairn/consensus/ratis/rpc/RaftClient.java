@@ -22,7 +22,7 @@ import org.apache.ratis.util.IOUtils;
  * @param addresses the current host:port of each peer
  */
 record RaftClient(PeerTransport transport, Map<RaftPeerId, String> addresses, PeerTraffic traffic) {
-    /** The timeout for requests without entries; Ratis' default. */
+    /** The timeout for requests without entries, which is Ratis' default. */
     static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
 
     <R> CompletableFuture<R> send(
@@ -40,7 +40,10 @@ record RaftClient(PeerTransport transport, Map<RaftPeerId, String> addresses, Pe
         });
     }
 
-    /** Completes when the peer's port has responded. A failure counts as a response, because that is what version 1.0.0 sends. */
+    /**
+     * Completes when the peer's port has responded. An error response counts too, because version 1.0.0 responds to
+     * pings with an error.
+     */
     CompletableFuture<Void> ping(RaftPeerId to, Duration timeout) {
         String address = addresses.get(to);
         if (address == null) {

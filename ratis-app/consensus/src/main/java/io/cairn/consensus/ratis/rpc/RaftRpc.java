@@ -91,7 +91,10 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
         this.elections = client("elections");
     }
 
-    /** For tests that schedule all threads, and so cannot have one that waits for a socket. */
+    /**
+     * Replaces the network. This is for tests that schedule all threads, and therefore cannot have a thread that waits
+     * for a socket.
+     */
     public void sendThrough(Network scripted) {
         network = scripted;
     }
@@ -137,7 +140,7 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
         throw new UnsupportedOperationException("only a Replicator requests installs");
     }
 
-    /** Nothing to do: the transport reconnects by itself. */
+    /** Does nothing, because the transport reconnects automatically. */
     @Override
     public void handleException(RaftPeerId peer, Exception failure, boolean reconnect) {}
 
@@ -147,7 +150,7 @@ public final class RaftRpc implements RaftServerRpc, ServerFactory {
         for (RaftPeer peer : peers) {
             String before = addresses.put(peer.getId(), peer.getAddress());
             if (before != null && !before.equals(peer.getAddress())) {
-                LOG.info("{} moves from {} to {}", peer.getId(), before, peer.getAddress());
+                LOG.info("the address of {} changed from {} to {}", peer.getId(), before, peer.getAddress());
             }
         }
     }

@@ -4,7 +4,7 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 
-/** Ratis creates its transport from a class name and a bag of parameters; this class hands it a {@link RaftRpc}. */
+/** Passes a {@link RaftRpc} to Ratis, which creates its transport from a class name and a map of parameters. */
 public final class RaftRpcType implements RpcType {
     private static final String KEY = "cairn.rpc";
 

@@ -30,12 +30,18 @@ import org.jspecify.annotations.Nullable;
  * costs more than they do. Cairn's other calls may block, and run on a worker. Thread-safe.
  */
 public final class RaftService {
-    /** Far more than healthy peers keep busy; reached only while the disk hangs. Further requests fail. */
+    /**
+     * The maximum number of workers, beyond which requests fail. Healthy peers need far fewer, so it is reached only
+     * while the disk hangs.
+     */
     private static final int WORKERS_MAX = 256;
 
     private static final long WORKER_IDLE_SECONDS = 5;
 
-    /** The entries of such a request are not copied. Those of a small one would keep its header in the log's cache. */
+    /**
+     * From this size on, the parsed entries share the request's buffer. The entries of a smaller request are copied,
+     * because they would otherwise keep the request's header alive in the Raft log's cache.
+     */
     private static final int SHARED_REQUEST_BYTES_MIN = 16 << 10;
 
     private final RaftCallGuard guard;
@@ -51,7 +57,7 @@ public final class RaftService {
             new SynchronousQueue<>(),
             DaemonThreads.named("peer-worker"));
 
-    /** @param announcedLeader is told the id and the address of a leader that says this peer lags */
+    /** @param announcedLeader receives the id and the address that a leader includes when this peer lags */
     public RaftService(
             RaftCallGuard guard,
             PeerHandler calls,

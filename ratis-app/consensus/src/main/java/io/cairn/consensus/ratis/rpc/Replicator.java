@@ -33,11 +33,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replicates the leader's log to one follower. A nearby follower has one request in flight at a time, a distant one as
- * many as its {@link AppendWindow} allows. The next index advances only with a reply, so a lost request or reply simply
- * leads to the same entries again. Heartbeats travel beside these requests, and pings measure the distance.
+ * many as its {@link AppendWindow} allows. The next index advances only with a reply, so a lost request or reply only
+ * causes the same entries to be resent. Heartbeats are sent in parallel with these requests, and pings measure the
+ * distance.
  *
  * <p>Everything runs on the thread of this follower's connections, which may block without delaying other followers.
- * Other threads only read the volatile fields, to avoid waking it for nothing.
+ * Other threads only read the volatile fields, to avoid waking that thread unnecessarily.
  */
 public final class Replicator extends LogAppenderBase {
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
@@ -45,7 +46,7 @@ public final class Replicator extends LogAppenderBase {
     /** Allows for a slow link and a slow disk. Heartbeats detect a dead connection much sooner. */
     private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(60);
 
-    /** The pause after a request that made no progress; short compared to an election. */
+    /** The pause after a request that made no progress. It is short compared to an election. */
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     /** Ratis does not report the end of the leader's own fsync, which an early commit has to wait for. */
@@ -86,7 +87,7 @@ public final class Replicator extends LogAppenderBase {
     /** The highest commit index sent. */
     private volatile long sentCommit = RaftLog.INVALID_LOG_INDEX;
 
-    /** Whether entries are held back: before the start, and until a retry is due. */
+    /** Whether sending entries is paused. It is paused before the start, and until a retry is due. */
     private volatile boolean held = true;
 
     /** Whether entries wait for the {@link Hedging#DELAY}, unless a client of the follower needs them. */
@@ -116,13 +117,18 @@ public final class Replicator extends LogAppenderBase {
         MemberStaging.skip(leader, follower);
     }
 
-    /** A new member starts from a snapshot even if the whole Raft log is left, which spares it the replay. */
+    /**
+     * Returns whether the follower needs a snapshot. A new member starts from a snapshot even if the whole Raft log is
+     * left, which spares it the replay.
+     */
     @Override
     public boolean shouldInstallSnapshot(boolean hasSnapshot) {
         return added && !getFollower().hasAttemptedToInstallSnapshot() || super.shouldInstallSnapshot(hasSnapshot);
     }
 
-    /** Starts the heartbeats and the replication on the link's thread, instead of the thread that Ratis would create. */
+    /**
+     * Starts the heartbeats and the replication on the link's thread, instead of the thread that Ratis would create.
+     */
     @Override
     public void start() {
         link.execute(this::tick);
@@ -141,7 +147,10 @@ public final class Replicator extends LogAppenderBase {
         return stopped;
     }
 
-    /** Sends the commit index without delay once it covers this entry, if clients of the follower may be waiting for it. Thread-safe. */
+    /**
+     * Sends the commit index without delay once it covers this entry, if clients of the follower may be waiting for it.
+     * Thread-safe.
+     */
     void appended(Entry entry, long index) {
         if (entry.isAwaitedAt(id, timing.hasReaders())) {
             expedite(index);
@@ -159,7 +168,7 @@ public final class Replicator extends LogAppenderBase {
         notifyLogAppender();
     }
 
-    /** Thread-safe. */
+    /** Returns the follower's replication state. Thread-safe. */
     ReplicationState state() {
         if (!isRunning()) {
             return ReplicationState.UNKNOWN;
@@ -175,12 +184,12 @@ public final class Replicator extends LogAppenderBase {
                 : lag.state(getFollower().getMatchIndex());
     }
 
-    /** Thread-safe. */
+    /** Returns the milliseconds since the follower last responded. Thread-safe. */
     long silentMillis() {
         return isRunning() ? lag.silence().toMillis() : Long.MAX_VALUE;
     }
 
-    /** In nanoseconds, or {@link #UNKNOWN}. Thread-safe. */
+    /** Returns the round-trip time in nanoseconds, or {@link #UNKNOWN}. Thread-safe. */
     long roundTripNanos() {
         return reachable ? roundTrip.nanos().orElse(UNKNOWN) : UNKNOWN;
     }
@@ -189,7 +198,7 @@ public final class Replicator extends LogAppenderBase {
         return Pipelining.depth(roundTripNanos()) > 1;
     }
 
-    /** Thread-safe. */
+    /** Returns whether the follower may commit entries before the leader does. Thread-safe. */
     boolean commitsEarly() {
         return isDistant() && EarlyCommit.isMajority(getServer(), getFollowerId());
     }
@@ -227,12 +236,15 @@ public final class Replicator extends LogAppenderBase {
         return sentCommit < timing.awaited() && sentCommit < progress.commit(next);
     }
 
-    /** Whether a client of the follower waits for an entry that it could commit early. */
+    /** Returns whether a client of the follower waits for an entry that it could commit early. */
     private boolean isWaitingForFlush() {
         return isStreaming() && sentCommit < Math.min(timing.awaited(), nextToSend() - 1) && commitsEarly();
     }
 
-    /** Sends two heartbeats per election timeout, and more to a follower that is down, to find it soon after its return. */
+    /**
+     * Sends two heartbeats per election timeout, and more to a follower that is down, to detect quickly that it has
+     * recovered.
+     */
     private void tick() {
         long period = shared.electionTimeout().toMillis() / 2;
         link.schedule(Duration.ofMillis(reachable ? period : Math.min(period, RETRY_AFTER.toMillis())), this::tick);
@@ -246,8 +258,9 @@ public final class Replicator extends LogAppenderBase {
     }
 
     /**
-     * Measures the distance. A heartbeat alone would not do: until the JVMs have compiled Ratis' code, it takes several milliseconds,
-     * and a nearby follower would be treated as a distant one just when the CPU is scarce.
+     * Measures the round-trip time. Heartbeats alone are not enough. Until the JVMs have compiled Ratis' code, a
+     * heartbeat takes several milliseconds, and a nearby follower would be treated as a distant one just when the CPU
+     * is scarce.
      */
     private void ping(int attempts) {
         long sentNanos = shared.clock().nanoTime();
@@ -304,7 +317,7 @@ public final class Replicator extends LogAppenderBase {
             }
             AppendEntriesRequestProto request = progress.entries(next, end);
             if (LeavingVoters.hasLaterConfiguration(request, members)) {
-                // Ratis notifies this replicator again once it has adopted that configuration.
+                // Ratis notifies this replicator again once it has activated that configuration.
                 return;
             }
             if (timing.hasReaders()) {
@@ -324,7 +337,10 @@ public final class Replicator extends LogAppenderBase {
                 .whenComplete(this::proceed);
     }
 
-    /** Behind the entries in flight, the commit index can cover them; a heartbeat might arrive first. */
+    /**
+     * Sends the commit index. While entries are in flight, it is sent after them on the same connection, so that it can
+     * cover them. A heartbeat might arrive before them.
+     */
     private void sendCommit() {
         if (isStreaming()) {
             long next = nextToSend();
@@ -339,8 +355,9 @@ public final class Replicator extends LogAppenderBase {
     }
 
     /**
-     * A follower with readers gets a message for each commit. If it has acknowledged the entries, a reply would only
-     * compete with those readers. Should the message be lost, the next heartbeat has the same commit index.
+     * Sends the commit index without requesting a reply. A follower with readers gets a message for each commit. If it
+     * has acknowledged the entries, a reply would only compete with those readers. Should the message be lost, the next
+     * heartbeat has the same commit index.
      */
     private void announceCommit() {
         sentCommit = Math.max(sentCommit, progress.commit(getFollower().getNextIndex()));
@@ -371,7 +388,10 @@ public final class Replicator extends LogAppenderBase {
                 .whenComplete(this::proceed);
     }
 
-    /** Call before the match index rises, so that of two followers only the later one finds itself unneeded. */
+    /**
+     * Decides whether to delay the next entries. Call before the match index rises, so that of two followers only the
+     * one that replies later is delayed.
+     */
     private void hedgeAfter(AppendEntriesRequestProto request) {
         hedgeEnd.cancel(false);
         hedged = !timing.hasReaders()
@@ -446,13 +466,17 @@ public final class Replicator extends LogAppenderBase {
         choice.unreachable();
         report(failure);
         if (failure instanceof SocketTimeoutException) {
-            // After a partition, a new connection works at once; an old one waits for TCP's next retransmission.
+            // After a partition, a new connection works immediately, whereas an old one waits for TCP's next
+            // retransmission.
             link.disconnect(failure);
         }
     }
 
     /**
-     * @param next the index after the request's previous entry; a rejection for any but the next index is out of date
+     * Records the reply to an append or a heartbeat.
+     *
+     * @param next the index after the request's previous entry. A rejection is ignored as outdated unless this is still
+     *     the follower's next index.
      * @param commit the commit index in the request
      */
     private void record(AppendEntriesReplyProto reply, long next, long commit) {
@@ -470,7 +494,10 @@ public final class Replicator extends LogAppenderBase {
         }
     }
 
-    /** Checks leadership after the request was built: a deposed leader's log may already hold its successor's entries. */
+    /**
+     * Sends a request if this peer is still the leader. The check must come after the request was built, because a
+     * deposed leader's Raft log may already contain its successor's entries.
+     */
     private <Q, R> CompletableFuture<R> send(
             BiFunction<Q, Duration, CompletableFuture<R>> method, Q request, Duration timeout) {
         CompletableFuture<R> sent = isRunning()

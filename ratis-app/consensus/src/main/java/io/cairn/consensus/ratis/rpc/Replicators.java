@@ -81,7 +81,7 @@ public final class Replicators {
         byFollower.values().forEach(replicator -> replicator.appended(entry, index - 1));
     }
 
-    /** Notifies a follower as soon as an index is committed that a read of its own waits for. */
+    /** Notifies a follower as soon as the index is committed, because a read on that follower waits for it. */
     public void expedite(long follower, long index) {
         Replicator replicator = byFollower.get(follower);
         if (replicator != null) {
@@ -95,7 +95,10 @@ public final class Replicators {
         return replicator == null ? ReplicationState.UNKNOWN : replicator.state();
     }
 
-    /** The index of the last entry that could not be read from the Raft log, purged or not; 0 if there is none. */
+    /**
+     * Returns the index of the last entry that could not be read from the Raft log, even if it has been purged since,
+     * or 0 if there is none.
+     */
     public long unreadableIndex() {
         return unreadable.get() + 1;
     }

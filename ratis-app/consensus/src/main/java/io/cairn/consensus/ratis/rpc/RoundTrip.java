@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * The network's round trip to one peer: the shortest that a recent ping or heartbeat took. Load and pauses only ever add to a
- * measurement. One thread records; any may read.
+ * The network round-trip time to one peer. It is the minimum of the recent pings and heartbeats, because load and
+ * pauses can only increase a measurement. One thread records, and any thread may read.
  */
 final class RoundTrip {
-    /** A measurement counts for one to two of these. Twenty heartbeats include a quick one even on a busy machine. */
+    /** A measurement counts for one to two periods. Twenty heartbeats include a quick one even on a busy machine. */
     static final Duration PERIOD = Duration.ofSeconds(10);
 
     private static final long NONE = Long.MAX_VALUE;
@@ -28,12 +28,15 @@ final class RoundTrip {
         shortest = Math.min(shortest, shortestInPeriod);
     }
 
-    /** Whether a measurement of the current period shows that the peer is nearby. Call on the thread that records. */
+    /**
+     * Returns whether a measurement of the current period shows that the peer is nearby. Call on the thread that
+     * records.
+     */
     boolean wasNearbyInThisPeriod() {
         return shortestInPeriod != NONE && Pipelining.depth(shortestInPeriod) == 1;
     }
 
-    /** Empty until the peer has responded. */
+    /** Returns the round-trip time in nanoseconds, which is empty until the peer has responded. */
     OptionalLong nanos() {
         long nanos = shortest;
         return nanos == NONE ? OptionalLong.empty() : OptionalLong.of(nanos);

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The commit index, so that a peer which restarts without a majority returns to the state that it had. Ratis would only
- * learn it from a leader.
+ * Stores the commit index, so that a peer which restarts without a majority returns to the state that it had. Ratis
+ * would only learn it from a leader.
  *
- * <p>A write survives the death of the process at once, and a power loss after the next {@link #sync}. Any earlier value
- * is safe, because committed entries stay committed. One thread writes; any may sync.
+ * <p>A write survives a process crash immediately, and survives a power loss after the next {@link #sync}. Any earlier
+ * value is safe, because committed entries stay committed. One thread writes, and any thread may sync.
  */
 public final class CommitIndexFile implements AutoCloseable {
     static final String NAME = "commit-index";
@@ -24,7 +24,7 @@ public final class CommitIndexFile implements AutoCloseable {
         return new CommitIndexFile(new IndexFile(directory.resolve(NAME), 0));
     }
 
-    /** 0 if the file is missing or damaged. */
+    /** Returns the stored commit index, or 0 if the file is missing or corrupt. */
     static long read(Path directory) throws IOException {
         return IndexFile.read(directory.resolve(NAME), 0);
     }
@@ -33,7 +33,7 @@ public final class CommitIndexFile implements AutoCloseable {
         return file.value();
     }
 
-    /** Does nothing unless the index is higher than the stored one. */
+    /** Stores the index if it is higher than the stored one. */
     public void raise(long index) throws IOException {
         if (index > file.value()) {
             file.write(index);

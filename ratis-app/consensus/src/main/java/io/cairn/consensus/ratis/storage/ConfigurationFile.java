@@ -13,9 +13,9 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 
 /**
- * Ratis' file of the last applied configuration. It has no checksum, Ratis ignores errors when it writes it, and it knows
- * nothing of a snapshot from another peer. So it is never trusted: before each start of Ratis it is replaced with the
- * store's configuration, and the log supplies the later ones.
+ * Ratis' file of the last applied configuration. It has no checksum, Ratis ignores errors when it writes it, and it
+ * does not reflect a snapshot from another peer. Cairn therefore never trusts it. Before each start of Ratis, the file
+ * is replaced with the store's configuration, and the Raft log supplies the later configurations.
  *
  * @param directory Ratis' "current" directory of the group
  */
@@ -29,9 +29,9 @@ record ConfigurationFile(Path directory) {
     }
 
     /**
-     * Ratis must not be running.
+     * Replaces the file with the store's configuration. Ratis must not be running.
      *
-     * @param applied the store's configuration; if it is empty, Ratis starts with the initial one
+     * @param applied the store's configuration. If it is empty, Ratis starts with the initial configuration.
      * @param index the index of the last entry in the store
      */
     void replace(Configuration applied, long index) throws IOException {

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * Ratis' term and vote file, and our copy of it. Ratis' file has no checksum, so one flipped bit could lower the term
- * and make the peer vote twice in the terms that follow.
+ * Ratis' term and vote file, and Cairn's checksummed copy of it. Ratis' file has no checksum, so one flipped bit could
+ * lower the term and make the peer vote twice in the terms that follow.
  *
  * @param directory Ratis' "current" directory of the group
  */
@@ -25,7 +25,7 @@ public record HardStateFile(Path directory) {
     private static final Pattern COPY_FORMAT =
             Pattern.compile("term=(-?\\d{1,19})\nvotedFor=(.*)\nchecksum=([0-9a-f]{8})\n");
 
-    /** Reads Ratis' file; {@link HardState#NONE} if it does not exist. */
+    /** Reads Ratis' file, or returns {@link HardState#NONE} if it does not exist. */
     HardState written() throws IOException {
         Path file = directory.resolve(RATIS);
         if (!Files.exists(file)) {
@@ -37,28 +37,28 @@ public record HardStateFile(Path directory) {
             String term = properties.getProperty("term");
             String vote = properties.getProperty("votedFor");
             if (term == null || vote == null) {
-                throw new CorruptHardStateException(file + " is damaged: term or vote is missing");
+                throw new CorruptHardStateException(file + " is corrupt: term or vote is missing");
             }
             return new HardState(Long.parseLong(term), vote);
         } catch (IllegalArgumentException | CharacterCodingException e) {
-            throw new CorruptHardStateException(file + " is damaged: " + e.getMessage(), e);
+            throw new CorruptHardStateException(file + " is corrupt: " + e.getMessage(), e);
         }
     }
 
-    /** Reads the copy; empty if it does not exist yet. */
+    /** Reads the copy. The result is empty if it does not exist yet. */
     Optional<HardState> copied() throws IOException {
         Path file = directory.resolve(COPY);
         if (!Files.exists(file)) {
             return Optional.empty();
         }
-        // ISO-8859-1 decodes any byte; the checksum catches corruption.
+        // ISO-8859-1 decodes any byte, and the checksum catches corruption.
         Matcher text = COPY_FORMAT.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
         if (!text.matches()) {
-            throw new CorruptHardStateException(file + " is damaged");
+            throw new CorruptHardStateException(file + " is corrupt");
         }
         String body = format(text.group(1), text.group(2));
         if (!checksum(body).equals(text.group(3))) {
-            throw new CorruptHardStateException(file + " is damaged: its checksum is wrong");
+            throw new CorruptHardStateException(file + " is corrupt: its checksum is wrong");
         }
         return Optional.of(new HardState(Long.parseLong(text.group(1)), text.group(2)));
     }

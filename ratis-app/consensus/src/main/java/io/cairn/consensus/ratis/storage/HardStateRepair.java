@@ -12,14 +12,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Restores the term and vote before Ratis starts. The copy is written after Ratis' file and before any message reveals
- * its contents, so the copy wins if they differ: a newer value in Ratis' file was never sent, and an older one means
- * data loss. Only log entries can have a later term than the copy, from a leader that got no response yet; no vote was
- * cast in such a term.
+ * its contents, so the copy wins if they differ. A newer value in Ratis' file was never sent, and an older value means
+ * that data was lost. Only Raft log entries can have a later term than the copy. They come from a leader that has not
+ * received a response yet, and this peer has cast no vote in that term.
  */
 record HardStateRepair(HardStateFile files, RaftLogFiles raftLog) {
     private static final Logger LOG = LoggerFactory.getLogger(HardStateRepair.class);
 
     /**
+     * Makes Ratis' file and the copy consistent.
+     *
      * @param storeTerm term of the last entry in the store
      * @throws CorruptHardStateException if neither file is readable, so the term and vote are unknown
      */
@@ -57,7 +59,7 @@ record HardStateRepair(HardStateFile files, RaftLogFiles raftLog) {
         if (!restored.equals(written)) {
             Path file = files.directory().resolve(HardStateFile.RATIS);
             if (written != null && isAhead(written, restored)) {
-                // A clean stop leaves this too: Ratis runs until the process exits.
+                // This can also happen after a clean shutdown, because Ratis runs until the process exits.
                 LOG.info("{} holds {}, which was never sent to another peer: restoring {}", file, written, restored);
             } else {
                 LOG.warn(

@@ -8,11 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A slot in a file that holds one number and its complement, each in eight big-endian bytes. It is overwritten in place, which is
- * atomic because it fits into one sector.
+ * A slot in a file that holds one number and its complement, each in eight big-endian bytes. It is overwritten in
+ * place, which is atomic because it fits into one sector.
  *
- * <p>A write survives the death of the process at once, and a power loss after the next {@link #sync}. One thread at a
- * time writes; any may sync.
+ * <p>A write survives a process crash immediately, and survives a power loss after the next {@link #sync}. One thread
+ * at a time writes, and any thread may sync.
  */
 final class IndexFile implements AutoCloseable {
     private static final int BYTES = 2 * Long.BYTES;
@@ -20,7 +20,7 @@ final class IndexFile implements AutoCloseable {
     private final Path path;
     private final int offset;
 
-    /** Not a channel, which an interrupt would close. */
+    /** This is not a channel, because an interrupt would close a channel. */
     private final RandomAccessFile file;
 
     private final ByteBuffer buffer = ByteBuffer.allocate(BYTES);
@@ -36,7 +36,7 @@ final class IndexFile implements AutoCloseable {
         this.file = new RandomAccessFile(path.toFile(), "rw");
     }
 
-    /** Returns 0 if the file is missing or damaged. */
+    /** Returns the value in a slot, or 0 if the file is missing or corrupt. */
     static long read(Path path, int slot) throws IOException {
         int at = slot * BYTES;
         ByteBuffer bytes = ByteBuffer.wrap(Files.exists(path) ? Files.readAllBytes(path) : new byte[0]);

@@ -8,17 +8,19 @@ import java.util.List;
 
 /**
  * Extends the open segment to its full size. Ratis writes zeros ahead of every entry that would pass the end of the
- * file, and so writes each byte twice. That pays for small entries, whose fsync then has no blocks to allocate and takes
- * 60% as long. For large entries the segment is extended with a hole instead, which also reads as zeros.
+ * file, and so writes each byte twice. That pays off for small entries, whose fsync then has no blocks to allocate and
+ * takes 60% as long. For large entries the segment is extended with a hole instead, which also reads as zeros.
  */
 public record Preallocation(RaftLogFiles files, long segmentBytes) {
-    /** What Ratis fills with zeros by itself before the first flush, unless the first entry is larger. */
+    /**
+     * The number of bytes that Ratis itself fills with zeros before the first flush, unless the first entry is larger.
+     */
     public static final long INITIAL_BYTES = 64 << 10;
 
     /** From this size on, writing an entry twice costs more than allocating its blocks. */
     static final long LARGE_ENTRY_BYTES = 32 << 10;
 
-    /** Call on Ratis' log thread, before the first fsync of a segment. */
+    /** Extends the open segment. Call on Ratis' log thread, before the first fsync of a segment. */
     public void extendOpenSegment() throws IOException {
         List<Segment> segments = files.segments(0);
         int last = segments.size() - 1;

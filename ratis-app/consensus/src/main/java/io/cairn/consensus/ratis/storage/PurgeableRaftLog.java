@@ -7,20 +7,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The log's disk usage and purging. Thread-safe. */
+/** Reports the disk usage of the Raft log, and purges it. Thread-safe. */
 public interface PurgeableRaftLog {
-    /** Last index in this peer's log. */
+    /** Returns the last index in this peer's Raft log. */
     long lastIndex();
 
     RaftLogFiles files();
 
-    /** The index of an entry that this peer could not read for a follower and has not purged since; 0 if there is none. */
+    /**
+     * Returns the index of an entry that this peer could not read for a follower and has not purged since, or 0 if
+     * there is none.
+     */
     long unreadableIndex();
 
-    /** The log's segments, oldest first, with the size of their entries. */
+    /** Returns the segments, oldest first, with the size of their entries. */
     List<Segment> segments() throws IOException;
 
-    /** The whole log, with the size of its entries. */
+    /** Returns the extent of the whole Raft log, with the size of its entries. */
     default RaftLogExtent extent() throws IOException {
         return RaftLogFiles.extent(segments(), lastIndex());
     }

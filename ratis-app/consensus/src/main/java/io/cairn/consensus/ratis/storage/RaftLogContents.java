@@ -8,12 +8,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The readable contents of an on-disk log.
+ * The readable contents of a Raft log on disk.
  *
  * @param first index of the first entry, or 0 if empty
  * @param last the last entry, or {@link EntryId#START} if empty
  * @param terms maps the first index of each term to that term
- * @param openBytes the length of the open segment up to the end of its last entry; 0 if there is no such segment, or it is damaged
+ * @param openBytes the length of the open segment up to the end of its last entry, or 0 if there is no such segment or
+ *     it is corrupt
  * @param damage the corruption that ended the read early, or null
  */
 public record RaftLogContents(
@@ -26,7 +27,7 @@ public record RaftLogContents(
         terms = new TreeMap<>(terms);
     }
 
-    /** Term of an entry; 0 when it is not in here. */
+    /** Returns the term of an entry, or 0 if the Raft log does not contain it. */
     public long term(long index) {
         Map.Entry<Long, Long> run = terms.floorEntry(index);
         return run == null || index > last.index() ? 0 : run.getValue();
@@ -39,8 +40,8 @@ public record RaftLogContents(
      * @param offset offset of the first invalid byte
      * @param index 1-based index of the entry expected there
      * @param reason a human-readable description
-     * @param torn whether a crash during a write or a truncation explains the damage, so that the Raft log may be cut
-     *     here without losing an acknowledged entry
+     * @param torn whether a crash during a write or a truncation explains the corruption, so that the Raft log may be
+     *     truncated here without losing an acknowledged entry
      */
     public record RaftLogDamage(Path file, long offset, long index, String reason, boolean torn) {
         @Override

@@ -37,7 +37,7 @@ public final class RaftLogDurability implements AutoCloseable {
     /**
      * Blocks until all log files are durable, except for data just written to the last one.
      *
-     * @return whether the open segment is another one than at the last call
+     * @return whether the open segment has changed since the last call
      */
     public boolean ensure() throws IOException {
         if (durable != null && Files.exists(durable)) {
@@ -62,14 +62,18 @@ public final class RaftLogDurability implements AutoCloseable {
         return open;
     }
 
-    /** A future that Ratis awaits on its log thread after it has synced the entries up to the index. */
+    /**
+     * Returns a future that Ratis awaits on its log thread after it has synced the entries up to the index. Awaiting it
+     * records the synced index.
+     */
     public CompletableFuture<Void> flush(long index, long term) {
         return whenAwaited(() -> synced.record(index, term));
     }
 
     /**
-     * Announces a truncation, which blocks for one fsync, and returns a future that Ratis awaits on its log thread after
-     * the truncation. That clears the cached name, because the next segment may reuse the name of a deleted one.
+     * Announces a truncation, which blocks for one fsync, and returns a future that Ratis awaits on its log thread
+     * after the truncation. Awaiting the future clears the cached segment name, because the next segment may reuse the
+     * name of a deleted one.
      */
     public CompletableFuture<Void> truncation(long lastKept) throws IOException {
         synced.beginTruncation(lastKept);
@@ -83,7 +87,10 @@ public final class RaftLogDurability implements AutoCloseable {
         void run() throws IOException;
     }
 
-    /** Ratis has no callback after an fsync or a truncation, but it does wait for a future there. */
+    /**
+     * Returns a future that runs the action when it is awaited. Ratis has no callback after an fsync or a truncation,
+     * but it does wait for a future there.
+     */
     private static CompletableFuture<Void> whenAwaited(Action action) {
         return new CompletableFuture<>() {
             @Override

@@ -24,13 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log's segment files, their contents and sizes. Thread-safe; the methods used while Ratis is running read only
- * names and sizes.
+ * The segment files of the Raft log, with their contents and sizes. Thread-safe. The methods used while Ratis is
+ * running read only names and sizes.
  *
  * @param directory Ratis' "current" directory of the group
  */
 public record RaftLogFiles(Path directory) {
-    /** Maximum entry size for reads and writes; the same on all peers. */
+    /** Maximum entry size for reads and writes. It is the same on all peers. */
     public static final int ENTRY_BYTES_MAX = 12 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftLogFiles.class);
@@ -38,8 +38,11 @@ public record RaftLogFiles(Path directory) {
     private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
 
     /**
-     * @param extent indices and bytes on disk, preallocation included; an open file ends at the log's end
-     * @param open still being written
+     * One segment file.
+     *
+     * @param extent the indexes and the bytes on disk, including preallocated space. The open segment ends at the Raft
+     *     log's last index.
+     * @param open whether the segment is still being written
      */
     public record Segment(RaftLogExtent extent, boolean open) {
         public Segment withBytes(long bytes) {
@@ -47,7 +50,7 @@ public record RaftLogFiles(Path directory) {
         }
     }
 
-    /** Oldest first. Skips files deleted by a concurrent purge. */
+    /** Returns the segments, oldest first. Skips files deleted by a concurrent purge. */
     public List<Segment> segments(long lastIndex) throws IOException {
         List<Segment> found = new ArrayList<>();
         for (Path file : DurableFiles.list(directory)) {
@@ -77,12 +80,12 @@ public record RaftLogFiles(Path directory) {
         }
     }
 
-    /** Bytes of all log files. */
+    /** Returns the total size of all segment files. */
     public long bytes() throws IOException {
         return segments(0).stream().mapToLong(s -> s.extent().bytes()).sum();
     }
 
-    /** The whole log as one extent; first index 0 when there is none. */
+    /** Returns the whole Raft log as one extent. Its first index is 0 if there are no segments. */
     public RaftLogExtent extent(long lastIndex) throws IOException {
         return extent(segments(lastIndex), lastIndex);
     }
@@ -93,7 +96,7 @@ public record RaftLogFiles(Path directory) {
         return new RaftLogExtent(first, lastIndex, bytes);
     }
 
-    /** First index on disk; 0 when there is no log. */
+    /** Returns the first index on disk, or 0 if there are no segments. */
     public long firstIndex() throws IOException {
         return extent(0).firstIndex();
     }
@@ -109,7 +112,8 @@ public record RaftLogFiles(Path directory) {
     /**
      * Reads the whole log of a stopped peer without modifying it.
      *
-     * @param covered last index covered by the peer's state; files before a gap below it are purge leftovers
+     * @param covered last index covered by the peer's state. Files before a gap below this index were left by an
+     *     interrupted purge.
      * @param consumer receives the readable entries; may be null
      */
     public RaftLogContents read(long covered, @Nullable EntryConsumer consumer) throws IOException {
@@ -137,7 +141,7 @@ public record RaftLogFiles(Path directory) {
         DurableFiles.sync(directory);
     }
 
-    /** The number of leading files that precede a gap and are obsolete because the state covers that gap. */
+    /** Returns the number of leading files that precede a gap and are obsolete because the state covers that gap. */
     private static int purged(List<Segment> all, long covered) {
         for (int i = all.size() - 1; i > 0; i--) {
             Segment before = all.get(i - 1);
@@ -149,7 +153,7 @@ public record RaftLogFiles(Path directory) {
         return 0;
     }
 
-    /** Ends the Raft log before a write or a truncation that a crash has interrupted. Durable on return. */
+    /** Truncates the Raft log just before a write or a truncation that a crash has interrupted. Durable on return. */
     public void cut(RaftLogDamage tail) throws IOException {
         if (!tail.torn()) {
             throw new IllegalArgumentException("cannot truncate what may have been acknowledged: " + tail);
@@ -169,8 +173,8 @@ public record RaftLogFiles(Path directory) {
     }
 
     /**
-     * Removes the preallocated zeros from the end of the open segment. Ratis does the same when it opens the Raft log, but only after it has
-     * checked each of those bytes again. Ratis must not be running.
+     * Removes the preallocated zeros from the end of the open segment. Ratis does the same when it opens the Raft log,
+     * but only after it has checked each of those bytes again. Ratis must not be running.
      */
     public void trimPadding(RaftLogContents contents) throws IOException {
         if (contents.openBytes() > 0) {
@@ -185,8 +189,9 @@ public record RaftLogFiles(Path directory) {
     }
 
     /**
-     * Deletes a log that does not lead to a snapshot. After a gap Ratis would reject all further entries, and it would pass
-     * on those that the snapshot contradicts. Durable on return. Ratis must not be running.
+     * Deletes a Raft log that ends before an installed snapshot or conflicts with it. After a gap Ratis would reject
+     * all further entries, and it would replicate entries that the snapshot contradicts. Durable on return. Ratis must
+     * not be running.
      *
      * @param lastIncluded index of the snapshot, which covers all committed entries of the log
      */
@@ -195,7 +200,7 @@ public record RaftLogFiles(Path directory) {
         if (segments.isEmpty()) {
             return;
         }
-        LOG.info("deleting the log in {}: it does not lead to the snapshot at index {}", directory, lastIncluded);
+        LOG.info("deleting the Raft log in {}: it does not contain the last entry of the snapshot at index {}", directory, lastIncluded);
         recordSynced(0, 0);
         // Newest first, so that a crash leaves no log that begins after the snapshot.
         for (Segment segment : segments) {
@@ -204,12 +209,12 @@ public record RaftLogFiles(Path directory) {
         DurableFiles.sync(directory);
     }
 
-    /** Whether Ratis' metadata file exists. Without it, the directory has no record of its votes. */
+    /** Returns whether Ratis' metadata file exists. Without it, the directory has no record of its votes. */
     public boolean exists() {
         return Files.exists(directory.resolve(HardStateFile.RATIS));
     }
 
-    /** The last persisted term, or -1 if none. */
+    /** Returns the last persisted term, or -1 if none. */
     public long term() throws IOException {
         return new HardStateFile(directory).written().term();
     }
@@ -226,7 +231,10 @@ public record RaftLogFiles(Path directory) {
         }
     }
 
-    /** Moves a peer that has taken part in an election to this term, without a vote, unless it is there. Ratis must not be running. */
+    /**
+     * Raises the stored term to this term and clears the vote. Does nothing if the peer has never taken part in an
+     * election, or has already reached this term. Ratis must not be running.
+     */
     public void raiseTerm(long term) throws IOException {
         if (exists() && term() > 0 && term() < term) {
             HardStateFile file = new HardStateFile(directory);
@@ -235,7 +243,10 @@ public record RaftLogFiles(Path directory) {
         }
     }
 
-    /** The addresses in the last configuration that was written; none if it cannot be read. They are not verified. */
+    /**
+     * Returns the addresses in the last configuration that was written, or an empty list if it cannot be read. They are
+     * not verified.
+     */
     public List<String> addresses() {
         try {
             return new ConfigurationFile(directory)
@@ -245,12 +256,14 @@ public record RaftLogFiles(Path directory) {
         }
     }
 
-    /** The last index that this peer has recorded as committed; 0 if there is none. */
+    /** Returns the last index that this peer has recorded as committed, or 0 if there is none. */
     public long commitIndex() throws IOException {
         return CommitIndexFile.read(directory);
     }
 
-    /** The last index that this peer has recorded as durable, and may have acknowledged; 0 if there is none. */
+    /**
+     * Returns the last index that this peer has recorded as durable and may have acknowledged, or 0 if there is none.
+     */
     public long syncedIndex() throws IOException {
         return SyncedIndexFile.read(directory).index();
     }
@@ -270,8 +283,8 @@ public record RaftLogFiles(Path directory) {
     }
 
     /**
-     * Makes all entries durable. Ratis counts whatever it finds as synced, and would acknowledge entries that an earlier
-     * process has left in the page cache. Ratis must not be running.
+     * Makes all entries durable. Ratis counts whatever it finds as synced, and would acknowledge entries that an
+     * earlier process has left in the page cache. Ratis must not be running.
      *
      * @param lastIndex the index of the last entry
      * @param lastTerm its term; 0 if the Raft log is empty

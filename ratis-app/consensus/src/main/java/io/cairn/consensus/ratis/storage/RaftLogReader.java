@@ -94,8 +94,9 @@ final class RaftLogReader {
     }
 
     /**
-     * Ratis truncates in several steps: it deletes the later closed segments, then the open segment, then shortens the
-     * segment that stays, and renames it. A crash in between leaves a gap, or a name that promises too many entries.
+     * Returns whether a crash interrupted a truncation that covers this index. Ratis truncates in several steps. It
+     * deletes the later closed segments, then the open segment, then shortens the segment that stays, and renames it. A
+     * crash in between leaves a gap, or a file whose name includes entries that it no longer contains.
      */
     private boolean wasBeingTruncated(long index) {
         return synced.truncating() && index > synced.index();
@@ -109,7 +110,7 @@ final class RaftLogReader {
             return "its checksum is wrong";
         }
         if (frame.index() != expected || frame.term() < last.term()) {
-            return "there is entry " + frame.index() + " of term " + frame.term();
+            return "found entry " + frame.index() + " of term " + frame.term();
         }
         return null;
     }

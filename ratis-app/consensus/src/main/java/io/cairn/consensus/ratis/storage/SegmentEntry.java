@@ -26,7 +26,7 @@ record SegmentEntry(int begin, int entryBegin, int entryEnd, long term, long ind
     private static final int TERM = LogEntryProto.TERM_FIELD_NUMBER;
     private static final int INDEX = LogEntryProto.INDEX_FIELD_NUMBER;
 
-    /** Parses as much of the frame header as is readable; null if no entry starts at this offset. */
+    /** Parses as much of the frame header as is readable. Returns null if no entry starts at this offset. */
     static @Nullable SegmentEntry at(byte[] file, int begin) {
         try {
             CodedInputStream in = CodedInputStream.newInstance(file, begin, file.length - begin);
@@ -70,7 +70,7 @@ record SegmentEntry(int begin, int entryBegin, int entryEnd, long term, long ind
         return entryEnd + CHECKSUM_BYTES;
     }
 
-    /** Whether the entire frame is present and its checksum matches. */
+    /** Returns whether the entire frame is present and its checksum matches. */
     boolean isIntact(byte[] file) {
         if (end() > file.length) {
             return false;
@@ -78,16 +78,19 @@ record SegmentEntry(int begin, int entryBegin, int entryEnd, long term, long ind
         return sum(file) == ByteBuffer.wrap(file).getInt(entryEnd);
     }
 
-    /** Whether the bytes of the checksum before this offset are right. Everything before it must be present. */
+    /**
+     * Returns whether the bytes of the checksum before this offset are correct. Everything before the offset must be
+     * present.
+     */
     boolean hasChecksumUpTo(byte[] file, int offset) {
         byte[] expected = ByteBuffer.allocate(CHECKSUM_BYTES).putInt(sum(file)).array();
         return Arrays.equals(file, entryEnd, offset, expected, 0, offset - entryEnd);
     }
 
     /**
-     * The offset of the byte in which one flipped bit would account for a wrong checksum, or -1 if there is none. A CRC
-     * is linear, so the difference between the two checksums depends only on the distance of that bit from the end. The
-     * entire frame must be present.
+     * Returns the offset of the byte in which one flipped bit would account for a wrong checksum, or -1 if there is
+     * none. A CRC is linear, so the difference between the two checksums depends only on the distance of that bit from
+     * the end. The entire frame must be present.
      */
     int flippedByte(byte[] file) {
         int difference = sum(file) ^ ByteBuffer.wrap(file).getInt(entryEnd);

@@ -28,7 +28,7 @@ public final class SegmentReader implements AppliedRaftLog {
     /** Between the listing and the read, a segment may be renamed because it is full, and then purged. */
     private static final int ATTEMPTS = 3;
 
-    /** The offset of an entry in the segment that begins with another. */
+    /** The byte offset of the entry {@code index} in the segment whose first index is {@code segment}. */
     private record Cursor(long segment, long index, long offset) {}
 
     private final Supplier<RaftLogFiles> files;
@@ -39,8 +39,8 @@ public final class SegmentReader implements AppliedRaftLog {
     private volatile Cursor last = new Cursor(0, 0, 0);
 
     /**
-     * @param applied the last index that the log has delivered. The files hold no other history up to it, since an install
-     *     discards them first
+     * @param applied the last index that the log has delivered. Up to that index, the files contain no conflicting
+     *     entries, because an install deletes such files first.
      */
     public SegmentReader(Supplier<RaftLogFiles> files, LongSupplier applied) {
         this.files = files;
@@ -102,7 +102,7 @@ public final class SegmentReader implements AppliedRaftLog {
         return entries;
     }
 
-    /** Of the next {@link SegmentEntry}. Consumes nothing. */
+    /** Returns the size in bytes of the next {@link SegmentEntry}, without advancing the stream. */
     private static int recordSize(InputStream in, Path file, long index) throws IOException {
         in.mark(LENGTH_BYTES_MAX);
         int firstByte = in.read();
@@ -129,6 +129,6 @@ public final class SegmentReader implements AppliedRaftLog {
     }
 
     private static IOException damaged(Path file, long index) {
-        return new IOException("entry " + index + " in " + file + " is damaged");
+        return new IOException("entry " + index + " in " + file + " is corrupt");
     }
 }

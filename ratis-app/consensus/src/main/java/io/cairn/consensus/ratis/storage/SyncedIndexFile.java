@@ -5,11 +5,12 @@ import java.nio.file.Path;
 
 /**
  * The index up to which the Raft log is known to be durable. It is written after each fsync of the Raft log and before
- * the entries are acknowledged, so it tells the next start which entries may have been acknowledged. A torn write and a
- * lost sector can leave the same bytes in a segment, and the commit index does not cover the newest acknowledged entries.
+ * the entries are acknowledged, so it shows at the next startup which entries may have been acknowledged. A torn write
+ * and a lost sector can leave the same bytes in a segment, and the commit index does not cover the newest acknowledged
+ * entries.
  *
- * <p>The stored index is never too high. It is exact after the death of the process, and after a power loss it is at least
- * that of the last {@link #sync}. Thread-safe.
+ * <p>The stored index is never too high. It is exact after a process crash, and after a power loss it is at least that
+ * of the last {@link #sync}. Thread-safe.
  */
 public final class SyncedIndexFile implements AutoCloseable {
     static final String NAME = "synced-index";
@@ -20,9 +21,9 @@ public final class SyncedIndexFile implements AutoCloseable {
     /**
      * The contents of the file, which stores the complement of the index during a truncation.
      *
-     * @param index 0 if the file is missing or damaged
+     * @param index the synced index, or 0 if the file is missing or corrupt
      * @param truncating whether entries after the index were being deleted
-     * @param term no synced entry has a later term
+     * @param term an upper bound for the terms of the synced entries
      */
     record Synced(long index, boolean truncating, long term) {
         private static Synced decode(long stored, long term) {
@@ -30,8 +31,8 @@ public final class SyncedIndexFile implements AutoCloseable {
         }
 
         /**
-         * The index, or 0 if the Raft log has an entry of a later term. Version 1.0.0 does not update this file, and
-         * after a rollback it may have replaced uncommitted entries with fewer ones of a later leader.
+         * Returns the index, or 0 if the Raft log has an entry of a later term. Version 1.0.0 does not update this
+         * file, and after a rollback it may have replaced uncommitted entries with fewer ones of a later leader.
          */
         long indexUnlessAfter(long lastTerm) {
             return lastTerm > term ? 0 : index;
@@ -60,7 +61,7 @@ public final class SyncedIndexFile implements AutoCloseable {
 
     /**
      * Records that all entries up to the index are durable. Does nothing if they are about to be truncated, or after
-     * {@link #close}, which Ratis calls before its log thread has ended.
+     * {@link #close}, which Ratis calls before its log thread has terminated.
      *
      * @param term the term of the entry at the index, or a later one
      */
@@ -84,7 +85,10 @@ public final class SyncedIndexFile implements AutoCloseable {
         file.sync();
     }
 
-    /** The file goes on reporting the truncation until the next {@link #record}, by which time the deletions are durable. */
+    /**
+     * Records that the entries were deleted. The file continues to report the truncation until the next
+     * {@link #record}, by which time the deletions are durable.
+     */
     public synchronized void endTruncation() {
         pendingTruncations--;
     }

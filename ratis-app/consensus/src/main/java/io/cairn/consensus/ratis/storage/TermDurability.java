@@ -24,7 +24,7 @@ public final class TermDurability {
 
     /**
      * Ratis raises the term in memory and persists it within one fsync, which can take seconds on a busy disk. The
-     * limit counts polls rather than time, because Ratis cannot write while the machine is paused either.
+     * limit counts polls rather than time, because Ratis cannot write while the host is paused either.
      */
     private static final int POLLS_MAX = 30_000;
 
@@ -49,12 +49,16 @@ public final class TermDurability {
         this.sync = sync;
     }
 
-    /** @param current Ratis' "current" directory of the group; no term is sent until this is set */
+    /**
+     * Sets the directory with the term and vote. No term is sent until it is set.
+     *
+     * @param current Ratis' "current" directory of the group
+     */
     public void watch(Path current) {
         directory = current;
     }
 
-    /** The function that fsyncs Ratis' directory. */
+    /** Returns the function that fsyncs Ratis' directory. */
     public Sync sync() {
         return sync;
     }
@@ -64,7 +68,7 @@ public final class TermDurability {
         open = true;
     }
 
-    /** Holds Raft messages back until the next {@link #open}. */
+    /** Rejects Raft messages until the next {@link #open}. */
     public void close() {
         open = false;
     }
@@ -77,7 +81,7 @@ public final class TermDurability {
         return term <= durable;
     }
 
-    /** Blocks until the term is durable; stops the process if that fails. */
+    /** Blocks until the term is durable. Stops the process if that fails. */
     public void ensure(long term) {
         if (term > durable) {
             makeDurable(term, false);
@@ -99,7 +103,7 @@ public final class TermDurability {
         if (term != 0 && term <= durable) {
             return;
         }
-        // Ratis ends an election by interrupting its thread, even after a win.
+        // Ratis stops an election by interrupting its thread, even after a win.
         boolean interrupted = Thread.interrupted();
         try {
             Path current = Objects.requireNonNull(directory);
@@ -129,7 +133,8 @@ public final class TermDurability {
         try {
             HardStateFile files = new HardStateFile(current);
             HardState written = files.written();
-            // An election that has been stopped can still write its older term. The copy must never go back to that.
+            // An election that has been stopped can still write its older term. The copy must never revert to that
+            // term.
             for (int polls = 1; written.term() < Math.max(term, durable); polls++) {
                 if (polls > POLLS_MAX) {
                     throw new IOException("term " + term + " was not written within " + POLLS_MAX + " ms");

@@ -7,9 +7,9 @@ import java.util.Arrays;
  *
  * <p>A segment starts out as zeros, and a disk may store any subset of the sectors of a write that was not synced. The
  * first invalid entry of a torn write therefore reaches into a sector that is still blank, whatever follows it. A write
- * can also stop short, which leaves nothing but zeros from within the entry on. Any other damage is corruption.
+ * can also stop short, which leaves nothing but zeros from within the entry on. Any other invalid entry is corrupt.
  *
- * <p>A sector that was lost after its fsync looks the same. Only {@link SyncedIndexFile} tells the two apart.
+ * <p>A sector that was lost after its fsync looks the same. Only {@link SyncedIndexFile} distinguishes the two cases.
  */
 final class TornTail {
     /** The smallest unit that a disk writes. */
@@ -32,7 +32,11 @@ final class TornTail {
         this.index = index;
     }
 
-    /** @param begin offset of the first invalid entry in the log's last, open segment */
+    /**
+     * Returns whether the invalid entry looks like part of a torn write.
+     *
+     * @param begin offset of the first invalid entry in the log's last, open segment
+     */
     boolean at(int begin) {
         int dataEnd = dataEnd(file);
         int blank = firstBlankSector(begin);
@@ -53,8 +57,8 @@ final class TornTail {
     }
 
     /**
-     * A value may contain blank sectors of its own, so that bit rot elsewhere in its entry looks like a tear. The checksum
-     * shows whether one flipped bit accounts for the damage.
+     * Returns whether one flipped bit accounts for the wrong checksum. A value may itself contain blank sectors, so bit
+     * rot elsewhere in its entry would otherwise look like a torn write.
      */
     private boolean isExplainedByFlippedBit(SegmentEntry frame, int begin) {
         if (frame.end() > file.length) {
@@ -64,7 +68,10 @@ final class TornTail {
         return flipped >= 0 && !isBlank(Math.max(begin, flipped - flipped % SECTOR_BYTES));
     }
 
-    /** The first offset from which the rest of a sector is blank. Everything beyond the end of the file is blank. */
+    /**
+     * Returns the first offset from which the rest of a sector is blank. Everything beyond the end of the file is
+     * blank.
+     */
     private int firstBlankSector(int begin) {
         int at = begin;
         while (!isBlank(at)) {
@@ -81,7 +88,7 @@ final class TornTail {
         return (offset / SECTOR_BYTES + 1) * SECTOR_BYTES;
     }
 
-    /** The length of a segment without the zeros at its end. */
+    /** Returns the length of a segment without the zeros at its end. */
     static int dataEnd(byte[] file) {
         int end = file.length;
         while (end > 0 && file[end - 1] == 0) {

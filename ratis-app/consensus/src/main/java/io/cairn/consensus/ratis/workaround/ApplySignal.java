@@ -15,19 +15,21 @@ import org.slf4j.LoggerFactory;
 public final class ApplySignal extends AwaitForSignal {
     private static final Logger LOG = LoggerFactory.getLogger(ApplySignal.class);
 
-    /** After this many waits in a row have timed out, which takes 10 s, the peer is idle and the waits become longer. */
+    /**
+     * After this many waits in a row have timed out, which takes 10 s, the peer is idle and the waits become longer.
+     */
     private static final int IDLE_AFTER_TIMEOUTS = 100;
 
     private final Semaphore signals = new Semaphore(0);
 
-    /** Only the apply thread uses it. */
+    /** The number of consecutive waits that have timed out. Confined to the apply thread. */
     private int timeouts;
 
     public ApplySignal() {
         super("apply");
     }
 
-    /** Puts a signal in the place of Ratis' own. */
+    /** Replaces Ratis' own signal. */
     interface Slot {
         void set(AwaitForSignal signal) throws IllegalAccessException;
     }

@@ -8,8 +8,9 @@ public final class CacheEviction {
     private CacheEviction() {}
 
     /**
-     * Lets Ratis evict the segments that it has found on disk. It would keep all that follow the snapshot on the heap once
-     * they are replayed, until it next closes a segment. Call after the log is opened, and before the replay.
+     * Lets Ratis evict the segments that it has found on disk. It would otherwise keep all segments after the snapshot
+     * on the heap once they are replayed, until it next closes a segment. Call after the log is opened, and before the
+     * replay.
      */
     public static void allowStored(Division division) {
         RaftLog raftLog = division.getRaftLog();
@@ -18,8 +19,9 @@ public final class CacheEviction {
     }
 
     /**
-     * Ratis can deadlock when it closes its log: it waits for the evicting thread while it holds a lock that this thread may
-     * need. So call this just before the division is closed. Blocks while an eviction is running.
+     * Stops the eviction thread. Call just before the division is closed. Ratis can otherwise deadlock when it closes
+     * the Raft log, because it waits for that thread while it holds a lock that the thread may need. Blocks while an
+     * eviction is running.
      */
     public static void stop(Division division) {
         RatisInternals.get().cacheEviction(division).close();

@@ -28,10 +28,13 @@ public final class CandidateOrder {
     private final long timeoutNanos;
     private final Clock clock;
 
-    /** By id. */
+    /** The other candidates, by Raft id. */
     private final Map<ByteString, Rival> rivals = new HashMap<>();
 
-    /** @param electionTimeout a rival that has not raised its term within half of this has lost its pre-vote */
+    /**
+     * @param electionTimeout the election timeout. A rival that has not raised its term within half of this time has
+     *     lost its pre-vote.
+     */
     public CandidateOrder(Duration electionTimeout, Clock clock) {
         this.clock = clock;
         this.timeoutNanos = electionTimeout.toNanos() / 2;
@@ -44,7 +47,7 @@ public final class CandidateOrder {
         rivals.putIfAbsent(request.getServerRequest().getRequestorId(), new Rival(request, clock.nanoTime()));
     }
 
-    /** Whether a preferred candidate goes before the one that sent this pre-vote request. */
+    /** Returns whether a preferred candidate goes before the one that sent this pre-vote request. */
     synchronized boolean yields(RequestVoteRequestProto own) {
         long now = clock.nanoTime();
         return rivals.values().stream()

@@ -7,30 +7,32 @@ import java.util.List;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 
-/** Ends the threads of a Ratis 3.3.0 division that do not notice that it is closing. */
+/** Terminates the threads of a Ratis 3.3.0 division that do not notice that it is closing. */
 public final class DivisionThreads {
     private static final String LEADER = "-LeaderStateImpl";
     private static final String APPLY = "-StateMachineUpdater";
     private static final String LOG_WRITER = "-SegmentedRaftLogWorker";
     private static final String LOG_WRITER_QUEUE = "org.apache.ratis.util.DataBlockingQueue";
 
-    /** Negligible beside the rest of a close. */
+    /** This is negligible compared with the time that closing a division takes. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private DivisionThreads() {}
 
     /**
-     * The thread that commits entries as the leader notices that its term has ended only after Ratis' election timeout, so it would outlive
-     * a peer that an embedding program has closed. Call after the division has been closed.
+     * Interrupts the thread that commits entries on a leader. That thread notices the end of its term only after Ratis'
+     * election timeout, so it would outlive a peer that an embedding application has closed. Call after the division
+     * has been closed.
      */
     public static void stopLeader(Division division) {
         named(division, LEADER).forEach(Thread::interrupt);
     }
 
     /**
-     * The thread that writes the Raft log waits a second for each task, and a close waits for that thread, which delays every snapshot install
-     * and every shutdown. An interrupt during a write would close the segment's channel. So the thread is interrupted only while it waits for
-     * a task, and only once the Raft log accepts no more. Call just before the division is closed.
+     * Interrupts the thread that writes the Raft log. That thread waits up to one second for each task, and closing the
+     * division waits for the thread, which delays every snapshot install and every shutdown. An interrupt during a
+     * write would close the segment's channel. The thread is therefore interrupted only while it waits for a task, and
+     * only once the Raft log accepts no more tasks. Call just before the division is closed.
      *
      * @param timer a scheduler that the caller closes after the division
      */
@@ -54,7 +56,10 @@ public final class DivisionThreads {
         return named(division, APPLY);
     }
 
-    /** The name of a division's thread begins with its member id. Not all of them are in its thread group. */
+    /**
+     * Finds a division's threads by name, which begins with the member id. Not all of them are in the division's thread
+     * group.
+     */
     private static List<Thread> named(Division division, String suffix) {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith(division.getMemberId() + suffix))

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 /**
  * Decides when this peer campaigns, and how long it waits for votes. Ratis 3.3.0 takes up to four election timeouts to
  * notice a dead leader, and gives every election the same time, so that none succeeds if votes take longer to sync. Its
- * own timeouts are therefore set beyond all of these, see {@link #ratisTimeout}.
+ * own timeouts are therefore set longer than all of this timer's waits (see {@link #ratisTimeout}).
  *
  * <p>The waits double with each term that ends without a leader. Counting terms makes the backoff the same on all
  * peers, and keeps it from growing during a partition, since a failed pre-vote begins no term. Thread-safe.
@@ -17,7 +17,10 @@ import java.util.function.LongSupplier;
 public final class ElectionTimer {
     private static final int POLLS_PER_TIMEOUT = 20;
 
-    /** Still often enough for {@link #poll} to tell a pause of this process, which is half a timeout without a poll. */
+    /**
+     * This is still often enough for {@link #poll} to detect a pause of this process, which it assumes after half a
+     * timeout without a poll.
+     */
     private static final int POLLS_PER_TIMEOUT_WITH_LEADER = 4;
 
     /** The longest election then lasts 16 election timeouts, in which a voter has to sync three times. */
@@ -52,16 +55,16 @@ public final class ElectionTimer {
     }
 
     /**
-     * The value for Ratis' election timeouts: twice the longest election. Its timer then fires only if this peer could
-     * not begin a campaign for that long, and even then not during an append.
+     * Returns the value for Ratis' election timeouts, which is twice the longest election. Ratis' timer then fires only
+     * if this peer could not begin a campaign for that long, and even then not during an append.
      */
     public static Duration ratisTimeout(Duration electionTimeout) {
         return electionTimeout.multipliedBy(2 << DOUBLINGS_MAX);
     }
 
     /**
-     * How long to wait until the next {@link #poll}. The wait is longer while this peer leads, or follows a leader and is far from a
-     * campaign. Poll at once after {@link #leaderDied}.
+     * Returns how long to wait until the next {@link #poll}. The wait is longer while this peer leads, or follows a
+     * leader and is far from a campaign. Poll immediately after {@link #leaderDied}.
      */
     public synchronized Duration pollInterval() {
         long relaxedNanos = timeoutNanos / POLLS_PER_TIMEOUT_WITH_LEADER;
@@ -70,8 +73,9 @@ public final class ElectionTimer {
     }
 
     /**
-     * Call when the Raft log has been opened. After a process start, this peer waits only as long as a leader takes to find it, and then
-     * asks the other peers with a pre-vote. They refuse if they have a leader, so an early campaign does no harm.
+     * Starts the timer. Call when the Raft log has been opened. After process startup, this peer waits only as long as
+     * a leader takes to contact it, and then starts a pre-vote. The other peers reject the pre-vote if they have a
+     * leader, so an early campaign does no harm.
      */
     public synchronized void start() {
         polledNanos = clock.nanoTime();
@@ -95,29 +99,34 @@ public final class ElectionTimer {
         }
     }
 
-    /** Whether the leader of the current term has sent a request within the election timeout. */
+    /** Returns whether the leader of the current term has sent a request within the election timeout. */
     public synchronized boolean hearsLeader() {
         return heard && leaderTerm >= term.getAsLong() && clock.nanoTime() - heardNanos < timeoutNanos;
     }
 
     /**
-     * Call when the leader's process has exited. This peer then grants pre-votes at once, and campaigns after 1/20 to
-     * 1/4 of a timeout. Campaigning before the other peers have noticed the exit would fail, and cost more time.
+     * Records that the leader's process has exited. This peer then grants pre-votes immediately, and campaigns after
+     * 1/20 to 1/4 of a timeout. Campaigning before the other peers have noticed the exit would fail, and cost more
+     * time.
      */
     public synchronized void leaderDied() {
         heard = false;
         deadlineNanos = clock.nanoTime() + random(timeoutNanos / POLLS_PER_TIMEOUT, timeoutNanos / 4);
     }
 
-    /** Starts the wait again because this peer has granted a vote or a pre-vote, which gives the candidate time for its election. */
+    /**
+     * Starts the wait again because this peer has granted a vote or a pre-vote, which gives the candidate time for its
+     * election.
+     */
     synchronized void granted() {
         starting = false;
         restart();
     }
 
     /**
-     * Call when this peer has refused a pre-vote. If it is starting too, it has the better log, and a peer is now running that may not have
-     * been when it last campaigned. It campaigns at once, unless an election has begun since its start.
+     * Records that this peer has rejected a pre-vote. If this peer is still starting, the rejection means that it has
+     * the more recent Raft log. The sender may also have been down during this peer's last campaign. This peer
+     * therefore campaigns immediately, unless an election has begun since its startup.
      */
     synchronized void refused() {
         if (starting && leaderTerm == term.getAsLong()) {
@@ -130,8 +139,8 @@ public final class ElectionTimer {
     }
 
     /**
-     * Between 1.25 and 1.75 timeouts without backoff. Heartbeats reach followers up to half a timeout apart, and a
-     * follower that has heard from the leader within the last timeout refuses a pre-vote.
+     * Returns a random wait, which is between 1.25 and 1.75 timeouts without backoff. Heartbeats reach followers up to
+     * half a timeout apart, and a follower that has heard from the leader within the last timeout rejects a pre-vote.
      */
     private long randomWait() {
         return timeoutNanos * 5 / 4 + random(0, timeoutNanos / 2 << doublings());
@@ -145,7 +154,7 @@ public final class ElectionTimer {
         return ThreadLocalRandom.current().nextLong(from, to);
     }
 
-    /** How long a candidate waits for votes or pre-votes in the current term: 2 to 16 election timeouts. */
+    /** Returns how long a candidate waits for votes or pre-votes in the current term: 2 to 16 election timeouts. */
     synchronized Duration voteTimeout() {
         return Duration.ofNanos(timeoutNanos << Math.max(1, doublings()));
     }

@@ -9,17 +9,23 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer.Division;
 
-/** Ratis 3.3.0 may wait forever for an apply thread that has failed. So while a division closes, such a thread is told to end. */
+/** Terminates a failed apply thread while a division closes, because Ratis 3.3.0 may otherwise wait for it forever. */
 public final class FailedApplyThread {
     /** Only delays a close that follows a fault. */
     static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** Closing takes a second or two unless the disk hangs. After that, only a new start in this JVM would notice the lock. */
+    /**
+     * How long to wait for the apply thread. Closing takes a second or two unless the disk hangs. If the thread runs
+     * for longer, its lock on the Raft log affects only a peer that is restarted in the same JVM.
+     */
     private static final Duration END_TIMEOUT = Duration.ofSeconds(10);
 
     private FailedApplyThread() {}
 
-    /** Call just before the division is closed, and close the result afterwards. */
+    /**
+     * Starts watching for a failed apply thread. Call just before the division is closed, and close the result
+     * afterwards.
+     */
     public static Scheduler watch(Division division) {
         RatisInternals ratis = RatisInternals.get();
         return watch(
@@ -28,8 +34,10 @@ public final class FailedApplyThread {
     }
 
     /**
-     * A thread that fails first closes the division itself. If it were told to end meanwhile, it would wait for its own end. The state is
-     * read before the stack, so a close that has begun and is not on that stack belongs to another thread.
+     * Returns whether a thread other than the apply thread is closing the division. An apply thread that fails before
+     * the close begins closes the division itself. If it were stopped during that close, it would wait for its own
+     * termination. The state is read before the stack, so a close that has begun and is not on the apply thread's stack
+     * belongs to another thread.
      */
     private static boolean isClosedByAnotherThread(Division division) {
         return division.getInfo().getLifeCycleState().isClosingOrClosed()
@@ -38,7 +46,10 @@ public final class FailedApplyThread {
                         .noneMatch(frame -> frame.getMethodName().equals("checkStateAndClose"));
     }
 
-    /** Ratis does not wait for a close that the apply thread has begun, during which the Raft log is still locked. Call after the close. */
+    /**
+     * Waits for the apply thread to terminate. Ratis does not wait for a close that the apply thread has begun, during
+     * which the Raft log is still locked. Call after the close.
+     */
     public static void awaitEnd(Division division) throws IOException {
         try {
             for (Thread thread : DivisionThreads.applyThreads(division)) {

@@ -7,8 +7,8 @@ import java.util.Set;
 
 /**
  * The votes that this peer has received in its latest election. Ratis 3.3.0 counts votes and becomes the leader in two
- * steps, without a lock. If its thread stalls between them until this peer is a candidate again, it leads a term that it
- * has not won. Thread-safe.
+ * steps, without a lock. If its thread stalls between them until this peer is a candidate again, it leads a term that
+ * it has not won. Thread-safe.
  */
 public final class GrantedVotes {
     private final Set<Long> voters = new HashSet<>();
@@ -24,14 +24,17 @@ public final class GrantedVotes {
         }
     }
 
-    /** Whether these votes and its own make a peer the leader of the term. */
+    /** Returns whether the recorded votes and this peer's own vote make it the leader of the term. */
     public synchronized boolean elect(long self, long leaderTerm, Configuration configuration) {
         Set<Long> all = new HashSet<>(leaderTerm == term ? voters : Set.of());
         all.add(self);
         return configuration.isMajority(all) || wasOnlyVoter(self, configuration);
     }
 
-    /** Ratis lets it go on alone while it adds a second voter, since nothing is elected or committed without it. */
+    /**
+     * Returns whether this peer was the only voter before the current membership change. Ratis lets such a peer elect
+     * itself while a second voter is being added, because no leader is elected and no entry is committed without it.
+     */
     private static boolean wasOnlyVoter(long self, Configuration configuration) {
         return new Configuration(configuration.previous(), List.of()).isMajority(Set.of(self));
     }

@@ -16,9 +16,10 @@ import org.apache.ratis.util.function.CheckedRunnable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves a leader whose log no longer has what this peer needs. The first request starts the fetch of a snapshot, and
- * the leader repeats it until the snapshot is installed. Ratis never sees these requests: its own install keeps entries
- * that the snapshot contradicts, and loses the snapshot's configuration. Indices are in Ratis' numbering.
+ * Handles the install requests of a leader whose Raft log no longer has the entries that this peer needs. The first
+ * request starts the fetch of a snapshot, and the leader repeats it until the snapshot is installed. Ratis never sees
+ * these requests, because its own install keeps entries that the snapshot contradicts, and loses the snapshot's
+ * configuration. Indexes are in Ratis' numbering.
  */
 public final class InstallRequests {
     private record Fetch(long term, CompletableFuture<@Nullable EntryId> result) {}
@@ -33,7 +34,10 @@ public final class InstallRequests {
         this.install = install;
     }
 
-    /** Handles a request of this peer's leader. One request at a time, and no append meanwhile. Blocks for an install. */
+    /**
+     * Handles a request from this peer's leader. It must not run concurrently with another request or an append. Blocks
+     * during an install.
+     */
     public InstallSnapshotReplyProto handle(InstallSnapshotRequestProto request) throws IOException {
         return InstallSnapshotReplyProto.newBuilder()
                 .setResult(advance(request))
@@ -76,12 +80,15 @@ public final class InstallRequests {
         return begun;
     }
 
-    /** A new leader may still have the entries, so the fetch for an earlier one is given up. Thread-safe. */
+    /** Cancels a fetch for an earlier leader, because the new leader may still have the entries. Thread-safe. */
     public void leaderChanged(long term) {
         abandonUpTo(term - 1);
     }
 
-    /** A leader that sends entries no longer waits for the snapshot that it asked for. Thread-safe. */
+    /**
+     * Cancels a fetch for this or an earlier term, because a leader that sends entries no longer waits for the
+     * snapshot. Thread-safe.
+     */
     void entriesReceived(long term) {
         abandonUpTo(term);
     }
@@ -95,7 +102,7 @@ public final class InstallRequests {
 
     private void abandon(@Nullable Fetch fetch) {
         if (fetch != null && pending.compareAndSet(fetch, null)) {
-            fetch.result.completeExceptionally(new IOException("the leader no longer asks for this snapshot"));
+            fetch.result.completeExceptionally(new IOException("the leader no longer requests this snapshot"));
         }
     }
 }

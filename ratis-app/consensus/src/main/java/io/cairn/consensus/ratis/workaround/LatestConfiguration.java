@@ -19,8 +19,9 @@ final class LatestConfiguration {
     private LatestConfiguration() {}
 
     /**
-     * Passes an append to Ratis. If it overlaps the log, Ratis forgets configurations that the log has afterwards: the
-     * request's own if it truncates, and those beyond the request if it does not. One append at a time.
+     * Passes an append to Ratis. If the append overlaps the Raft log, Ratis loses track of configurations that the Raft
+     * log still contains. It loses those in the request if it truncates, and those after the request if it does not.
+     * This method reloads them. Appends must not run concurrently.
      */
     static CompletableFuture<AppendEntriesReplyProto> append(Division division, AppendEntriesRequestProto request)
             throws IOException {
@@ -53,9 +54,9 @@ final class LatestConfiguration {
     }
 
     /**
-     * Makes a candidate go by the new members of a joint configuration alone, as Ratis' leader does from its first entry on.
-     * That is safe because a change adds or removes only one voter. Ratis fails to start a leader whose configuration has a
-     * peer as an old listener and a new voter, and leaves it in that role.
+     * Makes a candidate use only the new members of a joint configuration, as Ratis' leader does from its first entry
+     * on. That is safe because a change adds or removes only one voter. Ratis fails to start a leader whose
+     * configuration has a peer as an old listener and a new voter, and leaves it in the leader role.
      */
     static void leaveJoint(Division division) {
         synchronized (division) {

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects immediately that the leader's process has exited. Ratis 3.3.0 waits for an election timeout, although the
  * leader's OS signals the exit within milliseconds: the replication connection closes and the port refuses new ones. If
- * the machine or network fails, there is no such signal and the election timeout still applies. Thread-safe.
+ * the host or network fails, there is no such signal and the election timeout still applies. Thread-safe.
  */
 public final class LeaderExitDetector {
-    /** An exiting process closes its sockets one by one; the listening socket may be last. */
+    /** An exiting process closes its sockets one by one, and the listening socket may be last. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(250);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
@@ -35,7 +35,7 @@ public final class LeaderExitDetector {
 
     /** The leader that this peer follows. */
     public interface Followed {
-        /** The peer's {@code host:port}, or null if it is not the leader. */
+        /** Returns the peer's {@code host:port}, or null if it is not the leader. */
         @Nullable
         String addressOf(RaftPeerId peer);
 
@@ -73,8 +73,9 @@ public final class LeaderExitDetector {
     }
 
     /**
-     * Blocks for a fraction of a second. One refusal proves nothing: a firewall that is being reloaded refuses for a
-     * moment as well.
+     * Checks whether the leader's port refuses connections, and if so reports that the leader has exited. Blocks for a
+     * fraction of a second. The port must refuse twice, because a firewall that is being reloaded also refuses
+     * connections briefly.
      */
     public void probe(RaftPeerId leader, String address) throws InterruptedException {
         long since = System.nanoTime();
@@ -90,7 +91,10 @@ public final class LeaderExitDetector {
         }
     }
 
-    /** Checks every address of the host, since a peer may listen on only one of them. */
+    /**
+     * Returns whether the address refuses connections. Checks every address of the host, since a peer may listen on
+     * only one of them.
+     */
     public static boolean refusesConnections(String address) {
         HostPort peer = HostPort.parse(address, false);
         try {

@@ -15,12 +15,15 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes a leader's requests through the {@link RaftCallQueue}. Appends that wait there are joined and share one sync.
- * Heartbeats do not wait, because a slow disk would then look like a dead peer. Indices are in Ratis' numbering.
+ * Passes a leader's requests through the {@link RaftCallQueue}. Appends that wait there are merged and share one sync.
+ * Heartbeats do not wait, because a slow disk would then look like a dead peer. Indexes are in Ratis' numbering.
  * Thread-safe.
  */
 public final class LeaderRequests {
-    /** Twice what a leader has in flight. Further appends are rejected. */
+    /**
+     * The maximum bytes that wait in the queue, which is twice what a leader has in flight. Further appends are
+     * rejected.
+     */
     static final long WAITING_BYTES_MAX = 2 * Pipelining.BYTES_MAX;
 
     /** The follower that the requests are for. Only {@link #append} and {@link #install} are called by the queue. */
@@ -32,7 +35,7 @@ public final class LeaderRequests {
         /** Raises the commit index, but not beyond what is on disk. */
         void commit(long index);
 
-        /** Whether {@link #append} would return without waiting for the disk. */
+        /** Returns whether {@link #append} would return without waiting for the disk. */
         boolean isRoutine(AppendEntriesRequestProto request);
 
         /** Handles an append or a heartbeat. The reply completes when the entries and the term are on disk. */
@@ -45,7 +48,7 @@ public final class LeaderRequests {
     private final RaftCallQueue queue;
     private final Follower follower;
 
-    /** The newest append that has not begun; null if there is none. Guarded by this, like the next field. */
+    /** The newest append that has not begun, or null if there is none. Guarded by this, like the next field. */
     private @Nullable CoalescedAppends waiting;
 
     private long waitingBytes;
@@ -68,7 +71,7 @@ public final class LeaderRequests {
         CoalescedAppends appends;
         synchronized (this) {
             if (waitingBytes >= WAITING_BYTES_MAX) {
-                return CompletableFuture.failedFuture(new IOException("too many entries wait for the disk"));
+                return CompletableFuture.failedFuture(new IOException("too many entries are waiting for the disk"));
             }
             waitingBytes += request.getSerializedSize();
             if (waiting != null && waiting.tryJoin(request)) {
@@ -86,7 +89,7 @@ public final class LeaderRequests {
         return appends.reply();
     }
 
-    /** Ends the wait of these appends, and returns them as one request. Idempotent. */
+    /** Stops merging further requests into these appends, and returns them as one request. Idempotent. */
     private synchronized AppendEntriesRequestProto take(CoalescedAppends appends) {
         if (waiting == appends) {
             waiting = null;
@@ -105,7 +108,10 @@ public final class LeaderRequests {
         });
     }
 
-    /** Ratis would adopt the configuration in a request that the network has delayed, and forget all later ones. */
+    /**
+     * Rejects a request that the network has delayed. Ratis would activate the configuration in it, and lose all later
+     * ones.
+     */
     private void requireInOrder(long term, RaftRpcRequestProto header) throws IOException {
         if (term == latestTerm && header.getCallId() < latestCallId) {
             throw new IOException("overtaken by a later request");
@@ -134,8 +140,9 @@ public final class LeaderRequests {
     }
 
     /**
-     * Commits only entries that this follower has acknowledged to the same leader. That is safe whatever the queue is
-     * doing: they are on disk, they are that leader's, and no later leader replaces a committed entry.
+     * Responds to a heartbeat while the queue is busy. It commits only entries that this follower has acknowledged to
+     * the same leader. That is safe whatever the queue is doing, because those entries are on disk and came from that
+     * leader, and no later leader replaces a committed entry.
      */
     private AppendEntriesReplyProto answerWithoutRatis(AppendEntriesRequestProto heartbeat, long commitBefore) {
         TermIndex onDisk = acknowledged;

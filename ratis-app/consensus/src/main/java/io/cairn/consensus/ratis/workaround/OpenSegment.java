@@ -6,7 +6,7 @@ import org.apache.ratis.util.AutoCloseableLock;
 
 /**
  * The segment of the Raft log that is being written. Ratis 3.3.0 purges only closed segments, closes one only when it
- * is full or the term changes, and does not tell how much of it is used. Thread-safe.
+ * is full or the term changes, and does not report how much of it is used. Thread-safe.
  */
 public final class OpenSegment {
     private OpenSegment() {}
@@ -22,7 +22,7 @@ public final class OpenSegment {
         }
     }
 
-    /** The size of its file without the preallocated space; 0 if there is none. */
+    /** Returns the size of the open segment without its preallocated space, or 0 if there is no open segment. */
     public static long bytes(Division division) {
         return RatisInternals.get().openSegmentBytes(division.getRaftLog());
     }

@@ -26,14 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The only way into Ratis for the requests of other peers and for this peer's own campaigns, all of which it passes
- * through one {@link RaftCallQueue}. Ratis 3.3.0 routes requests by group alone and assumes that an address always
- * belongs to the same peer, so requests for another identity are rejected here.
+ * The single entry point into Ratis for the requests of other peers and for this peer's own campaigns, all of which it
+ * passes through one {@link RaftCallQueue}. Ratis 3.3.0 routes requests by group alone and assumes that an address
+ * always belongs to the same peer, so requests for another identity are rejected here.
  *
  * <p>Thread-safe. No method blocks. A method rejects a request with an {@link IOException}, thrown or in its result.
  */
 public final class RaftCallGuard {
-    /** The error for calls that arrive too early; a retry may succeed. Other peers compare the text, so it must not change. */
+    /**
+     * The error for calls that arrive too early. A retry may succeed. Other peers compare the text, so it must not
+     * change.
+     */
     public static final String NOT_YET = "this peer takes no part in a cluster yet";
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftCallGuard.class);
@@ -60,7 +63,7 @@ public final class RaftCallGuard {
         this.leader = new LeaderRequests(queue, follower);
     }
 
-    /** Rejects requests from these peers, by Raft id. For tests of programs that embed a cluster. */
+    /** Rejects requests from these peers, by Raft id. For tests of applications that embed a cluster. */
     public void rejectCallsFrom(LongPredicate senders) {
         cutOff = senders;
     }
@@ -71,7 +74,7 @@ public final class RaftCallGuard {
         }
         if (!division().getId().toByteString().equals(header.getReplyId())) {
             throw new IOException(
-                    "meant for another identity than " + division().getId());
+                    "the request is meant for another peer; this peer's id is " + division().getId());
         }
         LongPredicate senders = cutOff;
         if (senders != null && senders.test(RaftIds.id(RaftPeerId.valueOf(header.getRequestorId())))) {
@@ -79,13 +82,19 @@ public final class RaftCallGuard {
         }
     }
 
-    /** A request counts as contact when it arrives, so that a slow disk of this peer does not end a healthy leader. */
+    /**
+     * Admits a leader's request and resets the election timer. The request counts as contact when it arrives, so that a
+     * slow disk on this peer does not depose a healthy leader.
+     */
     private void admitLeader(RaftRpcRequestProto header, long term) throws IOException {
         admit(header);
         elections.timer().leaderHeard(term);
     }
 
-    /** Call anew in each queued call, since an install ahead of it replaces the division. */
+    /**
+     * Returns the current division. Look it up in each queued call, because an install earlier in the queue replaces
+     * the division.
+     */
     private Division division() {
         return Objects.requireNonNull(follower.divisions().get());
     }
@@ -101,13 +110,13 @@ public final class RaftCallGuard {
 
     public CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request) throws IOException {
         if (request.getEntriesCount() > 0) {
-            throw new IOException("a heartbeat with entries");
+            throw new IOException("a heartbeat must not contain entries");
         }
         admitLeader(request.getServerRequest(), request.getLeaderTerm());
         return leader.heartbeat(request);
     }
 
-    /** The reply waits while a snapshot that has been fetched is installed. */
+    /** Handles a leader's install request. If the snapshot has been fetched, the reply waits until it is installed. */
     public CompletableFuture<InstallSnapshotReplyProto> installSnapshot(InstallSnapshotRequestProto request)
             throws IOException {
         admitLeader(request.getServerRequest(), request.getLeaderTerm());

@@ -14,8 +14,8 @@ import org.apache.ratis.util.function.CheckedSupplier;
  *
  * <p>Raft assumes that a peer handles one message at a time, but Ratis 3.3.0 has no lock that covers a whole call. It
  * checks the term of an append under its monitor, and adds, truncates and syncs the entries after releasing it. A call
- * that overlaps an append therefore decides by a log that is about to change, or by entries that are not on disk. The
- * price of this queue is that a vote waits for a sync that is in progress.
+ * that overlaps an append therefore bases its decision on a Raft log that is about to change, or on entries that are
+ * not on disk. The price of this queue is that a vote waits for a sync that is in progress.
  *
  * <p>A call has no deadline here, because the next one must not begin while it can still change the log. While the disk
  * hangs, the callers on the other peers time out, and the queue's bound rejects further calls.
@@ -23,7 +23,10 @@ import org.apache.ratis.util.function.CheckedSupplier;
  * <p>Thread-safe.
  */
 public final class RaftCallQueue {
-    /** More than a leader has in flight, so it is reached only while the disk hangs. Further calls are rejected. */
+    /**
+     * The maximum number of waiting calls. It is more than a leader has in flight, so it is reached only while the disk
+     * hangs. Further calls are rejected.
+     */
     static final int WAITING_MAX = 256;
 
     /** Begins a call, and returns a future that completes when the next call may begin. */
@@ -33,12 +36,15 @@ public final class RaftCallQueue {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private volatile boolean busy;
 
-    /** @param executor runs the calls that may block, and those that had to wait, since Ratis' own threads must not */
+    /**
+     * @param executor runs the calls that may block, and those that had to wait, because Ratis' own threads must not
+     *     run them
+     */
     public RaftCallQueue(Executor executor) {
         this.executor = executor;
     }
 
-    /** Whether a call is in progress. */
+    /** Returns whether a call is in progress. */
     boolean isBusy() {
         return busy;
     }
@@ -51,8 +57,8 @@ public final class RaftCallQueue {
     /**
      * Queues a call. The result fails with an {@link IOException} if the queue is full.
      *
-     * @param nonBlocking asked if no other call is ahead: whether the call begins without waiting for the disk. It then
-     *     runs on the calling thread, because a thread switch would cost more than the call.
+     * @param nonBlocking whether the call begins without waiting for the disk, which is evaluated only if the queue is
+     *     idle. Such a call runs on the calling thread, because a thread switch would cost more than the call.
      */
     <T> CompletableFuture<T> submit(Call<T> call, BooleanSupplier nonBlocking) {
         CompletableFuture<T> result = new CompletableFuture<>();
@@ -60,7 +66,7 @@ public final class RaftCallQueue {
         synchronized (this) {
             if (busy) {
                 if (waiting.size() >= WAITING_MAX) {
-                    return CompletableFuture.failedFuture(new IOException("too many requests wait for the disk"));
+                    return CompletableFuture.failedFuture(new IOException("too many requests are waiting for the disk"));
                 }
                 waiting.add(task);
                 return result;
@@ -77,7 +83,7 @@ public final class RaftCallQueue {
 
     private <T> void run(Call<T> call, CompletableFuture<T> result) {
         begin(call).whenComplete((value, failure) -> {
-            // The queue is released first, so that the request which answers this reply finds it idle.
+            // The queue is released first, so that the sender's next request finds it idle.
             startNext();
             if (failure == null) {
                 result.complete(value);

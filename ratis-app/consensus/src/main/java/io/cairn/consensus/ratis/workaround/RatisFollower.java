@@ -17,7 +17,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands the {@link LeaderRequests} to Ratis, and holds each reply until its term is durable.
+ * Passes the {@link LeaderRequests} to Ratis, and delays each reply until its term is durable.
  *
  * @param divisions supplies the division, which is not null once a request has been admitted, and is replaced by an
  *     install
@@ -49,7 +49,7 @@ public record RatisFollower(
         }
     }
 
-    /** A routine request changes neither term, role, leader nor configuration. */
+    /** Returns whether a request is small and changes neither the term, the role, the leader nor the configuration. */
     @Override
     public boolean isRoutine(AppendEntriesRequestProto request) {
         DivisionInfo info = division().getInfo();
@@ -87,7 +87,10 @@ public record RatisFollower(
         });
     }
 
-    /** Ratis' election thread raises and writes the term without a lock, so it must have ended before a leader does. */
+    /**
+     * Stops this peer's campaign before a leader's request is handled. Ratis' election thread raises and writes the
+     * term without a lock, so it must have terminated before the request changes the term.
+     */
     private static void endCampaign(Division division, long leaderTerm) {
         long term = division.getInfo().getCurrentTerm();
         if (division.getInfo().isCandidate() && leaderTerm >= term) {
@@ -106,7 +109,7 @@ public record RatisFollower(
         AppendEntriesReplyProto reply = append(heartbeat).join();
         if (reply.getResult() == AppendResult.NOT_LEADER) {
             throw new IOException(
-                    "install by a leader of term " + request.getLeaderTerm() + " in term " + reply.getTerm());
+                    "rejected a snapshot install from a leader of term " + request.getLeaderTerm() + ", because this peer is in term " + reply.getTerm());
         }
         return installs.handle(request);
     }

@@ -24,18 +24,22 @@ import org.apache.ratis.util.AwaitToRun;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every private member of Ratis that Cairn uses; docs/internals/ratis.md says why. All are resolved when the first peer starts,
- * so that an unsupported Ratis is refused then, and does not fail at the first failover. Thread-safe.
+ * Accesses every private member of Ratis that Cairn uses. The reasons are in {@code docs/internals/ratis.md}. All
+ * members are resolved when the first peer starts, so that an unsupported Ratis is rejected at startup instead of
+ * failing at the first failover. Thread-safe.
  */
 public final class RatisInternals {
-    /** The repairs depend on behavior as well as on names, so no other version is accepted. */
+    /** The workarounds depend on behavior as well as on names, so no other version is accepted. */
     static final String VERSION = "3.3.0";
 
     private static final String IMPL = "org.apache.ratis.server.impl.";
     private static final String SEGMENTED = "org.apache.ratis.server.raftlog.segmented.";
     private static final String SEGMENTED_LOG = SEGMENTED + "SegmentedRaftLog";
 
-    /** One class each of ratis-server, ratis-server-api and ratis-common; a program's build may mix their versions. */
+    /**
+     * One class each of ratis-server, ratis-server-api and ratis-common, because an application's build may mix their
+     * versions.
+     */
     private static final List<String> ONE_CLASS_PER_JAR =
             List.of(IMPL + "RaftServerImpl", "org.apache.ratis.server.RaftServer", "org.apache.ratis.util.Timestamp");
 
@@ -131,7 +135,10 @@ public final class RatisInternals {
         }
     }
 
-    /** Reads Ratis' own version file: a jar that bundles several libraries keeps that, but not their manifests. */
+    /**
+     * Reads Ratis' own version file, because a jar that bundles several libraries keeps that file, but not their
+     * manifests.
+     */
     private static void requireVersion(ClassLoader loader, String className)
             throws IOException, ClassNotFoundException, StartRefusedException {
         URL classFile = loader.getResource(className.replace('.', '/') + ".class");
@@ -182,9 +189,10 @@ public final class RatisInternals {
     }
 
     /**
-     * Raises the term in memory only, and ends a candidacy or leadership.
+     * Raises the term in memory only, and makes a candidate or a leader step down.
      *
-     * @return completes when the threads of the old role have ended; do not wait for it under the division's monitor
+     * @return a future that completes when the threads of the old role have terminated. Do not wait for it under the
+     *     division's monitor.
      */
     CompletableFuture<?> follow(Division division, long term) {
         return (CompletableFuture<?>)
@@ -196,7 +204,9 @@ public final class RatisInternals {
         call(grantVote, call(getState, division), candidate);
     }
 
-    /** Replaces the configuration in memory at its index, and drops all later ones. Call under the division's monitor. */
+    /**
+     * Replaces the configuration in memory at its index, and drops all later ones. Call under the division's monitor.
+     */
     void setConfiguration(Division division, RaftConfiguration configuration) {
         Object state = call(getState, division);
         call(removeConfigurations, state, configuration.getLogEntryIndex());
@@ -220,7 +230,7 @@ public final class RatisInternals {
         return ((Enum<?>) read(applyState, updater(division))).name().equals("EXCEPTION");
     }
 
-    /** Ends an apply thread that has failed, and closes the state machine. */
+    /** Terminates an apply thread that has failed, and closes the state machine. */
     void stopFailedApply(Division division) {
         call(stopAndJoin, updater(division));
     }
@@ -229,17 +239,17 @@ public final class RatisInternals {
         return call(getStateMachineUpdater, call(getState, division));
     }
 
-    /** The thread that evicts segments from the log's cache. */
+    /** Returns the thread that evicts segments from the log's cache. */
     AwaitToRun cacheEviction(Division division) {
         return (AwaitToRun) read(cacheEviction, division.getRaftLog());
     }
 
-    /** The index up to which closed segments may be evicted from the log's cache. */
+    /** Returns the index up to which closed segments may be evicted from the log's cache. */
     RaftLogIndex safeCacheEvictIndex(RaftLog raftLog) {
         return (RaftLogIndex) read(safeCacheEvictIndex, read(logWorker, raftLog));
     }
 
-    /** Call under the log's write lock. */
+    /** Closes the open segment if it has entries. Call under the Raft log's write lock. */
     void closeOpenSegment(RaftLog raftLog) {
         Object cache = read(segmentCache, raftLog);
         Object segment = call(getOpenSegment, cache);

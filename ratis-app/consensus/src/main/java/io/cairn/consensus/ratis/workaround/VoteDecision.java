@@ -11,13 +11,15 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.SnapshotInfo;
 
 /**
- * Decides a vote or a pre-vote by term and log alone, as Raft does: the candidate's configuration says whose vote counts
- * (Ongaro's dissertation, section 4.1). Ratis 3.3.0 refuses unless both peers are voters in its own configuration, so a
- * majority elects nobody if one of them has missed a change of members.
+ * Decides a vote or a pre-vote by term and log alone, as Raft does. The candidate's configuration determines whose vote
+ * counts (Ongaro's dissertation, section 4.1). Ratis 3.3.0 denies the vote unless both peers are voters in the
+ * receiver's configuration, so a majority can fail to elect a leader if one of its peers has missed a membership
+ * change.
  */
 record VoteDecision(Division division, RequestVoteRequestProto request) {
     /**
-     * A pre-vote promises nothing, so it changes nothing and does not wait for the disk. Thread-safe.
+     * Decides a pre-vote. A pre-vote promises nothing, so it changes nothing and does not wait for the disk.
+     * Thread-safe.
      *
      * @param hearsLeader whether this peer has heard from its leader within the election timeout
      */
@@ -27,7 +29,10 @@ record VoteDecision(Division division, RequestVoteRequestProto request) {
         return reply(!hasLeader && isUpToDate());
     }
 
-    /** Call in the {@link RaftCallQueue}. Blocks for the disk. The term and the vote are in Ratis' file on return. */
+    /**
+     * Decides a vote. Call in the {@link RaftCallQueue}. Blocks for the disk. The term and the vote are in Ratis' file
+     * on return.
+     */
     RequestVoteReplyProto vote() throws IOException {
         long term = request.getCandidateTerm();
         if (isRefusedOutright(term)) {
@@ -49,7 +54,10 @@ record VoteDecision(Division division, RequestVoteRequestProto request) {
         }
     }
 
-    /** Whether to refuse without adopting the term. A leader is not deposed by a candidate that it has removed. */
+    /**
+     * Returns whether to deny the vote without moving to the candidate's term. A leader is not deposed by a candidate
+     * that it has removed.
+     */
     private boolean isRefusedOutright(long term) throws IOException {
         DivisionInfo info = division.getInfo();
         return term < info.getCurrentTerm()
@@ -65,7 +73,7 @@ record VoteDecision(Division division, RequestVoteRequestProto request) {
                 && !stored.getVotedFor().equals(candidate());
     }
 
-    /** Whether the candidate's log is at least as up to date as this peer's. */
+    /** Returns whether the candidate's log is at least as up to date as this peer's. */
     private boolean isUpToDate() {
         TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();

@@ -31,7 +31,10 @@ public final class VoteRequests {
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
-    /** The call that ends a candidacy waits until these requests have noticed, and holds up the queue meanwhile. */
+    /**
+     * How often a request checks whether this peer is still a candidate. The call that stops a candidacy blocks the
+     * {@link RaftCallQueue} until all requests have noticed.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     /** Sends the request once. */
@@ -49,7 +52,7 @@ public final class VoteRequests {
         this.elections = elections;
     }
 
-    /** Blocks until the reply may be counted. */
+    /** Sends a vote or pre-vote request, and blocks until the reply may be counted. */
     public RequestVoteReplyProto send(RequestVoteRequestProto request, Attempt attempt) throws IOException {
         Division candidate = division.get();
         if (candidate == null || !durability.isOpen()) {
@@ -107,9 +110,10 @@ public final class VoteRequests {
     }
 
     /**
-     * Returns the reply as Ratis should count it. Ratis ignores the vote of a peer whose log is empty, for fear of a lost
-     * disk, but here such a peer has another id. And a leader of version 1.0.0 tells a candidate to shut down if it is no
-     * voter, although it may be a learner whose promotion was abandoned.
+     * Returns the reply as Ratis should count it. Ratis ignores the vote of a peer whose log is empty, in case that
+     * peer has lost its disk. In Cairn, a peer that has lost its disk gets a new id, so the vote can count. The
+     * shutdown flag is cleared too. A leader of version 1.0.0 sets it for a candidate that is not a voter, although
+     * that candidate may be a learner whose promotion was abandoned.
      */
     private RequestVoteReplyProto count(RequestVoteRequestProto request, RequestVoteReplyProto reply) {
         RequestVoteReplyProto.Builder counted =

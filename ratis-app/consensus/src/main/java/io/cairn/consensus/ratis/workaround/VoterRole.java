@@ -12,15 +12,15 @@ import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Keeps Ratis' role in line with the latest configuration in the log: a follower if this peer is among its new voters,
- * and otherwise a listener. Ratis 3.3.0 promotes a listener only after the joint configuration, so the peer with the
- * longest log may be unable to campaign, and it can deadlock when it does. It shuts down a follower that campaigns
- * without being a voter, although the others may still need its vote. Thread-safe.
+ * Keeps Ratis' role in line with the latest configuration in the Raft log. This peer is a follower if it is among the
+ * new voters, and otherwise a listener. Ratis 3.3.0 promotes a listener only after the joint configuration, so the peer
+ * with the longest log may be unable to campaign, and the promotion can deadlock. Ratis also shuts down a follower that
+ * campaigns without being a voter, although the others may still need its vote. Thread-safe.
  */
 public final class VoterRole {
     private VoterRole() {}
 
-    /** Call once the division has started. */
+    /** Sets the initial role. Call once the division has started. */
     public static void start(Division division) {
         synchronized (division) {
             if (division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING) {
@@ -47,7 +47,10 @@ public final class VoterRole {
         }
     }
 
-    /** Ratis' own promotion waits for the election thread under the monitor that this thread may need. */
+    /**
+     * Makes a listener a follower for the duration of an append, which bypasses Ratis' own promotion. That promotion
+     * waits for the election thread while it holds a monitor that the election thread may need.
+     */
     private static CompletableFuture<AppendEntriesReplyProto> appendAsFollower(
             Division listener, AppendEntriesRequestProto request) throws IOException {
         synchronized (listener) {
@@ -72,7 +75,7 @@ public final class VoterRole {
         return isVoter(division.getRaftConf(), division.getId()) ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER;
     }
 
-    /** Whether the peer is among the new voters of a configuration. */
+    /** Returns whether the peer is among the new voters of a configuration. */
     public static boolean isVoter(RaftConfiguration configuration, RaftPeerId peer) {
         return configuration.getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
                 .anyMatch(voter -> voter.getId().equals(peer));

@@ -94,6 +94,6 @@ class SegmentReaderTest {
         bytes[1000] ^= 1;
         Files.write(closed, bytes);
         IOException refused = assertThrows(IOException.class, () -> terms(1, 8, ALL));
-        assertEquals("entry 4 in " + closed + " is damaged", refused.getMessage());
+        assertEquals("entry 4 in " + closed + " is corrupt", refused.getMessage());
     }
 }

@@ -49,7 +49,7 @@ class SlowTransferIT {
 
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(10);
     private static final String OUTRUN = "the Raft log was purged during the previous transfer";
-    private static final String SLOWED = "throttling writes: they outran";
+    private static final String SLOWED = "throttling writes: the Raft log was purged";
     private static final String AT_FULL_SPEED = "writes are no longer throttled";
 
     @RegisterExtension
