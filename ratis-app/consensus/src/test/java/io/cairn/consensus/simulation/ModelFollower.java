@@ -177,7 +177,7 @@ final class ModelFollower implements LeaderRequests.Follower {
     @Override
     public InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
         if (request.getLeaderTerm() < raft.term()) {
-            throw new IOException("install by a leader of an older term");
+            throw new IOException("rejected a snapshot install from a leader of an older term");
         }
         raft.follow(sender(request.getServerRequest()), request.getLeaderTerm());
         return installs.handle(request);

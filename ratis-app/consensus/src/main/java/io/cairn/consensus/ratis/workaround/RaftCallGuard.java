@@ -74,7 +74,7 @@ public final class RaftCallGuard {
         }
         if (!division().getId().toByteString().equals(header.getReplyId())) {
             throw new IOException(
-                    "the request is meant for another peer; this peer's id is " + division().getId());
+                    "the request is meant for another identity; this peer's id is " + division().getId());
         }
         LongPredicate senders = cutOff;
         if (senders != null && senders.test(RaftIds.id(RaftPeerId.valueOf(header.getRequestorId())))) {
