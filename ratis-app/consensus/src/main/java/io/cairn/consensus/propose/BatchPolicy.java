@@ -73,14 +73,14 @@ final class BatchPolicy {
         overlaps = mayOverlap && depth == 1 && roundTripNanos != 0;
         // The leader does not linger for more than LINGER_BYTES_MAX.
         if (overlaps
-                ? holds(Pipelining.DEPTH_MAX, ProposalLimits.LINGER_BYTES_MAX)
-                : holds(depth, Pipelining.BYTES_MAX)) {
+                ? hasInFlight(Pipelining.DEPTH_MAX, ProposalLimits.LINGER_BYTES_MAX)
+                : hasInFlight(depth, Pipelining.BYTES_MAX)) {
             return FULL;
         }
         return depth == 1 ? linger(commands, bytes, nowNanos) : space(roundTripNanos, depth, bytes, nowNanos);
     }
 
-    private boolean holds(int count, long bytes) {
+    private boolean hasInFlight(int count, long bytes) {
         return inFlight >= count || bytesInFlight >= bytes;
     }
 

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 public final class GroupCommit implements ProposalTarget {
     private final LeaderRaftLog raftLog;
     private final Supplier<OptionalLong> clusterMillis;
-    private final LongUnaryOperator holdNanos;
+    private final LongUnaryOperator delayNanos;
     private final Clock clock;
     private final Scheduler timer;
     private final Runnable pumper;
@@ -39,12 +39,12 @@ public final class GroupCommit implements ProposalTarget {
 
     private long windowTerm;
     private boolean appending;
-    private long heldUntilNanos;
+    private long delayedUntilNanos;
     private long timerNanos;
 
     /**
      * @param clusterMillis the timestamp for an entry, in milliseconds since the epoch, or empty while it is not known
-     * @param holdNanos maps an entry's size to how long the next entry must wait
+     * @param delayNanos maps an entry's size to how long the next entry must wait
      * @param pumper wakes a thread to call {@link #pump}, because the apply thread completes entries but must not
      *     append
      */
@@ -52,19 +52,19 @@ public final class GroupCommit implements ProposalTarget {
             LeaderRaftLog raftLog,
             Supplier<OptionalLong> clusterMillis,
             MemoryPlan memory,
-            LongUnaryOperator holdNanos,
+            LongUnaryOperator delayNanos,
             Clock clock,
             Scheduler timer,
             Runnable pumper) {
         this.raftLog = raftLog;
         this.clusterMillis = clusterMillis;
-        this.holdNanos = holdNanos;
+        this.delayNanos = delayNanos;
         this.clock = clock;
         this.timer = timer;
         this.pumper = pumper;
         this.queue = new BatchQueue(memory.batchBytes());
-        this.heldUntilNanos = clock.nanoTime();
-        this.timerNanos = heldUntilNanos;
+        this.delayedUntilNanos = clock.nanoTime();
+        this.timerNanos = delayedUntilNanos;
     }
 
     @Override
@@ -130,7 +130,7 @@ public final class GroupCommit implements ProposalTarget {
             policy = BatchPolicy.ofLeader();
         }
         queue.rejectStale(term, now);
-        long wait = Math.max(remaining(now), heldUntilNanos - now);
+        long wait = Math.max(remaining(now), delayedUntilNanos - now);
         if (wait > 0) {
             pumpAfter(wait, now);
             return List.of();
@@ -184,7 +184,7 @@ public final class GroupCommit implements ProposalTarget {
 
     private synchronized BatchPolicy sent(long term, List<Waiting> entry, int commands, int bytes, long now) {
         queue.appended(term, entry);
-        heldUntilNanos = now + holdNanos.applyAsLong(bytes);
+        delayedUntilNanos = now + delayNanos.applyAsLong(bytes);
         policy.sent(commands, bytes, now);
         return policy;
     }

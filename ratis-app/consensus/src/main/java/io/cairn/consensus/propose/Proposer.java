@@ -182,7 +182,9 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     }
 
     private void expire(long now, Reason reason) {
-        explain(queue.expire(now, reason), reason == Reason.NOT_SENT ? NO_LEADER : "still queued on this peer, " + reason);
+        explain(
+                queue.expire(now, reason),
+                reason == Reason.NOT_SENT ? NO_LEADER : "still queued on this peer, " + reason);
     }
 
     /**

@@ -312,7 +312,9 @@ final class RatisStateMachine extends BaseStateMachine {
         Division division = division();
         long term = division.getInfo().getCurrentTerm();
         if (!votes.elect(RaftIds.id(self.getPeerId()), term, RaftGroups.configuration(division.getRaftConf()))) {
-            throw fatal("the election", new IllegalStateException("about to lead term " + term + " without the votes of a majority"));
+            throw fatal(
+                    "the election",
+                    new IllegalStateException("about to lead term " + term + " without the votes of a majority"));
         }
     }
 

@@ -24,16 +24,16 @@ public final class QuorumProbe {
      * {@link ReadLimits#TERM_TIMEOUT}.
      */
     public CompletableFuture<Boolean> reachesMajority() {
-        TermQuorum tally = new TermQuorum(raft.configuration(), self);
-        List<CompletableFuture<Void>> responses = tally.others(self).stream()
+        TermQuorum quorum = new TermQuorum(raft.configuration(), self);
+        List<CompletableFuture<Void>> responses = quorum.others(self).stream()
                 .map(peer -> responds(peer).thenAccept(responded -> {
-                    synchronized (tally) {
-                        tally.record(peer, responded);
+                    synchronized (quorum) {
+                        quorum.record(peer, responded);
                     }
                 }))
                 .toList();
         return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
-                .thenApply(all -> tally.won());
+                .thenApply(all -> quorum.won());
     }
 
     private CompletableFuture<Boolean> responds(long peer) {

@@ -82,9 +82,9 @@ public final class ReadIndex {
             return index();
         }
         Commit commit = commit();
-        TermQuorum tally = new TermQuorum(raft.configuration(), self);
-        tally.record(sender, true);
-        if (!tally.won() || raft.term() != term) {
+        TermQuorum quorum = new TermQuorum(raft.configuration(), self);
+        quorum.record(sender, true);
+        if (!quorum.won() || raft.term() != term) {
             return index();
         }
         CompletableFuture<Long> index = new CompletableFuture<>();
@@ -109,17 +109,17 @@ public final class ReadIndex {
             return;
         }
         Commit commit = commit();
-        TermQuorum tally = new TermQuorum(raft.configuration(), self);
-        List<Long> others = tally.others(self);
+        TermQuorum quorum = new TermQuorum(raft.configuration(), self);
+        List<Long> others = quorum.others(self);
         if (others.isEmpty()) {
-            finish(joined, term, commit, tally.won() ? null : UnavailableException.Reason.NO_LEADER);
+            finish(joined, term, commit, quorum.won() ? null : UnavailableException.Reason.NO_LEADER);
             return;
         }
         AtomicBoolean over = new AtomicBoolean();
         long round = roundIds.incrementAndGet();
         for (long peer : others) {
             isInTerm(peer, round, term).thenAccept(same -> {
-                Boolean won = count(tally, peer, same);
+                Boolean won = count(quorum, peer, same);
                 if (won != null && over.compareAndSet(false, true)) {
                     finish(joined, term, commit, won ? null : UnavailableException.Reason.LEADER_CHANGED);
                 }
@@ -130,13 +130,13 @@ public final class ReadIndex {
     /**
      * Records a peer's response, and returns whether a majority confirmed the term, or null while that is undecided.
      */
-    private @Nullable Boolean count(TermQuorum tally, long peer, boolean sameTerm) {
-        synchronized (tally) {
-            tally.record(peer, sameTerm);
-            if (tally.won()) {
+    private @Nullable Boolean count(TermQuorum quorum, long peer, boolean sameTerm) {
+        synchronized (quorum) {
+            quorum.record(peer, sameTerm);
+            if (quorum.won()) {
                 return true;
             }
-            return tally.complete(self) ? false : null;
+            return quorum.complete(self) ? false : null;
         }
     }
 

@@ -122,8 +122,9 @@ final class OutgoingTransfer {
                         + transferred.lastIncluded().index()
                 : " is receiving the snapshot at " + transferred.lastIncluded().index() + source + " ("
                         + status(nanos).progress() + ")";
-        String throttled =
-                outrun && throttles ? "; writes are throttled because the Raft log was purged during its previous transfer" : "";
+        String throttled = outrun && throttles
+                ? "; writes are throttled because the Raft log was purged during its previous transfer"
+                : "";
         return new RaftLogHolds.Hold(
                 Math.max(transferred.lastIncluded().index(), commit),
                 "transfer to " + peerName + ": it" + phase + throttled);

@@ -122,7 +122,8 @@ record SnapshotAdmin(
         }
         String heldBy = holdBefore(result.snapshot().lastIncluded().index())
                 .map(Hold::reason)
-                .orElse("the cluster committed no entry after the last segment; try again when the cluster has a leader");
+                .orElse(
+                        "the cluster committed no entry after the last segment; try again when the cluster has a leader");
         return new SnapshotResult(
                 result.snapshot(), result.tookMicros(), result.gaps(), result.before(), result.after(), heldBy);
     }

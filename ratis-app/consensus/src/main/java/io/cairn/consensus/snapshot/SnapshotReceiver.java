@@ -62,14 +62,15 @@ final class SnapshotReceiver {
     private final Map<Long, Manifest> rejected = new HashMap<>();
 
     /** The file of each sender that last had a corrupt block. The sender's later snapshots link to the same file. */
-    private final Map<Long, FileSum> damagedFiles = new ConcurrentHashMap<>();
+    private final Map<Long, FileSum> corruptFiles = new ConcurrentHashMap<>();
 
     /** The sender's snapshot matches its manifest, but was taken of a table that was already corrupt. */
     static final class BadBlockException extends IOException {
         private static final long serialVersionUID = 1L;
 
         BadBlockException(String sender, @Nullable String detail) {
-            super("the data of " + sender + " is corrupt (" + detail + "); run `cairn check` to find and repair the corruption");
+            super("the data of " + sender + " is corrupt (" + detail
+                    + "); run `cairn check` to find and repair the corruption");
         }
     }
 
@@ -135,7 +136,7 @@ final class SnapshotReceiver {
             throw new IOException("the offered snapshot " + lastIncluded + " does not match the request");
         }
         if (manifest.equals(rejected.get(peer))
-                || manifest.files().stream().anyMatch(file -> file.equals(damagedFiles.get(peer)))) {
+                || manifest.files().stream().anyMatch(file -> file.equals(corruptFiles.get(peer)))) {
             throw new BadBlockException(offer.getName(), "it offers the same snapshot again");
         }
         guard.offered(new IncomingTransfer(
@@ -158,8 +159,8 @@ final class SnapshotReceiver {
             blocks.verifyStructure(directory.resolve(Snapshot.FILES));
             incoming.finish();
             guard.progressed(begun);
-        } catch (FaultException damage) {
-            throw reject(peer, offer.getName(), manifest, damage);
+        } catch (FaultException corruption) {
+            throw reject(peer, offer.getName(), manifest, corruption);
         } finally {
             verifiers.shutdown();
             receiving = null;
@@ -171,19 +172,19 @@ final class SnapshotReceiver {
     private void verifyBlocks(long peer, Manifest manifest, Path file) throws IOException {
         try {
             blocks.verifyFile(file);
-        } catch (FaultException damage) {
-            damagedFiles.put(
+        } catch (FaultException corruption) {
+            corruptFiles.put(
                     peer,
                     Objects.requireNonNull(manifest.file(file.getFileName().toString())));
-            throw damage;
+            throw corruption;
         }
     }
 
-    private BadBlockException reject(long peer, String peerName, Manifest manifest, FaultException damage)
+    private BadBlockException reject(long peer, String peerName, Manifest manifest, FaultException corruption)
             throws IOException {
         DurableFiles.delete(directory);
         rejected.put(peer, manifest);
-        BadBlockException bad = new BadBlockException(peerName, damage.getMessage());
+        BadBlockException bad = new BadBlockException(peerName, corruption.getMessage());
         LOG.error("discarding the fetched snapshot: {}", bad.getMessage());
         return bad;
     }

@@ -109,7 +109,7 @@ public final class SnapshotSchedule {
     }
 
     /** Records a snapshot that was installed from another peer. The install has purged the Raft log already. */
-    public void adopted(ApplyPoint snapshot) {
+    public void installed(ApplyPoint snapshot) {
         last = snapshot;
     }
 

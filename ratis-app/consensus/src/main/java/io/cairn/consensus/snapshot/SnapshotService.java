@@ -85,7 +85,7 @@ final class SnapshotService implements AutoCloseable {
     /** Notified of snapshots that cannot be sent. */
     interface Listener {
         /** Reports a corrupt snapshot. The snapshot is no longer offered once the listener has set it aside. */
-        void damaged(Snapshot snapshot, CorruptSnapshotException found);
+        void corruptionFound(Snapshot snapshot, CorruptSnapshotException found);
 
         /**
          * Reports that a peer is about to fetch the newest snapshot, and needs one at this index or later. Completes
@@ -143,7 +143,8 @@ final class SnapshotService implements AutoCloseable {
 
     private PeerResponse.Builder manifest(PeerRequest request) {
         if (source.withheld().getAsBoolean()) {
-            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "only the leader sends snapshots while the data is disputed");
+            throw new PeerRefusalException(
+                    Refusal.Reason.NOT_LEADER, "only the leader sends snapshots while the data is disputed");
         }
         SnapshotRequest wanted = request.getSnapshot();
         Snapshot resumed = resumed(wanted);
@@ -241,12 +242,12 @@ final class SnapshotService implements AutoCloseable {
         }
     }
 
-    private CorruptSnapshotException withdraw(InUse use, CorruptSnapshotException damage) {
+    private CorruptSnapshotException withdraw(InUse use, CorruptSnapshotException corruption) {
         Snapshot snapshot = use.pin.snapshot();
         inUse.remove(snapshot.lastIncluded());
         use.pin.close();
-        listener.damaged(snapshot, damage);
-        return damage;
+        listener.corruptionFound(snapshot, corruption);
+        return corruption;
     }
 
     private void unpinIdle() {

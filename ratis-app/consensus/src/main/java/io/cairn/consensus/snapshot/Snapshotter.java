@@ -231,7 +231,7 @@ final class Snapshotter implements SnapshotService.Listener {
     }
 
     @Override
-    public void damaged(Snapshot snapshot, CorruptSnapshotException found) {
+    public void corruptionFound(Snapshot snapshot, CorruptSnapshotException found) {
         replace(snapshot, found);
     }
 
@@ -286,7 +286,7 @@ final class Snapshotter implements SnapshotService.Listener {
     private EntryId installReceived() throws IOException {
         EntryId from = state.received().install();
         state.progress().installed(from);
-        schedule.adopted(new ApplyPoint(from, state.applied().bytes()));
+        schedule.installed(new ApplyPoint(from, state.applied().bytes()));
         run("could not delete old snapshots", state.snapshots()::retire);
         return from;
     }

@@ -93,7 +93,8 @@ final class FrameCodec extends ByteToMessageDecoder {
         } else if (idle.state() == IdleState.WRITER_IDLE) {
             FrameWriter.send(ctx.channel(), new Frame(Frame.KEEP_ALIVE, 0, new byte[0]));
         } else {
-            ctx.fireExceptionCaught(new IOException("the connection was silent for " + TransportLimits.SILENCE_MAX.toSeconds() + " s"));
+            ctx.fireExceptionCaught(
+                    new IOException("the connection was silent for " + TransportLimits.SILENCE_MAX.toSeconds() + " s"));
         }
     }
 }

@@ -57,7 +57,7 @@ class RaftSettingsTest {
     }
 
     @Test
-    void shouldStopAtADamagedLog() {
+    void shouldStopAtACorruptLog() {
         assertEquals(Log.CorruptionPolicy.EXCEPTION, Log.corruptionPolicy(p));
     }
 

@@ -253,7 +253,7 @@ class ReplicatorIT {
 
     /** Ratis logs a configuration before it adopts it. Until then, the leader cannot tell which voters are leaving. */
     @Test
-    void shouldNotSendAConfigurationThatTheLeaderHasNotAdoptedYet() {
+    void shouldNotSendAConfigurationThatTheLeaderHasNotActivatedYet() {
         Division leader = server.raft().division();
         List<RaftPeer> both = List.copyOf(leader.getRaftConf().getCurrentPeers());
         RaftLog raftLog = leader.getRaftLog();
@@ -328,7 +328,7 @@ class ReplicatorIT {
     }
 
     @Test
-    void shouldAdoptAHigherTerm() {
+    void shouldMoveToAHigherTerm() {
         reply = honest -> honest.setResult(AppendResult.NOT_LEADER).setTerm(1000);
         Await.until("it steps down", () -> server.raft().term() >= 1000);
     }

@@ -183,7 +183,7 @@ final class ModelSnapshots {
             keep(new Disk.Snapshot(stored, peer.state.contents()));
         }
         peer.progress.installed(disk.snapshot.lastIncluded());
-        schedule.adopted(new SnapshotSchedule.ApplyPoint(
+        schedule.installed(new SnapshotSchedule.ApplyPoint(
                 disk.snapshot.lastIncluded(), applied().bytes()));
     }
 

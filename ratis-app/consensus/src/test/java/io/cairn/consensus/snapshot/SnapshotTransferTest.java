@@ -165,10 +165,10 @@ class SnapshotTransferTest {
         assertEquals(4, Inspection.of(peer.fetchedFiles()).state().lastEntry().index());
 
         fetcher.install();
-        assertEquals(new EntryId(1, 4), adopted().lastIncluded());
+        assertEquals(new EntryId(1, 4), installed().lastIncluded());
     }
 
-    private Snapshot adopted() {
+    private Snapshot installed() {
         return Objects.requireNonNull(peer.snapshots.newest());
     }
 
@@ -181,7 +181,7 @@ class SnapshotTransferTest {
 
     /** The chunks would arrive intact but carry the corruption from the leader's disk, on every retry. */
     @Test
-    void shouldMakeTheSenderSetASnapshotWithADamagedFileAside() throws Exception {
+    void shouldMakeTheSenderSetASnapshotWithACorruptFileAside() throws Exception {
         Snapshot bad = leaderSnapshots.newest();
         String name = bad.manifest().files().stream()
                 .filter(f -> f.size() > 0)
@@ -194,7 +194,7 @@ class SnapshotTransferTest {
         Files.delete(file);
         Files.write(file, bytes);
         assertThrows(ExecutionException.class, () -> fetch(3));
-        assertEquals(List.of(name), unsent.damagedFiles());
+        assertEquals(List.of(name), unsent.corruptFiles());
         assertEquals(bad.bytes(), fetcher.fetchedBytes(), "nothing was sent twice");
         assertNull(peer.snapshots.adoptIfFinished(peer.incoming));
         takeSnapshot();
@@ -294,7 +294,7 @@ class SnapshotTransferTest {
     void shouldReuseTablesOfALocalSnapshot() throws Exception {
         assertEquals(new EntryId(1, 4), fetch(3));
         fetcher.install();
-        Snapshot own = adopted();
+        Snapshot own = installed();
         assertEquals(0, fetcher.reusedBytes());
         List<String> tables = own.manifest().files().stream()
                 .map(FileSum::name)
@@ -359,10 +359,10 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void shouldNotInstallASnapshotThatWasTakenOfADamagedTable() throws Exception {
+    void shouldNotInstallASnapshotThatWasTakenOfACorruptTable() throws Exception {
         leader.put();
         leaderSnapshots.create(
-                new SnapshotInfo(leader.progress().lastIncluded(), 1, 1, 9), this::writeDamaged, () -> false);
+                new SnapshotInfo(leader.progress().lastIncluded(), 1, 1, 9), this::writeCorrupt, () -> false);
         String refusal = assertThrows(ExecutionException.class, () -> fetch(3)).getMessage();
         assertTrue(refusal.contains("the data of n2 is corrupt"), refusal);
         assertNull(peer.snapshots.adoptIfFinished(peer.incoming));
@@ -455,10 +455,10 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void shouldNotRepairFromASnapshotThatWasTakenOfADamagedTable() throws IOException {
+    void shouldNotRepairFromASnapshotThatWasTakenOfACorruptTable() throws IOException {
         leader.put();
         leaderSnapshots.create(
-                new SnapshotInfo(leader.progress().lastIncluded(), 1, 1, 9), this::writeDamaged, () -> false);
+                new SnapshotInfo(leader.progress().lastIncluded(), 1, 1, 9), this::writeCorrupt, () -> false);
         leader.put();
         InitialMember.Builder member = InitialMember.newBuilder().setId(2);
         service.serve(CallCase.HELLO, hello -> {
@@ -502,7 +502,7 @@ class SnapshotTransferTest {
     }
 
     /** Leaves the store's own tables intact. */
-    private void writeDamaged(Path files) throws IOException {
+    private void writeCorrupt(Path files) throws IOException {
         leader.store().writeCheckpoint(files);
         for (Path file : DurableFiles.list(files)) {
             if (file.toString().endsWith(".sst")) {

@@ -157,7 +157,7 @@ class SnapshotterTest {
     @Test
     void shouldReplaceACorruptSnapshot() throws Exception {
         Snapshot bad = taken();
-        snapshotter.damaged(bad, new CorruptSnapshotException("000009.sst", "differs"));
+        snapshotter.corruptionFound(bad, new CorruptSnapshotException("000009.sst", "differs"));
         assertAfterAWhile("another one", () -> snapshots.newest() != null && snapshots.newest() != bad);
         assertEquals(List.of(), stops);
         snapshots.verify(snapshots.newest());
@@ -178,7 +178,7 @@ class SnapshotterTest {
 
     /** The live store shares its tables with the corrupt snapshot. */
     @Test
-    void shouldStopWhenTheLiveStoreIsDamagedToo() throws Exception {
+    void shouldStopWhenTheLiveStoreIsCorruptToo() throws Exception {
         Snapshot bad = taken();
         try (Stream<Path> files = Files.walk(directory.resolve("store"))) {
             Path table =
@@ -187,7 +187,7 @@ class SnapshotterTest {
             bytes[bytes.length / 3] ^= 1;
             Files.write(table, bytes);
         }
-        snapshotter.damaged(bad, new CorruptSnapshotException("000009.sst", "differs"));
+        snapshotter.corruptionFound(bad, new CorruptSnapshotException("000009.sst", "differs"));
         assertAfterAWhile("it stops", () -> !stops.isEmpty());
         assertTrue(stops.get(0).contains("cannot read the store"), stops::toString);
         assertEquals(0, newest(), "the damaged one is set aside");

@@ -10,15 +10,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Records the snapshots that a sender could not send, and sets the damaged ones aside. */
-record Unsent(SnapshotStore snapshots, List<Long> wanted, List<String> damagedFiles)
+record Unsent(SnapshotStore snapshots, List<Long> wanted, List<String> corruptFiles)
         implements SnapshotService.Listener {
     Unsent(SnapshotStore snapshots) {
         this(snapshots, new CopyOnWriteArrayList<>(), new CopyOnWriteArrayList<>());
     }
 
     @Override
-    public void damaged(Snapshot snapshot, CorruptSnapshotException found) {
-        damagedFiles.add(found.file());
+    public void corruptionFound(Snapshot snapshot, CorruptSnapshotException found) {
+        corruptFiles.add(found.file());
         try {
             snapshots.quarantine(snapshot);
         } catch (IOException e) {

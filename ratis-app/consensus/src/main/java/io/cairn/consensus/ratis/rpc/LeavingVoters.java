@@ -43,9 +43,9 @@ record LeavingVoters(ToLongFunction<RaftPeerId> matchIndex) {
      * Returns whether a request must wait, because {@link #end} may have been computed for the wrong voters. Ratis
      * appends a configuration to the leader's log just before it activates that configuration.
      */
-    static boolean hasLaterConfiguration(AppendEntriesRequestProto request, RaftConfiguration adopted) {
+    static boolean hasLaterConfiguration(AppendEntriesRequestProto request, RaftConfiguration active) {
         for (LogEntryProto entry : request.getEntriesList()) {
-            if (entry.hasConfigurationEntry() && entry.getIndex() > adopted.getLogEntryIndex()) {
+            if (entry.hasConfigurationEntry() && entry.getIndex() > active.getLogEntryIndex()) {
                 return true;
             }
         }

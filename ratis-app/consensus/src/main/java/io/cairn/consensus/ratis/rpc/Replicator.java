@@ -88,7 +88,7 @@ public final class Replicator extends LogAppenderBase {
     private volatile long sentCommit = RaftLog.INVALID_LOG_INDEX;
 
     /** Whether sending entries is paused. It is paused before the start, and until a retry is due. */
-    private volatile boolean held = true;
+    private volatile boolean sendingPaused = true;
 
     /** Whether entries wait for the {@link Hedging#DELAY}, unless a client of the follower needs them. */
     private volatile boolean hedged;
@@ -212,7 +212,7 @@ public final class Replicator extends LogAppenderBase {
     }
 
     private boolean hasRoom() {
-        return !held && !isHedged() && (window.isEmpty() || isStreaming());
+        return !sendingPaused && !isHedged() && (window.isEmpty() || isStreaming());
     }
 
     private boolean isHedged() {
@@ -273,7 +273,7 @@ public final class Replicator extends LogAppenderBase {
     }
 
     private void resume() {
-        held = false;
+        sendingPaused = false;
         advance();
     }
 
@@ -300,7 +300,7 @@ public final class Replicator extends LogAppenderBase {
     }
 
     private void replicate() throws IOException {
-        InstallSnapshotRequestProto install = !held && window.isEmpty() ? progress.install() : null;
+        InstallSnapshotRequestProto install = !sendingPaused && window.isEmpty() ? progress.install() : null;
         if (install != null) {
             sendInstall(install);
             return;
@@ -312,7 +312,7 @@ public final class Replicator extends LogAppenderBase {
             long end =
                     shared.leaving().end(members, getServer().getMemberId().getPeerId(), raftLogEnd, getFollowerId());
             if (next >= end) {
-                hold();
+                pauseSending();
                 return;
             }
             AppendEntriesRequestProto request = progress.entries(next, end);
@@ -418,7 +418,7 @@ public final class Replicator extends LogAppenderBase {
             scheduleCommit();
             advance();
         } else {
-            hold();
+            pauseSending();
         }
     }
 
@@ -435,12 +435,12 @@ public final class Replicator extends LogAppenderBase {
 
     private void retry(Throwable failure) {
         report(failure);
-        hold();
+        pauseSending();
     }
 
-    private void hold() {
-        if (!held) {
-            held = true;
+    private void pauseSending() {
+        if (!sendingPaused) {
+            sendingPaused = true;
             link.schedule(RETRY_AFTER, this::resume);
         }
     }

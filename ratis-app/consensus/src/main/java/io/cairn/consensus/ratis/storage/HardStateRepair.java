@@ -27,11 +27,11 @@ record HardStateRepair(HardStateFile files, RaftLogFiles raftLog) {
      */
     void repair(long storeTerm) throws IOException {
         HardState written = null;
-        CorruptHardStateException damage = null;
+        CorruptHardStateException corruption = null;
         try {
             written = files.written();
         } catch (CorruptHardStateException e) {
-            damage = e;
+            corruption = e;
         }
         Optional<HardState> copied = Optional.empty();
         try {
@@ -41,8 +41,8 @@ record HardStateRepair(HardStateFile files, RaftLogFiles raftLog) {
         }
         if (copied.isPresent()) {
             restore(copied.get(), written, storeTerm);
-        } else if (damage != null) {
-            throw damage;
+        } else if (corruption != null) {
+            throw corruption;
         } else if (written != null) {
             files.copy(written);
             DurableFiles.sync(files.directory());

@@ -200,7 +200,10 @@ public record RaftLogFiles(Path directory) {
         if (segments.isEmpty()) {
             return;
         }
-        LOG.info("deleting the Raft log in {}: it does not contain the last entry of the snapshot at index {}", directory, lastIncluded);
+        LOG.info(
+                "deleting the Raft log in {}: it does not contain the last entry of the snapshot at index {}",
+                directory,
+                lastIncluded);
         recordSynced(0, 0);
         // Newest first, so that a crash leaves no log that begins after the snapshot.
         for (Segment segment : segments) {

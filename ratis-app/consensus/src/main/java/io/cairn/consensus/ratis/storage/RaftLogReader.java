@@ -44,20 +44,20 @@ final class RaftLogReader {
     }
 
     RaftLogContents read(List<Segment> segments) throws IOException {
-        RaftLogDamage damage = null;
-        for (int i = 0; i < segments.size() && damage == null; i++) {
+        RaftLogDamage corruption = null;
+        for (int i = 0; i < segments.size() && corruption == null; i++) {
             Segment segment = segments.get(i);
             Path file = files.file(segment);
             long begin = segment.extent().firstIndex();
             if (first != 0 && begin != last.index() + 1) {
                 long next = last.index() + 1;
                 boolean torn = begin > next && wasBeingTruncated(next);
-                damage = new RaftLogDamage(file, 0, next, "the Raft log continues at entry " + begin, torn);
+                corruption = new RaftLogDamage(file, 0, next, "the Raft log continues at entry " + begin, torn);
             } else {
-                damage = read(file, segment, i == segments.size() - 1);
+                corruption = read(file, segment, i == segments.size() - 1);
             }
         }
-        return new RaftLogContents(first, last, terms, openBytes, damage);
+        return new RaftLogContents(first, last, terms, openBytes, corruption);
     }
 
     private @Nullable RaftLogDamage read(Path path, Segment segment, boolean newest) throws IOException {

@@ -108,7 +108,7 @@ public final class SegmentReader implements AppliedRaftLog {
         int firstByte = in.read();
         int length = firstByte < 0 ? 0 : CodedInputStream.readRawVarint32(firstByte, in);
         if (length <= 0 || length > RaftLogFiles.ENTRY_BYTES_MAX) {
-            throw damaged(file, index);
+            throw corrupt(file, index);
         }
         in.reset();
         return CodedOutputStream.computeUInt32SizeNoTag(length) + length + SegmentEntry.CHECKSUM_BYTES;
@@ -117,7 +117,7 @@ public final class SegmentReader implements AppliedRaftLog {
     private static StoredEntry decode(byte[] frame, Path file, long index) throws IOException {
         SegmentEntry record = SegmentEntry.at(frame, 0);
         if (record == null || !record.isIntact(frame) || record.index() != index) {
-            throw damaged(file, index);
+            throw corrupt(file, index);
         }
         LogEntryProto entry = record.entry(frame);
         return new StoredEntry(
@@ -128,7 +128,7 @@ public final class SegmentReader implements AppliedRaftLog {
                 entry.hasConfigurationEntry() ? RaftIds.configuration(entry.getConfigurationEntry()) : null);
     }
 
-    private static IOException damaged(Path file, long index) {
+    private static IOException corrupt(Path file, long index) {
         return new IOException("entry " + index + " in " + file + " is corrupt");
     }
 }

@@ -134,7 +134,7 @@ public final class LeaderRequests {
         // The commit index is read before the term, so that it cannot cover the entries of a later leader.
         long commit = follower.commitIndex();
         if (queue.isBusy() && request.getLeaderTerm() == follower.term()) {
-            return CompletableFuture.completedFuture(answerWithoutRatis(request, commit));
+            return CompletableFuture.completedFuture(respondWithoutRatis(request, commit));
         }
         return queue.submit(() -> follower.append(request), () -> follower.isRoutine(request));
     }
@@ -144,7 +144,7 @@ public final class LeaderRequests {
      * the same leader. That is safe whatever the queue is doing, because those entries are on disk and came from that
      * leader, and no later leader replaces a committed entry.
      */
-    private AppendEntriesReplyProto answerWithoutRatis(AppendEntriesRequestProto heartbeat, long commitBefore) {
+    private AppendEntriesReplyProto respondWithoutRatis(AppendEntriesRequestProto heartbeat, long commitBefore) {
         TermIndex onDisk = acknowledged;
         long commit = commitBefore;
         if (onDisk.getTerm() == heartbeat.getLeaderTerm()) {

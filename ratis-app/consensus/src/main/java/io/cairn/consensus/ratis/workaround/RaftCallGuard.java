@@ -73,8 +73,8 @@ public final class RaftCallGuard {
             throw new IOException(NOT_YET);
         }
         if (!division().getId().toByteString().equals(header.getReplyId())) {
-            throw new IOException(
-                    "the request is meant for another identity; this peer's id is " + division().getId());
+            throw new IOException("the request is meant for another identity; this peer's id is "
+                    + division().getId());
         }
         LongPredicate senders = cutOff;
         if (senders != null && senders.test(RaftIds.id(RaftPeerId.valueOf(header.getRequestorId())))) {

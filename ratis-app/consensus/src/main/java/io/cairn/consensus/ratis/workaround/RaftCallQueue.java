@@ -66,7 +66,8 @@ public final class RaftCallQueue {
         synchronized (this) {
             if (busy) {
                 if (waiting.size() >= WAITING_MAX) {
-                    return CompletableFuture.failedFuture(new IOException("too many requests are waiting for the disk"));
+                    return CompletableFuture.failedFuture(
+                            new IOException("too many requests are waiting for the disk"));
                 }
                 waiting.add(task);
                 return result;

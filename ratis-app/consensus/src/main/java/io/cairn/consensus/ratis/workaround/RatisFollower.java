@@ -108,8 +108,8 @@ public record RatisFollower(
                 .build();
         AppendEntriesReplyProto reply = append(heartbeat).join();
         if (reply.getResult() == AppendResult.NOT_LEADER) {
-            throw new IOException(
-                    "rejected a snapshot install from a leader of term " + request.getLeaderTerm() + ", because this peer is in term " + reply.getTerm());
+            throw new IOException("rejected a snapshot install from a leader of term " + request.getLeaderTerm()
+                    + ", because this peer is in term " + reply.getTerm());
         }
         return installs.handle(request);
     }
