@@ -26,7 +26,7 @@ final class StallingScheduler extends Scheduler {
     /** The code that decides about terms, votes and roles. A thread is stalled at one of its lines. */
     private static final Pattern PROTOCOL = Pattern.compile(
             "org.apache.ratis.server.impl.(RaftServerImpl|LeaderElection|ServerState.initElection).*"
-                    + "|io.cairn.consensus.ratis.(RatisServer|repair.(RaftCall|LeaderRequests|RatisFollower|ElectionTimer|VoteDecision|VoterRole)).*");
+                    + "|io.cairn.consensus.ratis.(RatisServer|workaround.(RaftCall|LeaderRequests|RatisFollower|ElectionTimer|VoteDecision|VoterRole)).*");
 
     /** About as many of those lines as take a lock in an election. A step that passes fewer may go without a stall. */
     private static final int LOCKING_LINES = 20;
