@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface AppliedRaftLog {
     /**
-     * An entry as the Raft log stores it. It has commands, a configuration or neither.
+     * An entry as the Raft log stores it. It contains either commands, a configuration, or neither.
      *
      * @param commands the encoded commands; see {@link io.cairn.store.command.EntryCodec}
      */
@@ -28,7 +28,7 @@ public interface AppliedRaftLog {
      *
      * @param firstIndex the first index to read; if it was purged, the page begins with the oldest remaining entry
      * @param bytes the page size at which no further entry is added
-     * @throws IOException if the Raft log is damaged
+     * @throws IOException if the Raft log is corrupt
      */
     Page read(long firstIndex, long lastIndex, int bytes) throws IOException;
 }

@@ -13,7 +13,7 @@ public record ApplyGaps(List<Long> counts, long longestMicros) {
     public static final List<Long> BOUNDS_MICROS =
             List.of(100L, 250L, 500L, 1_000L, 2_500L, 5_000L, 10_000L, 25_000L, 50_000L, 100_000L, 1_000_000L);
 
-    /** The bucket index for a gap. */
+    /** Returns the index of the bucket that counts a gap of this length. */
     public static int bucket(long micros) {
         int at = 0;
         while (at < BOUNDS_MICROS.size() && micros > BOUNDS_MICROS.get(at)) {

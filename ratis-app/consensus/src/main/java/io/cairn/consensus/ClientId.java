@@ -4,7 +4,7 @@ import java.net.InetSocketAddress;
 
 /** Identifies a client for fair queuing. Compared by value. */
 public sealed interface ClientId {
-    /** The program that embeds the peer, or a caller inside the peer. */
+    /** The application that embeds the peer, or a caller inside the peer. */
     ClientId LOCAL = new Local();
 
     /** An authenticated user, however many connections it has. */

@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Any peer accepts any request: {@link #propose} to write, {@link #linearizable} to read. Thread-safe; never blocks.
  */
 public interface Consensus extends Proposals, ReadBarrier {
-    /** Takes snapshots on demand, in addition to the automatic ones, and explains what the Raft log still holds. */
+    /** Returns the control that takes snapshots on demand and explains why the Raft log still holds its entries. */
     SnapshotControl snapshots();
 
-    /** Adds, promotes and removes members. */
+    /** Returns the control that adds, promotes and removes members. */
     MemberControl members();
 
     LeaderTransfer leadership();
 
     UpgradeControl upgrades();
 
-    /** This peer's role and progress, and its connections to the others. */
+    /** Returns the view of this peer's role, its replication progress and its local resources. */
     Replica replica();
 
     /**

@@ -12,7 +12,7 @@ import java.util.Map;
  *
  * @param name a label for operators; the peer's identity is stored in its data directory
  * @param dataDir the directory for the Raft log, the store and the snapshots; created if it is missing
- * @param electionTimeout shortest time without a leader after which this peer stands for election
+ * @param electionTimeout shortest time without a leader after which this peer starts an election
  * @param slowRequest latency above which a request is logged as slow
  * @param maxLearners maximum number of learners while this peer is the leader
  */
@@ -31,7 +31,7 @@ public record ConsensusOptions(
     /** Election timeouts are randomized by up to this factor to avoid repeated split votes. */
     private static final int ELECTION_SPREAD = 2;
 
-    /** Longest time without a leader after which this peer stands for election. */
+    /** Returns the longest time without a leader after which this peer starts an election. */
     public Duration electionTimeoutMax() {
         return electionTimeout.multipliedBy(ELECTION_SPREAD);
     }
@@ -40,12 +40,12 @@ public record ConsensusOptions(
      * The peer port, which carries Raft and the other calls between peers.
      *
      * @param kept whether no advertised address was given, so that the address in the member list is kept
-     * @param open false if the port stays closed, which only the sole member of a cluster can afford
+     * @param open false if the port stays closed, which is allowed only for the sole member of a cluster
      */
     public record PeerAddress(HostPort listen, HostPort advertised, boolean kept, boolean open) {
         /**
-         * This peer's address according to its settings, which may differ from the address that the cluster uses for
-         * it.
+         * Returns this peer's address according to its settings, which may differ from the address that the cluster
+         * uses for it.
          */
         public HostPort expected() {
             return kept && !listen.wildcard() ? listen : advertised;
@@ -53,7 +53,7 @@ public record ConsensusOptions(
     }
 
     /**
-     * How an empty data directory finds its cluster.
+     * The settings with which a peer on an empty data directory finds its cluster.
      *
      * @param members the peer addresses by member name, in the order given; includes this peer unless it joins
      * @param joining whether the cluster exists already
@@ -66,7 +66,7 @@ public record ConsensusOptions(
     }
 
     /**
-     * When snapshots are taken. Whichever of the three triggers comes first applies.
+     * The snapshot settings. A snapshot is taken as soon as any of the three triggers is reached.
      *
      * @param raftLogMaxBytes bound on the Raft log on disk, preallocation included
      * @param everyBytes Raft log bytes since the last snapshot that trigger the next

@@ -10,7 +10,10 @@ package io.cairn.consensus;
  */
 public record DiskSpace(long freeBytes, long totalBytes, long reserveBytes, Level level) {
 
-    /** Whether the peer should not lead, and does not count as having space for writes. */
+    /**
+     * Returns whether the disk is so full that the peer should not be the leader, and does not count as having space
+     * for writes.
+     */
     public boolean isNearlyFull() {
         return level.compareTo(Level.REFUSING) >= 0;
     }

@@ -5,7 +5,11 @@ import java.util.Set;
 /** Stops this peer because its state can no longer be trusted. Thread-safe; at most the first call takes effect. */
 @FunctionalInterface
 public interface FailStop {
-    /** @param description a one-line description of what failed */
+    /**
+     * Stops this peer.
+     *
+     * @param description a one-line description of what failed
+     */
     void stop(String description, Throwable cause);
 
     /** Stop cause: this peer's state may differ from the others'. A restart will not help. */
@@ -17,9 +21,7 @@ public interface FailStop {
         }
     }
 
-    /**
-     * Stop cause: a majority agrees on data that differs from this peer's. The next start fetches the majority's data.
-     */
+    /** Stop cause: this peer's data has diverged from the majority. The next startup fetches the majority's data. */
     final class OutvotedException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -51,8 +53,8 @@ public interface FailStop {
         }
 
         /**
-         * Whether the state machine is the cause. That says nothing about this peer's disk, so no limit on repairs
-         * applies.
+         * Returns whether the difference was caused by the state machine. Such a difference does not indicate a faulty
+         * disk, so the limit of one repair per day does not apply.
          */
         public boolean isSuperseded() {
             return superseded;
@@ -67,7 +69,7 @@ public interface FailStop {
         }
     }
 
-    /** Stop cause: this peer's store is damaged, and starting the peer again repairs it. */
+    /** Stop cause: this peer's store is corrupt, and restarting the peer repairs it. */
     final class RepairableException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -80,7 +82,7 @@ public interface FailStop {
     final class RemovedException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        /** @param replaced whether a spare has taken this peer's place */
+        /** @param replaced whether a spare has replaced this peer */
         public RemovedException(boolean replaced) {
             super("this peer was " + (replaced ? "replaced by a spare while it was down, and " : "")
                     + "removed from its cluster; to add it again, run `cairn member reset` on its data"

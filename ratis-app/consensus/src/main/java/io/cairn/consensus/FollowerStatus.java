@@ -3,7 +3,7 @@ package io.cairn.consensus;
 import io.cairn.consensus.raft.ReplicationState;
 
 /**
- * What the leader knows of another member, voter or learner.
+ * The leader's view of another member, which may be a voter or a learner.
  *
  * @param name the member's name, or its id in hexadecimal if it has not published one
  */

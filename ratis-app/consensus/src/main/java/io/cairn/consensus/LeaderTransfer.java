@@ -8,17 +8,17 @@ public interface LeaderTransfer {
     enum Result {
         /** The target member is now the leader, as far as this peer knows. */
         DONE,
-        /** This peer does not lead. */
+        /** This peer is not the leader. */
         NOT_LEADER,
         /** The target is unknown or a learner. */
         BAD_TRANSFEREE,
-        /** The member did not take over in time. */
+        /** The target member did not become the leader in time. */
         TIMED_OUT
     }
 
     /**
-     * Fails with {@link MemberControl.MemberChangeException} if the member cannot take the next entry. Writes pause
-     * during a transfer, so they would otherwise wait for that member to catch up.
+     * Transfers leadership to a member. Fails with {@link MemberControl.MemberChangeException} if the member is not in
+     * sync. Writes pause during a transfer, so they would otherwise have to wait for that member to catch up.
      */
     CompletableFuture<Result> transfer(long member);
 }

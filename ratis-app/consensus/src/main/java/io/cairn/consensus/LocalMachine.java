@@ -3,7 +3,7 @@ package io.cairn.consensus;
 import io.cairn.store.command.Versions;
 
 /**
- * The state machine that this peer offers to a cluster that keeps no code.
+ * The state machine that is installed on this peer. It is used if the cluster does not store the state machine's code.
  *
  * @param checksum the SHA-256 of the state machine's file, in hexadecimal; empty in an embedded peer
  */

@@ -15,13 +15,14 @@ public interface MemberControl {
     CompletableFuture<ClusterState> change(MemberChange change);
 
     /**
-     * Has the leader check a change as {@link #change} would, without making it. A refusal is part of the plan. Fails with
-     * {@link MemberChangeException} if the member is unknown or the leader's build has no dry runs, and otherwise with
+     * Performs a dry run, in which the leader checks a change as {@link #change} would, but does not make it. If the
+     * leader would reject the change, the plan contains the reason. Fails with {@link MemberChangeException} if the
+     * member is unknown or the leader's build does not support dry runs, and otherwise with
      * {@link UnavailableException}. May complete on an RPC thread.
      */
     CompletableFuture<Plan> plan(MemberChange change);
 
-    /** The progress of all Raft participants; empty unless this peer is the leader. */
+    /** Returns the progress of all Raft participants; empty unless this peer is the leader. */
     List<MemberProgress> progress();
 
     /**
@@ -34,11 +35,11 @@ public interface MemberControl {
     record MemberProgress(long id, boolean voter, boolean responsive, long commit) {}
 
     /**
-     * What a membership change would do.
+     * The result of a dry run of a membership change.
      *
-     * @param steps what happens, in order and in words for an operator
-     * @param quorums the current quorum, followed by each quorum that the change leads through
-     * @param refusal why the leader would refuse the change now; null if it would not
+     * @param steps a description of each step for an operator, in order
+     * @param quorums the current quorum, followed by the quorum after each step that changes it
+     * @param refusal the reason why the leader would reject the change now; null if it would accept it
      */
     record Plan(
             List<String> steps,
@@ -50,20 +51,23 @@ public interface MemberControl {
         }
     }
 
-    /** The number of voters in a configuration, and how many of them can take the next entry. */
+    /**
+     * The number of voters in a configuration, and how many of them are in sync, that is, able to accept the next
+     * entry.
+     */
     record Quorum(int voters, int inSync) {}
 
     /** A membership change requested by an operator. */
     sealed interface MemberChange {
-        /** The unsigned id of the affected member. */
+        /** Returns the unsigned id of the affected member. */
         long id();
 
         /**
-         * Announces a peer, which joins once it is started.
+         * Adds a member, whose peer joins once it is started.
          *
          * @param name the member's name until its peer has joined; may be empty
-         * @param replaces the member that this learner is to replace, or 0. Such a learner may exceed the limit on learners
-         *     by one, and is refused if the replacement would be
+         * @param replaces the member that this learner will replace, or 0. Such a learner may exceed the limit on
+         *     learners by one. It is rejected if the replacement would be rejected
          */
         record Add(long id, String name, List<String> peerUrls, boolean learner, long replaces)
                 implements MemberChange {
@@ -78,7 +82,7 @@ public interface MemberControl {
 
         record Remove(long id) implements MemberChange {}
 
-        /** Gives a learner a vote. */
+        /** Promotes a learner to a voter. */
         record Promote(long id) implements MemberChange {}
 
         /**
@@ -87,7 +91,10 @@ public interface MemberControl {
          */
         record Replace(long id, long by) implements MemberChange {}
 
-        /** Updates a peer's address in the configuration and member table. The peer itself moves on restart. */
+        /**
+         * Updates a peer's address in the configuration and the member table. The peer itself uses the new address only
+         * after it is restarted with it.
+         */
         record Update(long id, List<String> peerUrls) implements MemberChange {
             public Update {
                 peerUrls = List.copyOf(peerUrls);
@@ -106,13 +113,13 @@ public interface MemberControl {
             TOO_MANY_LEARNERS,
             NOT_FOUND,
             NOT_A_LEARNER,
-            /** The learner has not joined, or cannot take the next entry. */
+            /** The learner has not joined, or is not in sync. */
             NOT_IN_SYNC,
             /** Too few members have started; the cluster could lose its quorum. */
             NOT_ENOUGH_STARTED,
-            /** Too few voters can take the next entry; the cluster could lose its quorum. */
+            /** Too few voters are in sync, so the cluster could lose its quorum. */
             UNHEALTHY,
-            /** The target of a leadership transfer cannot take the next entry. Never sent to another peer. */
+            /** The target of a leadership transfer is not in sync. Never sent to another peer. */
             BAD_TRANSFEREE,
             /** The leader runs a build without dry runs. Never sent to another peer. */
             NO_DRY_RUN
@@ -135,7 +142,10 @@ public interface MemberControl {
             return reason;
         }
 
-        /** Tells an operator which members are in the way, and why; empty if the reason says it all. */
+        /**
+         * Returns an explanation for an operator of which members block the change, and why. Empty if there is nothing
+         * to add to the reason.
+         */
         public String detail() {
             return detail;
         }

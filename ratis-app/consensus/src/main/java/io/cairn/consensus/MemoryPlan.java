@@ -4,7 +4,8 @@ import io.cairn.store.entry.EntryLimit;
 import java.util.stream.Stream;
 
 /**
- * How a peer's memory is divided. Every local limit on memory is derived here; docs/reference/memory.md has the table.
+ * The division of a peer's memory into budgets. Every local limit on memory is derived here, and
+ * docs/reference/memory.md lists them.
  *
  * @param limitBytes all the memory that the peer may use
  * @param heapBytes the heap that the peer may use
@@ -12,7 +13,7 @@ import java.util.stream.Stream;
 public record MemoryPlan(long limitBytes, long heapBytes) {
     private static final long MIB = 1 << 20;
 
-    /** The smallest limit that a peer works in. */
+    /** The smallest memory limit with which a peer can run. */
     public static final long LIMIT_MIN = 256 * MIB;
 
     /**
@@ -33,7 +34,7 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
      */
     private static final int HEAP_PER_REQUEST = 24;
 
-    /** A program's heap may have to hold three peers and the program itself. */
+    /** The heap of an application that embeds Cairn may have to hold three peers and the application itself. */
     private static final int PEERS_PER_SHARED_HEAP = 4;
 
     /** The heap that Ratis uses per Raft log entry to remember where the entry is stored. */
@@ -45,13 +46,19 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
     /** The heap used by one watch, excluding its keys. */
     private static final int WATCH_BYTES = 512;
 
-    /** The heap used by one follower of a log, with a long name. */
+    /** The heap used by one subscriber of a log that has a long name. */
     private static final int FOLLOWER_BYTES = 768;
 
-    /** The heap that no budget covers: the peer's own objects, small caches, what its threads are working on, and garbage. */
+    /**
+     * The heap that no budget covers. It holds the peer's own objects, small caches, the working data of its threads,
+     * and garbage.
+     */
     private static final long UNBUDGETED_BYTES = 22 * MIB;
 
-    /** The budgets that divide the heap among them, apart from that for applying an entry. All may be exhausted at once. */
+    /**
+     * The weighted budgets that share the heap. The budget for applying an entry is separate. All budgets may be
+     * exhausted at the same time.
+     */
     private enum Share {
         REQUESTS(7),
         RESPONSES(4),
@@ -78,18 +85,21 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
         }
     }
 
-    /** The plan for this limit, with less heap if this JVM has less. */
+    /**
+     * Returns the plan for a memory limit. If this JVM's maximum heap is smaller than the limit allows, the plan uses
+     * that maximum.
+     */
     public static MemoryPlan of(long limitBytes) {
         return new MemoryPlan(
                 limitBytes, Math.min(heapFor(limitBytes), Runtime.getRuntime().maxMemory()));
     }
 
-    /** The smallest limit under which a peer can accept write requests of this size. */
+    /** Returns the smallest limit under which a peer can accept write requests of this size. */
     public static long limitForRequests(long maxRequestBytes) {
         return Math.max(LIMIT_MIN, limitForHeap(maxRequestBytes * HEAP_PER_REQUEST));
     }
 
-    /** The default limit of a peer inside a program whose JVM has this much heap. */
+    /** Returns the default limit of an embedded peer in a JVM that has this much heap. */
     public static long limitInSharedHeap(long jvmHeapBytes) {
         long limit = limitForHeap(jvmHeapBytes / PEERS_PER_SHARED_HEAP);
         return Math.max(LIMIT_MIN, Math.min(limit, LIMIT_DEFAULT));
@@ -103,97 +113,101 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
         return 2 * heapBytes + JVM_BYTES;
     }
 
-    /** A heap that was set below that of the smallest limit still gives half of itself to the shares. */
+    /**
+     * Returns the size of a budget. The budgets together get at least half of the heap, even if the heap is smaller
+     * than that of {@link #LIMIT_MIN}.
+     */
     private long bytes(Share share) {
         long shared = Math.max(heapBytes / 2, heapBytes - entryBytes() - UNBUDGETED_BYTES);
         return shared / Share.TOTAL_WEIGHT * share.weight;
     }
 
-    /** The budget for requests that were received, fully or in part, and have no response yet. */
+    /** Returns the budget for requests that were received, fully or in part, and have no response yet. */
     public long requestBytes() {
         return bytes(Share.REQUESTS);
     }
 
     /**
-     * The budget for responses that are being built, or that their clients have not read yet. Responses beyond it are
-     * spooled to disk.
+     * Returns the budget for responses that are being built, or that their clients have not read yet. Responses beyond
+     * it are spooled to disk.
      */
     public long responseBytes() {
         return bytes(Share.RESPONSES);
     }
 
-    /** The heap budget for the state of open connections and calls. */
+    /** Returns the heap budget for the state of open connections and calls. */
     public long connectionBytes() {
         return bytes(Share.CONNECTIONS);
     }
 
     /**
-     * The budget for applying one Raft log entry. The cluster uses the smallest value of its members; see
+     * Returns the budget for applying one Raft log entry. The cluster uses the smallest value of its members; see
      * {@link EntryLimit}.
      */
     public long entryBytes() {
         return Math.max(EntryLimit.BYTES_MIN, Math.min(heapBytes / 4, EntryLimit.BYTES_MAX));
     }
 
-    /** The budget for commands that wait for this peer's proposer. They are copies of requests. */
+    /** Returns the budget for commands that wait for this peer's proposer. They are copies of requests. */
     public long proposalBytes() {
         return bytes(Share.PROPOSALS);
     }
 
-    /** The budget for the batches of all peers that wait to be appended to the leader's Raft log. */
+    /** Returns the budget for the batches of all peers that wait to be appended to the leader's Raft log. */
     public long batchBytes() {
         return bytes(Share.BATCHES);
     }
 
-    /** The maximum number of entries that the Raft log should hold, however small they are. */
+    /** Returns the maximum number of entries that the Raft log should hold, however small they are. */
     public long logEntries() {
         return bytes(Share.LOG_INDEX) / LOG_INDEX_ENTRY_BYTES;
     }
 
-    /** The size of a Raft log segment. Ratis keeps three on the heap.  */
+    /** Returns the size of a Raft log segment. Ratis keeps three on the heap. */
     public long raftLogSegmentBytes() {
         return Long.highestOneBit(bytes(Share.LOG_SEGMENTS) / 3);
     }
 
-    /** The maximum number of leases in the cluster. */
+    /** Returns the maximum number of leases in the cluster. */
     public long leases() {
         return bytes(Share.LEASES) / LEASE_BYTES;
     }
 
-    /** The maximum number of watches across all clients. */
+    /** Returns the maximum number of watches across all clients. */
     public long watches() {
         return bytes(Share.WATCHES) / WATCH_BYTES;
     }
 
     /**
-     * The budget for the keys of all watches. They need their own budget, since one key may be as long as a request.
+     * Returns the budget for the keys of all watches. They need their own budget, since one key may be as long as a
+     * request.
      */
     public long watchKeyBytes() {
         return bytes(Share.WATCH_KEYS);
     }
 
     /**
-     * The budget for recent events, kept for watches that lag slightly. With their encodings, the events take two or
-     * three times this size.
+     * Returns the budget for recent events, kept for watches that lag slightly. With their encodings, the events take
+     * two or three times this size.
      */
     public long watchWindowBytes() {
         return bytes(Share.WATCH_WINDOW) / 3;
     }
 
-    /** The maximum number of followers of logs across all clients. */
+    /** Returns the maximum number of log subscribers across all clients. */
     public long followers() {
         return bytes(Share.FOLLOWERS) / FOLLOWER_BYTES;
     }
 
     /**
-     * The store's memory, mostly outside the heap. Under a small limit, little is left after the JVM's needs, so the
-     * share of the cache grows with the limit: from 1/64 at 256 MiB and 1/32 at 1 GiB up to a sixth.
+     * Returns the store's memory, mostly outside the heap. Under a small limit, little is left after the JVM's needs,
+     * so the share of the cache grows with the limit: from 1/64 at 256 MiB and 1/32 at 1 GiB up to a sixth.
      */
     public long storeCacheBytes() {
         return Math.max(4 * MIB, limitBytes / Math.max(6, 32 * LIMIT_DEFAULT / limitBytes));
     }
 
-    /** The budget for the store's cache of ranges that were read. */
+    /** Returns the budget for the store's cache of ranges that were read. */
     public long rangeCacheBytes() {
         return bytes(Share.RANGE_CACHE);
     }

@@ -7,14 +7,16 @@ import java.util.concurrent.CompletableFuture;
 /** The interface through which services submit commands. Thread-safe; never blocks. */
 public interface Proposals {
     /**
-     * Completes when this peer has applied the command; fails with {@link UnavailableException}. The future may complete on
-     * the apply thread: callbacks must be quick or use their own executor.
+     * Proposes a command. The future completes when this peer has applied the command, or fails with
+     * {@link UnavailableException}. The future may complete on the apply thread: callbacks must be quick or use their
+     * own executor.
      *
-     * @param requester the client that the command is queued for. If it cancels before the command is sent, the command is dropped
+     * @param requester the client that the command is queued for. If it cancels before the command is sent, the command
+     *     is dropped
      */
     CompletableFuture<Outcome> propose(Command command, Requester requester);
 
-    /** Proposes as {@link Requester#LOCAL}. */
+    /** Proposes a command on behalf of {@link Requester#LOCAL}. */
     default CompletableFuture<Outcome> propose(Command command) {
         return propose(command, Requester.LOCAL);
     }

@@ -4,8 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Tells a reader when the local state is recent enough. Each future completes with an index that this peer has applied, perhaps
- * on an RPC thread or the apply thread, so callbacks need their own executor. Thread-safe; never blocks.
+ * Lets a reader wait until the local state is recent enough. Each future completes with an index that this peer has
+ * applied. It may complete on an RPC thread or the apply thread, so callbacks need their own executor. Thread-safe;
+ * never blocks.
  */
 public interface ReadBarrier {
     /**
@@ -15,8 +16,9 @@ public interface ReadBarrier {
     CompletableFuture<Long> linearizable();
 
     /**
-     * Completes once the local state holds every write that was acknowledged up to {@code atMost} ago. If this peer cannot prove
-     * that locally, it asks the leader for up to a second, and then fails with {@link TooStaleException}.
+     * Completes once the local state holds every write that was acknowledged up to {@code atMost} ago. If this peer
+     * cannot prove that locally, it queries the leader for up to one second, and then fails with
+     * {@link TooStaleException}.
      */
     CompletableFuture<Long> fresh(Duration atMost);
 }

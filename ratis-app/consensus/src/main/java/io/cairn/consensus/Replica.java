@@ -9,35 +9,40 @@ import java.util.concurrent.CompletableFuture;
 public interface Replica {
     long memberId();
 
-    /** The cluster id; 0 until this peer has a cluster. */
+    /** Returns the cluster id; 0 until this peer has a cluster. */
     long clusterId();
 
     Role role();
 
-    /** The term, the leader, the commit index and the members. */
+    /** Returns the term, the leader, the commit index and the members. */
     RaftState raft();
 
     /**
-     * The id of the leader, which may be this peer; 0 if no leader is known, or if this peer's disk is too full to
-     * follow one.
+     * Returns the id of the leader, which may be this peer; 0 if no leader is known, or if this peer's disk is too full
+     * to follow one.
      */
     long followedLeader();
 
     AppliedIndex appliedIndex();
 
     /**
-     * Confirms with a majority that this peer still leads, and completes with an applied index that covers every
-     * acknowledged write. Fails with {@link UnavailableException}.
+     * Confirms with a majority that this peer is still the leader, and completes with an applied index that covers
+     * every acknowledged write. Fails with {@link UnavailableException}.
      */
     CompletableFuture<Long> confirmLeadership();
 
-    /** The term of the last entry before the given term, or 0 unless the last applied entry has the given term. */
+    /**
+     * Returns the term of the last entry before the given term, or 0 unless the last applied entry has the given term.
+     */
     long termBefore(long term);
 
-    /** On the leader: milliseconds since a member last responded; a large number if it never did. */
+    /**
+     * Returns the milliseconds since a member last responded to this leader, or a large number if it never did. Valid
+     * only on the leader.
+     */
     long silentMillis(long member);
 
-    /** The cluster's time, in epoch milliseconds; this peer's clock while the cluster's time is unknown. */
+    /** Returns the cluster's time in epoch milliseconds, or this peer's clock while the cluster's time is unknown. */
     long timeMillis();
 
     DiskHeadroom disk();
@@ -46,12 +51,12 @@ public interface Replica {
 
     AppliedRaftLog committed();
 
-    /** Never blocks. */
+    /** Returns how long this peer has been waiting for its disk and its apply thread. Never blocks. */
     Stalls stalls();
 
     /**
-     * Returns this peer's status. Reads the disk, so do not call it for every request. While the disk is stalled, it
-     * leaves out the size of the Raft log instead.
+     * Returns this peer's status. Reads the disk, so do not call it for every request. While the disk is stalled, the
+     * status omits the size of the Raft log, so that the call does not hang.
      */
     ReplicaStatus status();
 }

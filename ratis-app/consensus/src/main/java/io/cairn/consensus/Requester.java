@@ -9,18 +9,18 @@ import java.util.function.BooleanSupplier;
  * @param cancellation true once the caller has abandoned the request; called on any thread, and must not block
  */
 public record Requester(ClientId client, BooleanSupplier cancellation) {
-    /** The program that embeds the peer. */
+    /** The application that embeds the peer. */
     public static final Requester LOCAL = of(ClientId.LOCAL);
 
     /** The cluster's own work, such as lease expiry. It has priority over all clients. */
     public static final Requester CLUSTER = of(ClientId.LOCAL);
 
-    /** A requester that never cancels. */
+    /** Returns a requester that never cancels. */
     public static Requester of(ClientId client) {
         return new Requester(client, () -> false);
     }
 
-    /** Whether work that has not begun may be dropped. */
+    /** Returns whether the caller has abandoned the request, so that work that has not begun may be dropped. */
     public boolean isCancelled() {
         return cancellation.getAsBoolean();
     }

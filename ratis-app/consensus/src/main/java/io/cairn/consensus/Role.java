@@ -6,6 +6,6 @@ public enum Role {
     FOLLOWER,
     /** A candidate in an election. Also the role of a peer that has no cluster yet. */
     CANDIDATE,
-    /** Replicates the Raft log without a vote. etcd calls it a learner. */
+    /** A learner, which replicates the Raft log but does not vote. Ratis calls it a listener. */
     LISTENER
 }

@@ -30,7 +30,8 @@ public interface SnapshotControl {
      * @param gaps apply gaps during that time
      * @param before the Raft log before the snapshot
      * @param after the Raft log after the purge
-     * @param heldBy why the purge fell short, for operators; empty if it did not
+     * @param heldBy an explanation for operators of why the purge stopped before the snapshot's index; empty if it did
+     *     not
      */
     record SnapshotResult(
             SnapshotMetadata snapshot,
@@ -55,14 +56,19 @@ public interface SnapshotControl {
     CompletableFuture<SnapshotResult> create();
 
     /**
-     * Like {@link #create}, but purges the segment that is being written too, so that only the entries after the call
-     * remain. Proposes an empty entry, and waits a few seconds at most for followers and backups that need earlier ones.
+     * Like {@link #create}, but also purges the open segment, so that only the entries written after the call remain.
+     * Proposes an empty entry, and waits at most a few seconds for followers and backups that still need earlier
+     * entries.
      *
-     * @param needed says why the Raft log up to an index must be kept; if it still does after the wait, the call fails with {@link RaftLogKeptException}
+     * @param needed returns the reason why the Raft log up to an index must be kept, if there is one. If a reason
+     *     remains after the wait, the call fails with {@link RaftLogKeptException}
      */
     CompletableFuture<SnapshotResult> truncate(LongFunction<Optional<String>> needed);
 
-    /** A snapshot was taken, but the Raft log was not purged, and will not be without an operator. The message says why. */
+    /**
+     * A snapshot was taken, but the Raft log was not purged, and purging it requires an operator's action. The message
+     * gives the reason.
+     */
     final class RaftLogKeptException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -75,7 +81,8 @@ public interface SnapshotControl {
     void retainForArchive(long schedule, long index);
 
     /**
-     * Like {@link #create}, but leaves the purge to the schedule, which retains entries for whoever reads the Raft log.
+     * Like {@link #create}, but leaves the purge to the regular schedule, which retains the entries that readers of the
+     * Raft log still need.
      */
     CompletableFuture<SnapshotMetadata> createWithoutPurge();
 
@@ -88,9 +95,9 @@ public interface SnapshotControl {
      */
     List<String> verify(LongConsumer throttle) throws IOException;
 
-    /** Finished snapshots, newest first. */
+    /** Returns the finished snapshots, newest first. */
     List<SnapshotMetadata> list();
 
-    /** Every Raft log segment on disk, oldest first. */
+    /** Returns every Raft log segment on disk, oldest first, with the reason why it is kept. */
     List<SegmentStatus> explainRaftLog();
 }

@@ -3,11 +3,13 @@ package io.cairn.consensus;
 import java.time.Duration;
 
 /**
- * How a peer got its state back when it started.
+ * Describes how a peer recovered its state at startup.
  *
- * @param snapshotIndex the last entry of the snapshot that it started from, its own or another peer's; 0 if there was none
- * @param replayedEntries the entries that it applied until it had caught up. Those that its store had flushed since the snapshot do not count
- * @param took the time from opening the data directory until then
+ * @param snapshotIndex the last entry of the snapshot that it started from, which may have come from another peer; 0 if
+ *     there was none
+ * @param replayedEntries the number of entries that it applied to catch up, excluding the entries that its store had
+ *     already flushed after the snapshot
+ * @param took the time from opening the data directory until the peer had caught up
  */
 public record Startup(long snapshotIndex, long replayedEntries, Duration took) {
     @Override

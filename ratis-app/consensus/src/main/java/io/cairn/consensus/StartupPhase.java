@@ -2,11 +2,11 @@ package io.cairn.consensus;
 
 import java.util.Locale;
 
-/** The phases of a peer's start, in their order. {@code docs/internals/recovery.md} describes what each one waits for. */
+/** The phases of a peer's startup, in order. {@code docs/internals/recovery.md} describes what each phase waits for. */
 public enum StartupPhase {
     /** Starts the JVM and reads the settings. An embedded peer does not have this phase. */
     JVM,
-    /** Locks the data directory, counts the start in the identity file, and loads the certificates. */
+    /** Locks the data directory, increments the incarnation in the identity file, and loads the certificates. */
     DIRECTORY,
     /** Opens the store, verifies the Raft log files, and repairs or installs whatever a crash has left unfinished. */
     STORE,
@@ -18,12 +18,12 @@ public enum StartupPhase {
     JOIN,
     /** Waits until a leader has confirmed its commit index, which may require an election. */
     LEADER,
-    /** Applies the entries up to that index, or installs a snapshot instead. */
+    /** Applies the entries up to the leader's commit index, or installs a snapshot instead. */
     CATCH_UP,
     /** Opens the client port. */
     CLIENT_PORT;
 
-    /** The name of this phase in logs, metrics and JSON, for example {@code raft_log}. */
+    /** Returns the name of this phase in logs, metrics and JSON, for example {@code raft_log}. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

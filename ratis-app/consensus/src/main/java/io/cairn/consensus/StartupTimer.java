@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Measures how long each {@link StartupPhase} of one start takes. Thread-safe. */
+/** Measures how long each {@link StartupPhase} takes. Thread-safe. */
 public final class StartupTimer {
     private final Clock clock;
     private final Map<StartupPhase, Duration> completed = new EnumMap<>(StartupPhase.class);
 
-    /** Null once the start is complete. */
+    /** The phase in progress, or null once startup is complete. */
     private @Nullable StartupPhase current = StartupPhase.DIRECTORY;
 
     private long enteredNanos;
@@ -51,7 +51,9 @@ public final class StartupTimer {
         current = to;
     }
 
-    /** The duration of each phase that has begun, in order. The current phase counts with its duration so far. */
+    /**
+     * Returns the duration of each phase that has begun, in order. The current phase counts with its duration so far.
+     */
     public synchronized Map<StartupPhase, Duration> phases() {
         Map<StartupPhase, Duration> phases = new EnumMap<>(completed);
         if (current != null) {
@@ -60,7 +62,10 @@ public final class StartupTimer {
         return phases;
     }
 
-    /** For example {@code 1250 ms (jvm 410, directory 35, store 120, ...)}. */
+    /**
+     * Returns the total and the duration of each phase, for example {@code 1250 ms (jvm 410, directory 35, store 120,
+     * ...)}.
+     */
     @Override
     public String toString() {
         Map<StartupPhase, Duration> phases = phases();

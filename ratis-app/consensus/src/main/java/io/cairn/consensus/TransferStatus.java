@@ -27,17 +27,17 @@ public record TransferStatus(
     private static final long MILLIS_PER_SECOND = 1000;
     private static final long BYTES_PER_MB = 1_000_000;
 
-    /** The progress in percent, from 0 to 100. */
+    /** Returns the progress in percent, from 0 to 100. */
     public int percent() {
         return totalBytes == 0 ? PERCENT : (int) (bytes * (double) PERCENT / totalBytes);
     }
 
-    /** Estimated time to completion, or -1 if unknown. */
+    /** Returns the estimated time to completion, or -1 if it is unknown. */
     public long etaMillis() {
         return bytesPerSecond == 0 ? -1 : (long) ((totalBytes - bytes) * (double) MILLIS_PER_SECOND / bytesPerSecond);
     }
 
-    /** The progress, formatted like {@code 37% 12.0 MB/s eta 9s}. */
+    /** Returns the progress, formatted like {@code 37% 12.0 MB/s eta 9s}. */
     public String progress() {
         String rate = String.format(Locale.ROOT, "%d%% %.1f MB/s", percent(), bytesPerSecond / (double) BYTES_PER_MB);
         return etaMillis() < 0

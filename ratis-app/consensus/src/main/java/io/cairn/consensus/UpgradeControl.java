@@ -7,6 +7,8 @@ import java.util.concurrent.CompletableFuture;
 /** Raises the cluster version and the state machine's version to what all members can run. Thread-safe; never blocks. */
 public interface UpgradeControl {
     /**
+     * The result of checking an upgrade.
+     *
      * @param target the highest versions that any member can run; equal to {@code active} if there is nothing to raise
      * @param obstacles a sentence for each member that blocks the upgrade
      */
@@ -15,7 +17,7 @@ public interface UpgradeControl {
             obstacles = List.copyOf(obstacles);
         }
 
-        /** Whether there is a version to raise, and no member blocks the upgrade. */
+        /** Returns whether there is a version to raise, and no member blocks the upgrade. */
         public boolean isReady() {
             return obstacles.isEmpty() && !target.equals(active);
         }
@@ -24,6 +26,9 @@ public interface UpgradeControl {
     /** Queries all members and returns a plan, without changing anything. Fails with {@link UnavailableException}. */
     CompletableFuture<Plan> plan();
 
-    /** Makes a plan, and carries it out if it {@linkplain Plan#isReady is ready}. Fails with {@link UnavailableException}. */
+    /**
+     * Computes a plan, and executes it if it {@linkplain Plan#isReady is ready}. Fails with
+     * {@link UnavailableException}.
+     */
     CompletableFuture<Plan> finalizeUpgrade();
 }

@@ -25,7 +25,11 @@ import org.slf4j.LoggerFactory;
 public final class Applier implements CommitListener {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
-    /** @param committed the Raft log's commit index */
+    /**
+     * The components that the applier notifies or queries.
+     *
+     * @param committed the Raft log's commit index
+     */
     public record Listeners(OwnBatches own, Installs installs, Consensus.Listener entries, LongSupplier committed) {}
 
     private final ReplicatedState store;
@@ -53,7 +57,7 @@ public final class Applier implements CommitListener {
         this.failStop = failStop;
     }
 
-    /** Signals shutdown: from now on, the Ratis division closing is not a failure. */
+    /** Signals that this peer is shutting down. From then on, it is not a failure if the Ratis division closes. */
     public void stopping() {
         stopping = true;
     }
@@ -93,7 +97,7 @@ public final class Applier implements CommitListener {
         meter.applied(bytes, more(entryId));
     }
 
-    /** Whether a later entry is already committed. */
+    /** Returns whether a later entry is already committed. */
     private boolean more(EntryId entryId) {
         return listeners.committed().getAsLong() > entryId.index();
     }
@@ -210,9 +214,9 @@ public final class Applier implements CommitListener {
     public interface Installs {
 
         /**
-         * Fetches and verifies a snapshot that a Raft log starting at {@code first} can continue from; null if the
-         * leader has no snapshot and none is needed. Thread-safe; must not block. The caller cancels by failing the
-         * future.
+         * Fetches and verifies a snapshot that a Raft log starting at {@code first} can continue from. Completes with
+         * null if the leader has no snapshot and none is needed. Thread-safe; must not block. The caller cancels by
+         * failing the future.
          */
         CompletableFuture<@Nullable EntryId> fetch(long leader, EntryId first, Configuration members);
 
@@ -225,16 +229,19 @@ public final class Applier implements CommitListener {
 
     /** Apply callbacks for the proposer. They run on the apply thread and must be quick. */
     public interface OwnBatches {
-        /** One of this peer's own batches was delivered. */
+        /** Called when one of this peer's own batches was applied. */
         void applied(Batch batch, BatchResult applied);
 
         /**
-         * An entry of this term was applied: copies of batches that were appended in lower terms and have not been
-         * applied by now are lost.
+         * Called when an entry of this term was applied. Copies of batches that were appended in lower terms and have
+         * not been applied by now are lost.
          */
         void reachedTerm(long term);
 
-        /** A snapshot install skipped entries; the row shows which of this peer's batches it covers. */
+        /**
+         * Called when a snapshot install has skipped entries. The row shows which of this peer's batches the snapshot
+         * covers.
+         */
         void installed(@Nullable DedupEntry row);
     }
 }

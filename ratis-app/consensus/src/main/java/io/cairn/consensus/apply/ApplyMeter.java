@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 public final class ApplyMeter {
     private static final long NO_WORK = Long.MIN_VALUE;
 
-    /** What Ratis and a cold JVM spend on an entry besides applying it. Measured on two cores, with small puts. */
+    /**
+     * The time that Ratis and a cold JVM spend on an entry in addition to applying it. Measured on two cores, with
+     * small puts.
+     */
     private static final long ENTRY_OVERHEAD_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
     /** A peer that has just started runs code that is not optimized yet, which takes at least twice as long. */
@@ -56,7 +59,11 @@ public final class ApplyMeter {
         }
     }
 
-    /** @param more whether an entry after this one is committed already */
+    /**
+     * Records that an entry was applied.
+     *
+     * @param more whether an entry after this one is committed already
+     */
     void applied(int encodedBytes, boolean more) {
         long nanos = clock.nanoTime();
         bytes.setRelease(bytes.get() + encodedBytes);
@@ -91,12 +98,12 @@ public final class ApplyMeter {
         waitingSince = NO_WORK;
     }
 
-    /** When the apply of the current entry began, by {@link Clock#nanoTime}. For the apply thread only. */
+    /** Returns the {@link Clock#nanoTime} at which the apply of the current entry began. For the apply thread only. */
     public long begunAt() {
         return begunAt;
     }
 
-    /** Encoded bytes of all batches since the process started. */
+    /** Returns the encoded size of all batches that this process has applied. */
     public long bytes() {
         return bytes.getAcquire();
     }
@@ -116,7 +123,7 @@ public final class ApplyMeter {
         counting = new GapCount();
     }
 
-    /** The gaps since {@link #countGaps}. An open gap counts with its length so far. */
+    /** Returns the gaps since {@link #countGaps}. An open gap counts with its length so far. */
     public ApplyGaps countedGaps() {
         GapCount counted = counting;
         counting = null;

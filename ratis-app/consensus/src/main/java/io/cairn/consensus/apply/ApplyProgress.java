@@ -8,8 +8,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far the Raft log has been applied, and how far it may be purged. The {@link Applier} writes it; any thread reads
- * it.
+ * Tracks how far the Raft log has been applied, and how far it may be purged. The {@link Applier} updates it, and any
+ * thread may read it.
  */
 public final class ApplyProgress {
     private final ReplicatedState store;
@@ -25,7 +25,7 @@ public final class ApplyProgress {
     private volatile EntryId reportedPurgeLimit;
     private volatile long lastChange;
 
-    /** Where applying began: the last entry of the snapshot, and that of the store. */
+    /** The point at which applying began, given as the last index of the snapshot and the last index of the store. */
     private record Origin(long snapshot, long stored) {}
 
     private volatile Origin origin;
@@ -44,7 +44,7 @@ public final class ApplyProgress {
         publish();
     }
 
-    /** The last entry that the Raft log delivered. */
+    /** Returns the last entry that the Raft log delivered. */
     public EntryId delivered() {
         return delivered;
     }
@@ -57,7 +57,7 @@ public final class ApplyProgress {
         return meter;
     }
 
-    /** Records that this peer has caught up after its start, which took this long. */
+    /** Records that this peer has caught up after startup, and how long that took. */
     public Startup recovered(Duration took) {
         Origin from = origin;
         Startup done = new Startup(from.snapshot(), Math.max(0, appliedIndex.get() - from.stored()), took);
@@ -65,19 +65,21 @@ public final class ApplyProgress {
         return done;
     }
 
-    /** Null until this peer has {@link #recovered}. */
+    /** Returns the result of {@link #recovered}, or null if this peer has not caught up yet. */
     public @Nullable Startup startup() {
         return startup;
     }
 
-    /** Index of the last entry that changed the state; reads need not wait for later ones. Thread-safe. */
+    /**
+     * Returns the index of the last entry that changed the state. Reads need not wait for later entries. Thread-safe.
+     */
     public long lastChange() {
         return lastChange;
     }
 
     /**
-     * The last entry that a snapshot started now may include: both delivered by the Raft log and present in the store's
-     * files. After an install or restart, the files are ahead of the Raft log. Thread-safe.
+     * Returns the last entry that a snapshot started now may include: both delivered by the Raft log and present in the
+     * store's files. After an install or restart, the files are ahead of the Raft log. Thread-safe.
      */
     public EntryId lastIncluded() {
         return lastIncluded;
@@ -94,29 +96,31 @@ public final class ApplyProgress {
     }
 
     /**
-     * The term of the last entry preceding the given term, or 0 unless the latest delivered entry has the given term.
-     * Thread-safe.
+     * Returns the term of the last entry preceding the given term, or 0 unless the latest delivered entry has the given
+     * term. Thread-safe.
      */
     public long termBefore(long term) {
         return delivered.term() == term ? termBefore : 0;
     }
 
-    /** The purge limit last reported to the Raft log; never decreases. */
+    /** Returns the purge limit last reported to the Raft log; never decreases. */
     public EntryId reported() {
         return reportedPurgeLimit;
     }
 
-    /** Hands the purge limit to the Raft log. */
+    /** Reports the current purge limit to the Raft log, and returns it. */
     public synchronized EntryId report() {
         reportedPurgeLimit = purgeLimit;
         return reportedPurgeLimit;
     }
 
     /**
-     * Makes the Raft log resume after the store's last entry, which a flush may have put far beyond the snapshot. Ratis spends more on
-     * delivering an entry than the store does on applying it. Call before the Raft log is opened.
+     * Makes the Raft log resume after the store's last entry, which a flush may have put far beyond the snapshot. This
+     * speeds up startup, because Ratis takes longer to deliver an entry than the store takes to apply it. Call before
+     * the Raft log is opened.
      *
-     * <p>Ratis takes that entry for a snapshot. It still purges only on request, and each request names a real snapshot that was taken later.
+     * <p>Ratis treats that entry as the end of a snapshot. This is safe because Ratis purges only on request, and each
+     * request names a real snapshot that was taken later.
      */
     public synchronized void skipStoredEntries() {
         if (store.lastEntry().index() > delivered.index()) {
@@ -145,7 +149,11 @@ public final class ApplyProgress {
         purgeLimit = entryId;
     }
 
-    /** @param changes false for an entry that leaves the state as it is */
+    /**
+     * Records that the Raft log has delivered an entry.
+     *
+     * @param changes false for an entry that leaves the state as it is
+     */
     void deliver(EntryId entryId, boolean changes) {
         if (entryId.term() != delivered.term()) {
             termBefore = delivered.term();

@@ -5,6 +5,10 @@ public interface ApplyTimes {
     /** Records the time taken to apply one entry. */
     void applied(long nanos);
 
-    /** @param snapshot whether a snapshot was in progress at any time during the gap */
+    /**
+     * Records the length of one apply gap.
+     *
+     * @param snapshot whether a snapshot was in progress at any time during the gap
+     */
     void gap(long nanos, boolean snapshot);
 }

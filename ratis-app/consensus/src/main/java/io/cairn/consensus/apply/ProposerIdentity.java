@@ -10,12 +10,15 @@ import io.cairn.store.command.Batch;
  * @param nonce a random number for this process
  */
 public record ProposerIdentity(long id, long incarnation, long nonce) {
-    /** Whether a batch with these numbers cannot be from this process or an earlier one on the same directory. */
+    /**
+     * Returns whether a batch with this incarnation and nonce cannot come from this process or from an earlier process
+     * on the same directory.
+     */
     boolean isContradictedBy(long batchIncarnation, long batchNonce) {
         return batchIncarnation > incarnation || (batchIncarnation == incarnation && batchNonce != nonce);
     }
 
-    /** Whether this process created the batch, as opposed to an earlier one on the same directory. */
+    /** Returns whether this process created the batch, as opposed to an earlier one on the same directory. */
     public boolean made(Batch batch) {
         return batch.origin() == id && batch.incarnation() == incarnation && batch.nonce() == nonce;
     }

@@ -6,9 +6,15 @@ import io.cairn.protocol.InitialMember;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** The bootstrap of a cluster from restored data, which replaces the usual one if a restore has filled the data directory. */
+/**
+ * Bootstraps a cluster from restored data. It is used instead of the usual bootstrap if a restore has filled the data
+ * directory.
+ */
 public interface BackupBootstrap {
-    /** Adds this peer's clock, restored data and bootstrapped cluster to a response, for the other initial members. Thread-safe. */
+    /**
+     * Adds this peer's clock, its restored data and the cluster that it has bootstrapped to a response for the other
+     * initial members. Thread-safe.
+     */
     void describe(HelloResponse.Builder hello);
 
     /**

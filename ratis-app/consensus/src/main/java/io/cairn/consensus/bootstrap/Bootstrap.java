@@ -27,9 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bootstraps a data directory into a cluster. Founders exchange identities until all have responded; the first one in
- * the list then finalizes the founder list and the others adopt it. If any peer reports an existing cluster, founding
- * stops: this peer was a member and rejoins under a new identity. Blocks until done.
+ * Makes a data directory part of a cluster. The initial members exchange identities until all have responded. The first
+ * member in the list then finalizes the list of initial members, and the others accept it. If any peer reports an
+ * existing cluster, the bootstrap stops, because this peer was already a member and must rejoin under a new identity.
+ * Blocks until done.
  */
 public final class Bootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
@@ -74,12 +75,14 @@ public final class Bootstrap {
                 directory, self, () -> adopted, restored, existingCluster, server.raft(), joiner.store());
     }
 
-    /** A human-readable description of what bootstrap is waiting for; empty once it is done. Thread-safe. */
+    /**
+     * Returns a human-readable description of what the bootstrap is waiting for; empty once it is done. Thread-safe.
+     */
     public String waitingFor() {
         return waitingFor;
     }
 
-    /** Whether this process has founded its cluster, without any data. Thread-safe. */
+    /** Returns whether this process has bootstrapped a new, empty cluster. Thread-safe. */
     public boolean hasFounded() {
         return !adopted.isEmpty();
     }
@@ -110,7 +113,8 @@ public final class Bootstrap {
         Map<String, String> members = new LinkedHashMap<>();
         options.cluster().members().forEach((name, address) -> members.put(name, address.hostPort()));
         if (members.size() == 1 && options.address().open()) {
-            // If this peer founded a cluster that has since grown, the other members will call it within this time.
+            // If this peer bootstrapped a cluster that has since grown, the other members will call it within this
+            // time.
             clock.sleep(options.electionTimeout());
         }
         while (true) {
@@ -151,7 +155,7 @@ public final class Bootstrap {
         return options.cluster().members().keySet().iterator().next();
     }
 
-    /** The founder list; empty until it is finalized. */
+    /** Returns the list of initial members, or an empty list if it is not final yet. */
     private List<InitialMember> initialMembers(Round round) {
         Map<String, HelloResponse> responses = round.responses();
         for (HelloResponse response : responses.values()) {
@@ -159,7 +163,8 @@ public final class Bootstrap {
                 return response.getFoundersList();
             }
         }
-        // A peer that has a cluster but is still catching up is not a founder; it will report that cluster later.
+        // A peer that has a cluster but is still catching up cannot be an initial member. It will report that cluster
+        // later.
         boolean allNew =
                 responses.values().stream().allMatch(response -> response.getClusterId() == 0 && !isRestored(response));
         if (!coordinator().equals(options.name()) || !round.silent().isEmpty() || !allNew) {
@@ -207,7 +212,8 @@ public final class Bootstrap {
             return;
         }
         if (cluster.getMembersList().stream().anyMatch(m -> m.getId() == self.getId())) {
-            // This directory is a founder, but the responder has restarted since and no longer reports the list.
+            // This directory is an initial member, but the responder has restarted since the bootstrap and no longer
+            // reports the list.
             directory.adopt(cluster.getClusterId(), HelloService.participants(cluster));
             begin();
             return;

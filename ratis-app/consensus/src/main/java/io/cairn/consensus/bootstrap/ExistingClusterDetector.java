@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The members of an existing cluster that have called this peer by its name. The flags of a cluster's first peer list
- * no other member, so if that peer loses its disk, only these calls keep it from leading a second, empty cluster.
- * Thread-safe.
+ * Detects an existing cluster from the calls in which its members address this peer by name. The flags of a cluster's
+ * first peer list no other member. If that peer loses its disk, only these calls keep it from bootstrapping a second,
+ * empty cluster. Thread-safe.
  */
 final class ExistingClusterDetector {
     /** The maximum number of callers to remember; far more than any cluster has members. */
@@ -36,12 +36,16 @@ final class ExistingClusterDetector {
         this.failStop = failStop;
     }
 
-    /** The host:port of each member that called while this directory had no cluster, by name. */
+    /** Returns the host:port of each member that called while this directory had no cluster, by name. */
     Map<String, String> addresses() {
         return Map.copyOf(addresses);
     }
 
-    /** @param hello a request whose cluster token matches this peer's */
+    /**
+     * Records a call from another peer, and stops this peer if it has bootstrapped a second cluster by accident.
+     *
+     * @param hello a request whose cluster token matches this peer's
+     */
     void calledBy(HelloRequest hello) {
         Identity identity = directory.identity();
         if (hello.getClusterId() == identity.clusterId()
@@ -57,8 +61,8 @@ final class ExistingClusterDetector {
     }
 
     /**
-     * Whether this peer founded an empty cluster and is still its only member. A cluster that was restored or has grown
-     * was intended by an operator, so calls from the previous cluster must not stop it.
+     * Returns whether this peer bootstrapped an empty cluster and is still its only member. A cluster that was restored
+     * or has grown was created on purpose, so calls from the previous cluster must not stop it.
      */
     private boolean hasFoundedAlone(Identity identity) {
         return identity.initialMembers().size() == 1

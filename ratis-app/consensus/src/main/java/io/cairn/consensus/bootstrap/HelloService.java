@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /**
  * Reports this peer's identity and whether it has a cluster. Reports only durable state.
  *
- * @param initialMembers the founder list that this peer has adopted; empty until then
+ * @param initialMembers the list of initial members that this peer has accepted; empty until then
  */
 record HelloService(
         DataDirectory directory,
@@ -69,8 +69,8 @@ record HelloService(
     }
 
     /**
-     * The ids of the members in the applied configuration. Empty during joint consensus, when a member that is leaving
-     * may still be needed.
+     * Returns the ids of the members in the applied configuration. Empty during joint consensus, when a member that is
+     * leaving may still be needed.
      */
     private static List<Long> appliedMembers(Configuration applied) {
         return applied.isStable() ? applied.memberIds() : List.of();
@@ -95,21 +95,23 @@ record HelloService(
                 .toList();
     }
 
-    /** The members that a response lists. */
+    /** Returns the members that a response lists. */
     static List<Participant> participants(HelloResponse response) {
         return response.getMembersList().stream()
                 .map(m -> new Participant(m.getId(), m.getAddress(), m.getVoter()))
                 .toList();
     }
 
-    /** The members that a response lists, plus the joiner as a non-voter. */
+    /** Returns the members that a response lists, plus the joiner as a non-voter. */
     static List<Participant> participantsWith(HelloResponse response, long id, InitialMember joiner) {
         return Stream.concat(
                         participants(response).stream(), Stream.of(new Participant(id, joiner.getPeerUrl(), false)))
                 .toList();
     }
 
-    /** Whether a response lists a member with this peer's name or address, which it would replace. */
+    /**
+     * Returns whether a response lists a member with this peer's name or address. This peer would replace that member.
+     */
     static boolean listsPredecessor(HelloResponse response, InitialMember peer) {
         return response.getMembersList().stream()
                 .anyMatch(m ->

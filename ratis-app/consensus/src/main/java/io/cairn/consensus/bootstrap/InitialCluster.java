@@ -11,13 +11,13 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 
-/** The founder list and the cluster id derived from it. */
+/** Functions on the list of initial members, including the derivation of the cluster id. */
 public final class InitialCluster {
     private InitialCluster() {}
 
     /**
-     * Derives the cluster id. It is equal for equal founder lists and different otherwise, so founders that disagree
-     * cannot form a cluster.
+     * Derives the cluster id from the list of initial members. Different lists give different ids, so initial members
+     * that disagree cannot form a cluster.
      */
     static long clusterId(List<InitialMember> initialMembers, String token) {
         return clusterId(initialMembers, token, "");

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks up the invitation that an operator created for a new directory. Runs before the peer opens anything, because
- * the invitation determines the id and everything else depends on the id.
+ * Looks up the invitation for a new directory, that is, the member id that {@code cairn member add} has reserved for
+ * it. Runs before the peer opens anything, because the invitation determines the id and everything else depends on the
+ * id.
  */
 public final class InvitationLookup {
     private static final Logger LOG = LoggerFactory.getLogger(InvitationLookup.class);
@@ -29,7 +30,7 @@ public final class InvitationLookup {
     /** How long to wait for the invitation. Members that just started may not have applied the invitation yet. */
     private static final Duration INVITATION_TIMEOUT = Duration.ofSeconds(10);
 
-    /** How long to wait for any response. The cluster may be started by the same script at the same moment. */
+    /** How long to wait for any response. The cluster may be started by the same script at the same time. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
 
     private final ConsensusOptions options;
@@ -46,8 +47,8 @@ public final class InvitationLookup {
     }
 
     /**
-     * Waits for the invitation and accepts it. Does nothing if the directory has a cluster, is founding one, or
-     * replaces a lost directory.
+     * Waits for the invitation and accepts it. Does nothing if the directory has a cluster, is bootstrapping a cluster,
+     * or replaces a lost directory.
      *
      * @throws StartRefusedException if the cluster has no invitation for this peer or does not respond
      */
@@ -120,7 +121,7 @@ public final class InvitationLookup {
                     && response != null
                     && response.getClusterId() == 0
                     && Bootstrap.isRestored(response)) {
-                // The restored peer cannot found its cluster before this peer has opened its port and responded.
+                // The restored peer cannot bootstrap its cluster before this peer has opened its port and responded.
                 some = response;
             }
         }

@@ -10,7 +10,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits until this peer has applied what the leader had when the peer was added, and logs progress. */
+/**
+ * Waits until this peer has applied the entries that the leader had committed when the peer was added, and logs the
+ * progress.
+ */
 public final class JoinProgress {
     private static final Logger LOG = LoggerFactory.getLogger(JoinProgress.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -36,7 +39,11 @@ public final class JoinProgress {
         this.clock = clock;
     }
 
-    /** @throws IOException if catch-up stalls for so long that only a restart can help; a restart resumes it */
+    /**
+     * Blocks until the entry at this index is applied.
+     *
+     * @throws IOException if catch-up stalls for so long that only a restart can help; a restart resumes it
+     */
     void await(long index) throws IOException, InterruptedException {
         long progress = -1;
         long lastProgress = clock.nanoTime();

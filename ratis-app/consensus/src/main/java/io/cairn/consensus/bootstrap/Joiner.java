@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The joiner's side of a join, whether invited or replacing a lost identity. The peer is added as a learner at once,
- * catches up and becomes a voter (after the lost identity has been removed). Every step is idempotent; a restart begins again
- * at the first step.
+ * The joining peer's side of a join. The peer is either invited or replaces its own lost identity. It is added as a
+ * learner immediately, catches up, and becomes a voter after any lost identity has been removed. Every step is
+ * idempotent, and a restarted peer begins again at the first step.
  */
 record Joiner(
         DataDirectory directory,
@@ -48,7 +48,10 @@ record Joiner(
         Clock clock) {
     private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
 
-    /** A step waits for at most two configuration changes. One that takes longer is simply requested again. */
+    /**
+     * The timeout of a step, which waits for at most two configuration changes. A step that takes longer is requested
+     * again.
+     */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Duration RETRY_DELAY_MAX = Duration.ofMillis(500);
@@ -66,8 +69,8 @@ record Joiner(
         server.acceptRaftCalls();
         listen(self);
         if (claims) {
-            // The claim must be settled first: it is a command, and once this peer votes, there may be no quorum
-            // without this peer.
+            // The claim must be committed before this peer becomes a voter. The claim is a command, and after the
+            // promotion there may be no quorum without this peer.
             Backoff backoff = new Backoff(RETRY_DELAY_MAX);
             while (!isListed(self.getId())) {
                 clock.sleep(backoff.next());
@@ -90,7 +93,9 @@ record Joiner(
         catchUp.await(listening.getCommit());
     }
 
-    /** Whether the committed state lists this peer with this directory's claim, which rules out later claims. */
+    /**
+     * Returns whether the committed state lists this peer with this directory's claim, which rules out later claims.
+     */
     private boolean isListed(long id) {
         long claim = directory.identity().claim();
         ClusterState applied = store.cluster();
@@ -130,7 +135,7 @@ record Joiner(
                 } catch (ExecutionException e) {
                     Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
                     failIfPermanent(cause);
-                    // The followers' refusals would hide the leader's, which says what the step waits for.
+                    // The followers' rejections would hide the leader's, which explains what the step is waiting for.
                     if (!isNotLeader(cause)) {
                         failures.add(member.address() + ": " + cause.getMessage());
                     }
@@ -149,7 +154,7 @@ record Joiner(
         return cause instanceof PeerRefusalException refusal && refusal.reason() == Refusal.Reason.NOT_LEADER;
     }
 
-    /** Fails the start if a rejection is not retryable. Only a leader sends such rejections. */
+    /** Fails the startup if a rejection is not retryable. Only a leader sends such rejections. */
     private static void failIfPermanent(Throwable cause) throws StartRefusedException {
         if (cause instanceof PeerRefusalException refusal && PERMANENT.contains(refusal.reason())) {
             throw new StartRefusedException("cannot join: " + refusal.getMessage());
@@ -157,8 +162,8 @@ record Joiner(
     }
 
     /**
-     * The members to ask, with the leader first if it is known. Includes the members from the identity file: while this
-     * peer catches up, its Raft log may name only members that have left since.
+     * Returns the members to call, with the leader first if it is known. Includes the members from the identity file:
+     * while this peer catches up, its Raft log may name only members that have left since.
      */
     private List<Participant> candidates(InitialMember self) {
         long leader = server.raft().leader();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The rounds in which a directory without a cluster queries the identities of the other initial members. Blocks. */
+/** Queries the identities of the other initial members, in rounds, while this directory has no cluster. Blocks. */
 public final class MemberDiscovery {
     private static final Logger LOG = LoggerFactory.getLogger(MemberDiscovery.class);
 
@@ -30,11 +30,13 @@ public final class MemberDiscovery {
     private final LogInterval logInterval;
 
     /**
+     * The result of one round of queries.
+     *
      * @param responses the responses by member name, in the order queried
      * @param silent the names of the members that did not respond
      */
     public record Round(Map<String, HelloResponse> responses, List<String> silent) {
-        /** The response of a member that is not among the silent ones. */
+        /** Returns the response of a member, which must have responded in this round. */
         public HelloResponse from(String name) {
             return Objects.requireNonNull(responses.get(name), name);
         }
@@ -50,7 +52,11 @@ public final class MemberDiscovery {
         this.logInterval = new LogInterval(clock, LOG_FIRST_AFTER, LogInterval.DEFAULT);
     }
 
-    /** @param members the host:port of each peer port, by name; this peer is skipped */
+    /**
+     * Queries each member once.
+     *
+     * @param members the host:port of each peer port, by name; this peer is skipped
+     */
     public Round query(Map<String, String> members) throws StartRefusedException, InterruptedException {
         Map<String, HelloResponse> responses = new LinkedHashMap<>();
         List<String> silent = new ArrayList<>();

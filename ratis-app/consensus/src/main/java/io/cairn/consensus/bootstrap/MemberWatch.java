@@ -17,12 +17,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the addresses of the members that this peer should hear from but does not. Their responses tell a peer that it
- * was removed while it was away. The calls tell a member that has lost its disk where its cluster is; see
- * {@link ExistingClusterDetector}. The state of this class is confined to the scheduler.
+ * Calls the members that this peer should hear from but does not. The calls have two purposes. From the responses, this
+ * peer learns whether it was removed while it was down. From the calls, a member that has lost its disk learns where
+ * its cluster is (see {@link ExistingClusterDetector}). The state of this class is confined to the scheduler.
  */
 public final class MemberWatch implements AutoCloseable {
-    /** A member that has lost its disk waits one election timeout for a call. */
+    /**
+     * A member that has lost its disk waits only one election timeout for a call, so several calls must fit into that
+     * time.
+     */
     private static final int POLLS_PER_TIMEOUT = 4;
 
     private final HelloClient hello;
@@ -52,7 +55,7 @@ public final class MemberWatch implements AutoCloseable {
     }
 
     /**
-     * Call once this peer has joined its cluster.
+     * Starts polling. Call once this peer has joined its cluster.
      *
      * @param storedIndex the last index of the Raft log before this peer accepted any Raft call
      */

@@ -12,7 +12,7 @@ public final class PeerUrls {
 
     private PeerUrls() {}
 
-    /** The Raft address from the first URL that has a host and port; null if there is none. */
+    /** Returns the Raft address from the first URL that has a host and port; null if there is none. */
     public static @Nullable String address(List<String> urls) {
         return urls.stream()
                 .map(PeerUrls::hostPort)
@@ -21,12 +21,15 @@ public final class PeerUrls {
                 .orElse(null);
     }
 
-    /** Whether the address is a usable host:port. */
+    /** Returns whether the address is a usable host:port. */
     public static boolean isAddress(String address) {
         return HOST_PORT.matcher(address).matches();
     }
 
-    /** The host:port of a URL, or the input itself if it is not a URL, since etcd's member update accepts anything. */
+    /**
+     * Returns the host:port of a URL, or the input itself if it is not a URL, since etcd's member update accepts
+     * anything.
+     */
     static String hostPort(String url) {
         try {
             String authority = new URI(url).getRawAuthority();

@@ -8,15 +8,16 @@ import io.cairn.store.model.Configuration;
  * Decides whether a member's response proves that this peer was removed. Ids are never reused, so a committed
  * configuration without this peer is proof, unless it is from before this peer was added.
  *
- * <p>A wrong conclusion would retire the directory of a member, whereas a late one only keeps a removed peer running.
- * The index of the entry that added this peer is not recorded, so the check uses an upper bound for it.
+ * <p>A wrong conclusion would make the directory of a valid member unusable, whereas a late conclusion only keeps a
+ * removed peer running. The index of the entry that added this peer is not recorded, so the check uses an upper bound
+ * for it.
  *
  * @param joinedBy an index at or after the entry that added this peer
  */
 record RemovalCheck(long clusterId, long id, long joinedBy) {
     /**
-     * The check for a peer that has joined its cluster. Such a peer is a founder, has applied the entry that added it,
-     * or stored that entry in an earlier run.
+     * Creates the check for a peer that has joined its cluster. Such a peer is an initial member, has applied the entry
+     * that added it, or stored that entry in an earlier run.
      *
      * @param storedIndex the last index of the Raft log before this peer accepted any Raft call
      */
@@ -27,8 +28,9 @@ record RemovalCheck(long clusterId, long id, long joinedBy) {
     }
 
     /**
-     * Lowers the bound with what this peer has applied, since its Raft log can end with entries that were never
-     * committed. A configuration without this peer tells nothing: it is from before it was added or after its removal.
+     * Lowers the bound to the applied index if the applied configuration includes this peer. This is needed because the
+     * Raft log can end with entries that were never committed. A configuration without this peer gives no bound, since
+     * it may be from before the peer was added or from after its removal.
      */
     RemovalCheck withApplied(Configuration applied, long index) {
         return applied.includes(id) ? new RemovalCheck(clusterId, id, Math.min(index, joinedBy)) : this;

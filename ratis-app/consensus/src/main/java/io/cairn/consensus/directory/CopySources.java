@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class CopySources {
-    /** Stands for any member, when the file is damaged. No member has this id. */
+    /** Stands for an unknown member when the file is corrupt. No member has this id. */
     public static final long UNKNOWN = 0;
 
     private static final Logger LOG = LoggerFactory.getLogger(CopySources.class);
@@ -52,17 +52,19 @@ public final class CopySources {
         }
     }
 
-    /** This peer, and the members whose faults it may share. */
+    /** Returns the ids of this peer and of the members whose faults it may share. */
     public Set<Long> sources() {
         return copies.sources;
     }
 
-    /** The last index in the newest snapshot that was copied; 0 if a check has confirmed the data since. */
+    /** Returns the last index in the newest snapshot that was copied; 0 if a check has confirmed the data since. */
     public long copiedIndex() {
         return copies.index;
     }
 
-    /** Call before any file of another peer's snapshot is received. */
+    /**
+     * Records that this peer copies a snapshot from these members. Call before any file of the snapshot is received.
+     */
     public synchronized void copying(long index, Collection<Long> from) throws IOException {
         Set<Long> sources = new HashSet<>(copies.sources);
         sources.addAll(from);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class DataDirectory implements AutoCloseable {
     public static final String LOCK = "lock";
 
-    /** Harmless leftovers of an aborted first start, or files owned by the file system. */
+    /** Harmless leftovers of an aborted first startup, or files owned by the file system. */
     private static final Set<String> IGNORED_WHEN_NEW = Set.of(LOCK, "identity.tmp", "lost+found");
 
     /** The files that k3s, RKE2 and Bitnami's image write into the data directory before they start the server. */
@@ -36,7 +36,9 @@ public final class DataDirectory implements AutoCloseable {
     /** See {@link DivergenceMarker}. */
     private static final String OUTVOTED = "outvoted";
 
-    /** Marker file: this peer's history has diverged from its cluster's. The file says why, and what to do. */
+    /**
+     * Marker file: this peer's history has diverged from its cluster's. The file contains the reason and the remedy.
+     */
     private static final String DIVERGED = "diverged";
 
     /** See {@link CopySources}. */
@@ -49,7 +51,10 @@ public final class DataDirectory implements AutoCloseable {
     static final String INCOMING = "incoming";
     private static final String FOUNDING = "founding";
 
-    /** The directory with restored data. No other program uses this name, since a restore deletes whatever an interrupted restore left under it. */
+    /**
+     * The directory with restored data. A restore deletes whatever an interrupted restore left there, so the name must
+     * be one that no other application uses.
+     */
     public static final String RESTORED = "cairn-restore";
 
     /** The directory in which the host of the state machine records its progress. */
@@ -96,7 +101,7 @@ public final class DataDirectory implements AutoCloseable {
                 Identity known = file.exists() ? known(file, path, name, token) : fresh(name, token);
                 Identity counted = known.nextIncarnation();
                 file.write(counted);
-                // Only now is it certain that the path is a data directory, and not a mistyped one.
+                // Permissions are restricted only now that the path is certain to be a data directory, and not a typo.
                 OwnerOnly.restrict(path);
                 return new DataDirectory(path, lockFile, file, counted);
             } catch (IOException | StartRefusedException | RuntimeException | Error e) {
@@ -155,8 +160,8 @@ public final class DataDirectory implements AutoCloseable {
         Identity identity = read(file, path);
         if (identity.phase() == Phase.NEW
                 && !(identity.name().equals(name) && identity.token().equals(token))) {
-            // This peer has not voted or acknowledged anything. A mistyped name or token may be why its first start
-            // failed.
+            // This peer has not voted or acknowledged anything, so it can start over. Its first startup may have failed
+            // because of a mistyped name or token.
             return fresh(name, token);
         }
         if (!identity.name().equals(name)) {
@@ -181,7 +186,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /**
      * Rejects a directory with unexpected files. Runs before anything is created in it, since it may belong to another
-     * program.
+     * application.
      */
     private static void requireNoForeignFiles(Path path) throws IOException, StartRefusedException {
         List<String> others = contents(path);
@@ -197,14 +202,14 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** The names that keep a directory from counting as empty. */
+    /** Returns the names of the entries that keep a directory from counting as empty. */
     public static List<String> contents(Path path) throws IOException {
         return DurableFiles.names(path).stream()
                 .filter(name -> !isIgnoredWhenNew(name))
                 .toList();
     }
 
-    /** Whether this entry of a data directory is part of its peer's state. */
+    /** Returns whether this entry of a data directory is part of its peer's state. */
     static boolean isState(String name) {
         return STATE.contains(name);
     }
@@ -221,7 +226,9 @@ public final class DataDirectory implements AutoCloseable {
         return identity;
     }
 
-    /** Irrevocably commits to founding a cluster with these peers. */
+    /**
+     * Records the list of initial members, which irrevocably commits this peer to bootstrapping a cluster with them.
+     */
     public void adopt(long clusterId, List<Participant> initialMembers) throws IOException {
         save(identity.adopted(clusterId, initialMembers));
     }
@@ -236,7 +243,7 @@ public final class DataDirectory implements AutoCloseable {
         save(identity.invited(clusterId, members, invitedId));
     }
 
-    /** See {@link Phase#LISTED}. */
+    /** Records that this peer's membership is certain. See {@link Phase#LISTED}. */
     public void listed() throws IOException {
         save(identity.in(Phase.LISTED));
     }
@@ -256,12 +263,12 @@ public final class DataDirectory implements AutoCloseable {
         identity = next;
     }
 
-    /** Recovery instructions for when this directory is unusable. */
+    /** Returns recovery instructions for an operator, for use when this directory is unusable. */
     public String remedy() {
         return RecoveryAdvice.reset(path);
     }
 
-    /** The exception for an I/O error while the directory was opened. */
+    /** Returns the exception to throw for an I/O error that occurred while the directory was being opened. */
     public StartRefusedException unreadable(Exception cause) {
         if (cause instanceof UnsupportedRocksDbException) {
             return new StartRefusedException("cannot start: " + cause.getMessage(), cause);
@@ -274,12 +281,12 @@ public final class DataDirectory implements AutoCloseable {
                         cause);
     }
 
-    /** Makes the next start verify the whole store before using it. */
+    /** Makes the next startup verify the whole store before using it. */
     public void markSuspect(String reason) throws IOException {
         Files.writeString(path.resolve(SUSPECT), reason);
     }
 
-    /** Makes every later start fail with this message. */
+    /** Makes every later startup fail with this message. */
     public void diverged(String reason) throws IOException {
         DurableFiles.write(divergedMarker(), reason.getBytes(StandardCharsets.UTF_8));
     }
@@ -292,7 +299,7 @@ public final class DataDirectory implements AutoCloseable {
         return Files.exists(path.resolve(SUSPECT));
     }
 
-    /** Makes the next start replace the store and the snapshots with the majority's data. */
+    /** Makes the next startup replace the store and the snapshots with the majority's data. */
     public void markDiverged(DivergenceMarker divergenceMarker) throws IOException {
         divergenceMarker.write(path.resolve(OUTVOTED));
     }
@@ -302,7 +309,10 @@ public final class DataDirectory implements AutoCloseable {
         return DivergenceMarker.read(path.resolve(OUTVOTED));
     }
 
-    /** Call only once this peer's id is final, that is, after an invitation has been looked up. */
+    /**
+     * Returns the members whose data this peer has copied. Call only once this peer's id is final, that is, after an
+     * invitation has been looked up.
+     */
     public CopySources copySources() throws IOException {
         if (copySources == null) {
             copySources = new CopySources(path.resolve(PROVENANCE), identity.id());
@@ -314,14 +324,17 @@ public final class DataDirectory implements AutoCloseable {
         return RepairEvidence.in(path);
     }
 
-    /** Clears both markers, after the store was verified or rebuilt. */
+    /**
+     * Deletes the markers of {@link #markSuspect} and {@link #markDiverged}. Call after the store was verified or
+     * rebuilt.
+     */
     public void clearSuspect() throws IOException {
         Files.deleteIfExists(path.resolve(SUSPECT));
         Files.deleteIfExists(path.resolve(OUTVOTED));
         DurableFiles.sync(path);
     }
 
-    /** Where a damaged store is kept until the repair is complete. */
+    /** Returns the directory in which a corrupt store is kept until the repair is complete. */
     public Path damagedStore() {
         return path.resolve(DAMAGED_STORE);
     }
@@ -330,14 +343,14 @@ public final class DataDirectory implements AutoCloseable {
         return path;
     }
 
-    /** The file that records what the founders of a restored cluster agreed on. */
+    /** Returns the file that records what the initial members of a restored cluster agreed on. */
     public Path initialCluster() {
         return path.resolve(FOUNDING);
     }
 
     /**
-     * Cleans up after a crash while founding a restored cluster. Deletes the partial results if the founding had not
-     * taken effect, and the restored data if it had.
+     * Cleans up after a crash during the bootstrap of a restored cluster. Deletes the partial results if the bootstrap
+     * had not taken effect, and the restored data if it had.
      */
     public void discardInterruptedBootstrap() throws IOException {
         if (identity.phase() == Phase.SEEDED) {

@@ -20,6 +20,8 @@ public final class DirectoryReset {
     private DirectoryReset() {}
 
     /**
+     * Moves the peer's state to a new subdirectory.
+     *
      * @param clusterId the id of the cluster that was seen to serve clients
      * @return the directory that now has the files
      * @throws StartRefusedException if the directory is in use, or does not belong to a member of this cluster
@@ -37,7 +39,7 @@ public final class DirectoryReset {
         }
     }
 
-    /** Whether a peer has used the directory, even if its identity is lost. */
+    /** Returns whether a peer has used the directory, even if its identity is lost. */
     static boolean isOfPeer(Path directory) {
         return new IdentityFile(directory).exists()
                 || Files.exists(directory.resolve(DataDirectory.LOCK))
@@ -47,8 +49,8 @@ public final class DirectoryReset {
     }
 
     /**
-     * Whether a reset has set all state aside. Any remaining files were then already there while a peer used the
-     * directory.
+     * Returns whether a reset has set all state aside. Any remaining files were then already there while a peer used
+     * the directory.
      */
     static boolean isComplete(Path directory) throws IOException {
         List<String> names = DurableFiles.names(directory);
@@ -56,7 +58,7 @@ public final class DirectoryReset {
                 && names.stream().noneMatch(DataDirectory::isState);
     }
 
-    /** Whether this entry of a data directory holds the files of an earlier reset. */
+    /** Returns whether this entry of a data directory holds the files of an earlier reset. */
     static boolean isSetAside(String name) {
         return name.startsWith(PREFIX);
     }
@@ -70,7 +72,10 @@ public final class DirectoryReset {
         }
     }
 
-    /** The directory's cluster id, or 0 if unknown: a damaged identity is one of the reasons for a reset. */
+    /**
+     * Returns the directory's cluster id, or 0 if it is unknown. A corrupt identity file is not an error here, because
+     * it is one of the reasons for a reset.
+     */
     private static long clusterOf(IdentityFile file) throws IOException {
         try {
             return file.exists() ? file.read().clusterId() : 0;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param index the entry after which the data was compared
  * @param majority the ids of the members that agreed
- * @param superseded whether the state machine made the data differ, so that nothing points to damage
+ * @param superseded whether the state machine caused the difference, so that there is no sign of corruption
  */
 public record DivergenceMarker(long index, Set<Long> majority, boolean superseded) {
     private static final String SUPERSEDED = "superseded ";
@@ -35,7 +35,7 @@ public record DivergenceMarker(long index, Set<Long> majority, boolean supersede
         DurableFiles.sync(DurableFiles.parent(file));
     }
 
-    /** Returns null if there is no such file. */
+    /** Reads the marker. Returns null if the file does not exist. */
     static @Nullable DivergenceMarker read(Path file) throws IOException {
         if (!Files.exists(file)) {
             return null;

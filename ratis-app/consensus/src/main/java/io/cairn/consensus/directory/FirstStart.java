@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Rejects directories without an identity in which this peer's settings would do harm. Changes nothing in them. */
+/**
+ * Rejects a first startup that would do harm, such as one on a data directory of etcd. Only directories without an
+ * identity are checked, and nothing in them is changed.
+ */
 public final class FirstStart {
     private FirstStart() {}
 

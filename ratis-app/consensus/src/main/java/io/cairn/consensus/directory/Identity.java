@@ -18,7 +18,7 @@ import java.util.List;
  * @param token the cluster token that the directory was created for
  * @param clusterId the cluster id; 0 until the directory has a cluster
  * @param initialMembers the Raft log's initial configuration, used until the store has a configuration
- * @param incarnation the number of starts
+ * @param incarnation the number of times that a peer was started on this directory
  * @param claim random number with which this directory claims its invitation; 0 if not invited
  */
 public record Identity(
@@ -34,9 +34,9 @@ public record Identity(
     public enum Phase {
         /** Has an id and nothing else. */
         NEW,
-        /** Has adopted a founder list; no peer relies on its Raft log yet. */
+        /** Has accepted a list of initial members. No peer relies on its Raft log yet. */
         ADOPTED,
-        /** Has an id and restored data, with which it waits to found a cluster. */
+        /** Has an id and restored data, and waits to bootstrap a cluster from that data. */
         SEEDED,
         /** Like ADOPTED, with a snapshot of the restored data that the Raft log starts after. */
         RESTORED,
@@ -49,7 +49,7 @@ public record Identity(
         LISTED,
         /** Other peers rely on its votes and acknowledgements. */
         STARTED,
-        /** Left its cluster for good. */
+        /** Was permanently removed from its cluster. */
         REMOVED
     }
 
@@ -62,7 +62,7 @@ public record Identity(
         return new SecureRandom().longs().filter(id -> id != 0).findFirst().orElseThrow();
     }
 
-    /** The configuration that the Raft log starts with while the store has none. It never comes from flags. */
+    /** Returns the configuration that the Raft log starts with while the store has none. It never comes from flags. */
     public Configuration initialConfiguration() {
         return new Configuration(initialMembers, List.of());
     }
@@ -93,12 +93,17 @@ public record Identity(
         return new Identity(id, name, token, Phase.JOINING, cluster, members, incarnation, claim);
     }
 
-    /** Whether the peer is to vote in place of a lost identity, which may have been removed already. */
+    /**
+     * Returns whether this peer will become a voter in place of a lost identity, which may have been removed already.
+     */
     public boolean replacesVoter() {
         return phase == Phase.LISTED && claim == 0;
     }
 
-    /** Takes the invitation's id; the directory's original id becomes the claim that proves ownership. */
+    /**
+     * Returns this identity with the invitation's id. The directory's original id becomes the claim that proves
+     * ownership.
+     */
     Identity invited(long cluster, List<Participant> members, long invitedId) {
         return new Identity(invitedId, name, token, Phase.JOINING, cluster, members, incarnation, id);
     }

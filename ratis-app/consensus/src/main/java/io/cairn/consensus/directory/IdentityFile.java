@@ -20,7 +20,8 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
- * Keeps an {@link Identity} on disk: properties with a checksum, replaced atomically, durable when a method returns.
+ * Stores an {@link Identity} as a properties file with a checksum. The file is replaced atomically, and is durable when
+ * a method returns.
  */
 public final class IdentityFile {
     public static final String NAME = "identity";
@@ -40,7 +41,7 @@ public final class IdentityFile {
         return Files.exists(file);
     }
 
-    /** Refuses the directory of an unreleased build. Any other problem is left to {@link #read}. */
+    /** Rejects the directory of an unreleased build. Any other problem is left to {@link #read}. */
     void requireReleasedFormat() throws IOException, StartRefusedException {
         if (exists()
                 && Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
@@ -127,7 +128,7 @@ public final class IdentityFile {
     }
 
     /**
-     * The input of the checksum. Existing files depend on this exact text, including the {@code toString} of
+     * Returns the input of the checksum. Existing files depend on this exact text, including the {@code toString} of
      * {@link Participant}.
      */
     private static String text(Identity i) {

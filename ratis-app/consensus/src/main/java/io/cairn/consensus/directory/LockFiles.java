@@ -13,11 +13,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks files against other processes and against other users in this one. POSIX releases a process' lock when any descriptor of the file is
- * closed, so a file that is locked here is never opened a second time. Thread-safe.
+ * Locks files against other processes and against other code in this process. POSIX releases a process's lock when any
+ * descriptor of the file is closed, so a file that is locked here is never opened a second time. Thread-safe.
  */
 final class LockFiles {
-    /** By the identity of the file, which no other file can have while the channel is open. */
+    /**
+     * The channels that hold a lock, by the file's identity. No other file can have that identity while the channel is
+     * open.
+     */
     private static final Map<Object, FileChannel> HELD = new HashMap<>();
 
     /** Channels that must stay open because another copy of Cairn in this JVM held the lock. The next attempt reuses them. */
@@ -32,7 +35,7 @@ final class LockFiles {
         return tryLock(file, false, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     }
 
-    /** Like {@link #tryExclusive}, but needs no write permission, and lets other processes do the same. */
+    /** Like {@link #tryExclusive}, but takes a shared lock, which needs no write permission. */
     static @Nullable FileChannel tryShared(Path file) throws IOException {
         return tryLock(file, true, StandardOpenOption.READ);
     }

@@ -12,7 +12,7 @@ public final class RecoveryAdvice {
 
     private RecoveryAdvice() {}
 
-    /** Advice for damaged files on a working disk. */
+    /** Returns the advice for corrupt files on a working disk. */
     static String reset(Path directory) {
         return "If the other members serve clients, run `" + resetCommand(directory)
                 + "` with their --endpoints and start this peer again: it fetches the data from them. "
@@ -23,7 +23,7 @@ public final class RecoveryAdvice {
         return "cairn member reset " + quoted(directory);
     }
 
-    /** Advice for a failing disk. */
+    /** Returns the advice for a failing disk. */
     static String replaceDisk(Path directory) {
         return "If the disk is broken and the other members serve clients, start this peer on a new disk with"
                 + " --initial-cluster-state=existing: it fetches the data from them. " + otherwise(directory);

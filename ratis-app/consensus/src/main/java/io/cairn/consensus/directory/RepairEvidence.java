@@ -23,12 +23,12 @@ public record RepairEvidence(Path directory) {
     private static final String SUPERSEDED = "superseded";
     private static final Duration REPAIR_INTERVAL = Duration.ofDays(1);
 
-    /** The evidence in a peer's data directory, whether or not there is any. */
+    /** Returns the location of the evidence in a data directory. The evidence need not exist. */
     public static RepairEvidence in(Path dataDirectory) {
         return new RepairEvidence(dataDirectory.resolve(NAME));
     }
 
-    /** When the damage was found; empty if there is no evidence. */
+    /** Returns the time at which the corruption was found; empty if there is no evidence. */
     public Optional<Instant> time() {
         try {
             return Optional.of(
@@ -53,19 +53,28 @@ public record RepairEvidence(Path directory) {
                 .orElse(null);
     }
 
-    /** Makes room for the evidence of a new repair, and notes its reason in the store that is about to be set aside. */
+    /**
+     * Deletes the evidence of the previous repair, and writes the reason for the new repair into the store that is
+     * about to be set aside.
+     */
     public void begin(Path store, String reason) throws IOException {
         DurableFiles.delete(directory);
         DurableFiles.write(store.resolve(REASON), (reason + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Like {@link #begin}, for a store that is intact. Such evidence has no {@link #time}, and prevents no repair. */
+    /**
+     * Like {@link #begin}, but for a store that is intact. Such evidence has no {@link #time}, and does not block a
+     * later repair.
+     */
     public void beginWithoutDamage(Path store, String reason) throws IOException {
         begin(store, reason);
         DurableFiles.rename(store.resolve(REASON), store.resolve(SUPERSEDED));
     }
 
-    /** Keeps the replaced store, and the snapshots that were set aside and share its tables. */
+    /**
+     * Moves the replaced store into the evidence directory, together with the snapshots that were set aside and share
+     * its tables.
+     */
     public void keep(Path store, List<Path> snapshots) throws IOException {
         for (Path snapshot : snapshots) {
             Path kept = store.resolve(String.valueOf(snapshot.getFileName()));

@@ -10,7 +10,7 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records why the peer stopped, so that the next start can act on it immediately. */
+/** Records why the peer stopped, so that the next startup can act on it immediately. */
 public record StopReason(DataDirectory directory, FailStop failStop) implements FailStop {
     private static final Logger LOG = LoggerFactory.getLogger(StopReason.class);
 

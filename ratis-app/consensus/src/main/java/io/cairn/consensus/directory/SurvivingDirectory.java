@@ -21,7 +21,11 @@ public final class SurvivingDirectory implements AutoCloseable {
         this.lockFile = lockFile;
     }
 
-    /** @throws StartRefusedException if the directory is in use, is not a data directory, or has no readable identity */
+    /**
+     * Opens the directory and takes a shared lock on it.
+     *
+     * @throws StartRefusedException if the directory is in use, is not a data directory, or has no readable identity
+     */
     public static SurvivingDirectory open(Path path) throws IOException, StartRefusedException {
         IdentityFile file = new IdentityFile(path);
         if (!Files.isDirectory(path) || !file.exists()) {
@@ -40,7 +44,10 @@ public final class SurvivingDirectory implements AutoCloseable {
         }
     }
 
-    /** A shared lock needs no write permission and conflicts with a running peer's lock. */
+    /**
+     * Takes a shared lock, which needs no write permission and conflicts with a running peer's lock. Returns null if
+     * there is no lock file.
+     */
     private static @Nullable FileChannel lock(Path path) throws IOException, StartRefusedException {
         Path lock = path.resolve(DataDirectory.LOCK);
         if (!Files.exists(lock)) {

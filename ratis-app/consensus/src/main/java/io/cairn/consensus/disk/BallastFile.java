@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.SplittableRandom;
 
-/** A ballast file that holds disk space until it is needed. Modified by one thread only. */
+/**
+ * The reserve file, which occupies disk space so that the space can be freed in an emergency. Modified by one thread
+ * only.
+ */
 final class BallastFile {
     static final String NAME = "reserve";
 
@@ -19,7 +22,7 @@ final class BallastFile {
     private volatile long held;
 
     /**
-     * Adopts the file left by an earlier process.
+     * Takes over the file that an earlier process left, if there is one.
      *
      * @param bytes the full size; 0 disables the reserve
      */
@@ -35,12 +38,12 @@ final class BallastFile {
         }
     }
 
-    /** The full size. */
+    /** Returns the size of the complete file. */
     long bytes() {
         return bytes;
     }
 
-    /** The current size. Thread-safe. */
+    /** Returns the current size. Thread-safe. */
     long held() {
         return held;
     }

@@ -5,16 +5,23 @@ import io.cairn.consensus.DiskWatermarks;
 
 /** Maps free space to a level. */
 record DiskLevelPolicy(DiskWatermarks marks) {
-    /** Hysteresis: leaving a level takes an extra 1/n of its mark, or the level would flap with every write. */
+    /**
+     * Leaving a level requires an extra 1/n of its watermark. Without this hysteresis, the level would flap with every
+     * write.
+     */
     private static final int CLEAR_PART = 4;
 
     /**
-     * FULL starts at 1/n of the mark at which a peer gives up leadership. The remainder is for work already accepted: a
-     * flush, a compaction, votes.
+     * FULL starts at 1/n of the watermark at which a peer gives up leadership. The remaining space is for work that was
+     * already accepted, such as a flush, a compaction or a vote.
      */
     private static final int FULL_PART = 2;
 
-    /** @param free free bytes assuming a full reserve, so that releasing or rebuilding it does not change the level */
+    /**
+     * Returns the level for the free space, given the current level.
+     *
+     * @param free free bytes assuming a full reserve, so that releasing or rebuilding it does not change the level
+     */
     Level next(Level now, long free) {
         if (free < bound(Level.FULL, marks.refuseBytes() / FULL_PART, now)) {
             return Level.FULL;

@@ -111,12 +111,14 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
         return isFull(member) && hasHealthyMajority() && canDecide();
     }
 
-    /** Whether this peer currently rejects entries. Thread-safe. */
+    /** Returns whether this peer currently rejects entries. Thread-safe. */
     public boolean rejectsEntries() {
         return rejectsEntries(ownId);
     }
 
-    /** Whether a peer currently rejects entries. Known for this peer, and for others while this peer is leader. */
+    /**
+     * Returns whether a peer currently rejects entries. Known for this peer, and for others while this peer is leader.
+     */
     public boolean rejectsEntries(long peer) {
         if (peer == ownId) {
             // A peer that knows no leader may be needed to establish a new one.
@@ -131,7 +133,7 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
         return last != null && clock.nanoTime() - last.atNanos() < REPORT_TIMEOUT.toNanos() ? last : null;
     }
 
-    /** Call after each disk check. Single-threaded; never blocks. */
+    /** Reacts to the result of a disk check. Call after each check, from one thread. Never blocks. */
     public void update(DiskSpace measured) {
         space = measured;
         long now = clock.nanoTime();
@@ -190,8 +192,8 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     }
 
     /**
-     * Whether this peer leads and has all reports. Call it after {@link #hasHealthyMajority()}: to a leader that has
-     * stepped down meanwhile, all followers look unresponsive.
+     * Returns whether this peer is the leader and has all reports. Call it after {@link #hasHealthyMajority()}, because
+     * all followers look unresponsive to a leader that has stepped down in the meantime.
      */
     private boolean canDecide() {
         Leader current = leader;
@@ -226,7 +228,8 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     }
 
     /**
-     * Whether a majority has space without the nearly full peers, and a majority accepts entries without the full ones.
+     * Returns whether a majority has space without the nearly full peers, and a majority accepts entries without the
+     * full ones.
      */
     private boolean hasHealthyMajority() {
         Configuration configuration = raft.configuration();
@@ -244,7 +247,7 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
         return Majority.isReached(Math.min(withSpace, accepting), voters.size());
     }
 
-    /** Whether a peer's disk is not nearly full, as far as is known here. Thread-safe. */
+    /** Returns whether a peer's disk is not nearly full, as far as is known here. Thread-safe. */
     public boolean hasSpace(long voter) {
         return voter == ownId ? !space.isNearlyFull() : lastReport(voter) == null;
     }

@@ -14,16 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Times one small synchronous write each second. A hung disk blocks whichever thread happens to write next, or none in
- * an idle cluster, so only a write of its own tells a peer that the disk is to blame. Thread-safe.
+ * Times one small synchronous write per second. A hung disk blocks whichever thread writes next, and in an idle cluster
+ * it blocks none. A dedicated write is therefore the only way to identify the disk as the cause of a stall.
+ * Thread-safe.
  */
 public final class DiskProbe implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);
 
-    /** As often as a busy peer syncs its commit index, which costs it nothing measurable. */
+    /** A busy peer syncs its commit index at the same rate, without a measurable cost. */
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** A disk is only as slow as the fastest of this many writes, so that a burst of other I/O does not count. */
+    /** The reported latency is the fastest of this many writes, so that a burst of other I/O does not affect it. */
     private static final int SAMPLES = 3;
 
     /** Writes to the disk, and blocks until the write is durable. */
@@ -36,7 +37,7 @@ public final class DiskProbe implements AutoCloseable {
     private final Clock clock;
     private final Scheduler scheduler;
 
-    /** Confined to the scheduler. */
+    /** The durations of the latest writes. Confined to the scheduler. */
     private final long[] tookNanos = new long[SAMPLES];
 
     private int next;
@@ -52,7 +53,7 @@ public final class DiskProbe implements AutoCloseable {
         this.scheduler = scheduler;
     }
 
-    /** A write that needs neither a file nor free space: it updates the directory's modification time. */
+    /** Returns a write that updates the directory's modification time, which needs neither a file nor free space. */
     public static Write touching(Path directory, Clock clock) {
         return () -> {
             Files.setLastModifiedTime(directory, FileTime.fromMillis(clock.currentTimeMillis()));
@@ -70,7 +71,7 @@ public final class DiskProbe implements AutoCloseable {
         try {
             write.run();
         } catch (IOException e) {
-            // A disk that fails stops the peer at its next real write.
+            // The error is ignored here, because a failing disk stops the peer at its next real write.
             LOG.debug("the test write failed", e);
         }
         tookNanos[next] = clock.nanoTime() - begun;
@@ -80,13 +81,13 @@ public final class DiskProbe implements AutoCloseable {
         scheduler.schedule(INTERVAL, this::probe);
     }
 
-    /** How long the write in progress has taken so far; zero if there is none. */
+    /** Returns how long the write in progress has taken so far; zero if there is none. */
     public Duration pending() {
         Long begun = begunNanos;
         return begun == null ? Duration.ZERO : Duration.ofNanos(clock.nanoTime() - begun);
     }
 
-    /** The duration of the fastest of the last three writes; zero until there have been three. */
+    /** Returns the duration of the fastest of the last three writes; zero until there have been three. */
     public Duration latency() {
         return Duration.ofNanos(fastestNanos);
     }

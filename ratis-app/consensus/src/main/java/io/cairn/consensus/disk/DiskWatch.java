@@ -34,15 +34,18 @@ public final class DiskWatch implements AutoCloseable {
 
     private static final Duration AMPLE_POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Backoff after a rebuild fails for lack of space. */
+    /** The delay before retrying a rebuild of the reserve that failed for lack of space. */
     private static final Duration REBUILD_BACKOFF = Duration.ofSeconds(10);
 
-    /** Half a second: how long to wait for whatever is filling the disk to use up the rest. */
+    /**
+     * The number of polls (half a second) to wait for the writer that is filling the disk to use up the remaining
+     * space.
+     */
     private static final int WAIT_POLLS = 10;
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-    /** A drop in free space between two checks that exceeds what the peer itself writes. */
+    /** If free space drops by more than this between two checks, it falls faster than the peer itself writes. */
     private static final long FAST_BYTES = 8L << 20;
 
     private static final int MIB_SHIFT = 20;
@@ -98,12 +101,12 @@ public final class DiskWatch implements AutoCloseable {
         listener.accept(space);
     }
 
-    /** Call once snapshots can be taken. */
+    /** Starts the periodic checks. Call once snapshots can be taken. */
     public void start() {
         scheduler.execute(this::poll);
     }
 
-    /** The result of the latest check. Thread-safe. */
+    /** Returns the result of the latest check. Thread-safe. */
     public DiskSpace space() {
         return space;
     }
@@ -174,8 +177,9 @@ public final class DiskWatch implements AutoCloseable {
     }
 
     /**
-     * The reserve is released as late as possible, since whatever is filling the disk would consume it too. So wait for
-     * that writer to stop, which shows as no change between two checks.
+     * Returns whether the reserve must be released now. It is released as late as possible, since the writer that is
+     * filling the disk would consume it too. This method therefore waits for that writer to stop, which shows as no
+     * change between two checks.
      */
     private boolean isReserveNeeded(long usable) {
         boolean low = reserve.held() > 0 && usable < Math.min(reserve.bytes(), StartSpace.NEEDED_BYTES);
@@ -236,7 +240,7 @@ public final class DiskWatch implements AutoCloseable {
         }
     }
 
-    /** Nothing is written after this returns. */
+    /** Stops the checks, and waits for a check in progress so that nothing is written afterwards. */
     @Override
     public void close() {
         closed = true;

@@ -23,7 +23,8 @@ public final class EarlyPurge {
     private long nextNanos;
 
     /**
-     * @param applied index of the last entry that changed the state: without a newer entry, a snapshot frees no space
+     * @param applied the index of the last entry that changed the state. A snapshot frees space only if this index has
+     *     advanced
      */
     public EarlyPurge(Supplier<CompletableFuture<?>> snapshotAndPurge, LongSupplier applied, Clock clock) {
         this.snapshotAndPurge = snapshotAndPurge;

@@ -5,15 +5,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Reports free disk space. Thread-safe; cheap enough to call many times a second. */
+/** Reports free disk space. Thread-safe; cheap enough to call many times per second. */
 public interface FreeSpace {
     /** Free space is unknown because the directory does not exist. */
     long UNKNOWN = -1;
 
-    /** Bytes this process can still write on the fullest disk, or {@link #UNKNOWN}. */
+    /** Returns the bytes that this process can still write on the fullest disk, or {@link #UNKNOWN}. */
     long usableBytes();
 
-    /** The size of the data directory's disk, or 0 if unknown. */
+    /** Returns the size of the data directory's disk, or 0 if unknown. */
     long totalBytes();
 
     /**
@@ -23,7 +23,7 @@ public interface FreeSpace {
      * @param directories the directories to check, with the data directory first
      */
     record DirectoryDisk(List<File> directories) implements FreeSpace {
-        /** A data directory and its subdirectories that could be separate mounts. */
+        /** Returns the disk of a data directory, including the subdirectories that could be separate mounts. */
         public static DirectoryDisk of(Path dataDir) {
             return new DirectoryDisk(Stream.of("", "raft", "store", "snapshots")
                     .map(name -> dataDir.resolve(name).toFile())

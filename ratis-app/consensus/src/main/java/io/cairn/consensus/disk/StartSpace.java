@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that there is enough disk space to start. A peer that fails the check can be restarted later as is. */
+/**
+ * Checks that there is enough disk space for startup. A peer that fails the check can be restarted once space has been
+ * freed.
+ */
 public final class StartSpace {
     /** Space for the next Raft log file and for what the store writes when it opens. */
     static final long NEEDED_BYTES = 16L << 20;
@@ -14,7 +17,7 @@ public final class StartSpace {
     private StartSpace() {}
 
     /**
-     * Releases the reserve if necessary. No other process may be using the data directory.
+     * Checks the free space, and releases the reserve if necessary. No other process may be using the data directory.
      *
      * @return a one-line message for the operator, or null if there is enough space or free space is not known yet
      */

@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * How much of the data directory's disk a transfer may use. The rest is the reserve, or headroom so that this peer
- * neither runs out of space nor makes the cluster reject writes. Thread-safe.
+ * Computes how much of the data directory's disk a snapshot transfer may use. The rest is kept for the reserve file and
+ * as headroom, so that this peer neither runs out of space nor makes the cluster reject writes. Thread-safe.
  */
 public record TransferSpace(FreeSpace disk, DiskWatermarks marks, Path dataDir) {
 
@@ -16,7 +16,7 @@ public record TransferSpace(FreeSpace disk, DiskWatermarks marks, Path dataDir) 
         return new TransferSpace(DirectoryDisk.of(dataDir), marks, dataDir);
     }
 
-    /** The bytes available now, or {@link Long#MAX_VALUE} if unknown. */
+    /** Returns the bytes available now, or {@link Long#MAX_VALUE} if unknown. */
     public long bytes() {
         long usable = disk.usableBytes();
         if (usable == FreeSpace.UNKNOWN) {
@@ -26,7 +26,7 @@ public record TransferSpace(FreeSpace disk, DiskWatermarks marks, Path dataDir) 
         return Math.max(0, usable - kept - reserveMissing());
     }
 
-    /** The bytes missing from the reserve, which may have been released or not built yet. */
+    /** Returns the bytes missing from the reserve, which may have been released or not built yet. */
     private long reserveMissing() {
         try {
             return Math.max(0, marks.reserveBytes() - Files.size(dataDir.resolve(BallastFile.NAME)));

@@ -22,14 +22,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the leader how fast this follower could do its work. The follower knows how long its own syncs and applies take,
- * and measures the network by sending the other voters a sample of the bytes that are pending. Thread-safe; never blocks.
+ * Responds to the leader with an estimate of how fast this follower could do the leader's work. The follower knows how
+ * long its own syncs and applies take. It measures the network by sending the other voters a ping whose size matches
+ * the pending work, up to a limit. Thread-safe; never blocks.
  */
 final class EstimateService implements PeerService.Call {
-    /** Several frames of any network, and little beside the traffic that it stands for. More bytes are extrapolated. */
+    /**
+     * The largest ping. It spans several frames on any network, and is small compared with the traffic that it
+     * represents. The time for more bytes is extrapolated.
+     */
     static final int SAMPLE_BYTES_MAX = 64 << 10;
 
-    /** Twice what a leader has in flight. A follower that lacks more is catching up, and could not take over. */
+    /**
+     * Twice the number of entries that a leader can have in flight. A follower that lacks more is catching up, and
+     * could not take over.
+     */
     static final int MISSING_ENTRIES_MAX = 2 * Pipelining.DEPTH_MAX;
 
     private final long ownId;
@@ -59,7 +66,7 @@ final class EstimateService implements PeerService.Call {
         this.apply = new IndexDelay(raft::commit, local::appliedIndex, clock);
     }
 
-    /** Call at each {@link LeadershipLimits#pollInterval}. */
+    /** Updates the measurements. Call at each {@link LeadershipLimits#pollInterval}. */
     void poll() {
         sync.poll();
         apply.poll();
@@ -68,7 +75,8 @@ final class EstimateService implements PeerService.Call {
     @Override
     public CompletableFuture<PeerResponse.Builder> handle(PeerRequest call) {
         EstimateRequest request = call.getEstimate();
-        // A follower whose disk hangs at its first entry after a pause still polls as rarely as an idle one.
+        // The measurements may be old, because a follower whose disk hangs at the first entry after an idle period
+        // still polls at the idle rate.
         poll();
         long missing = request.getLastIndex() - local.lastIndex();
         long entryBytes = missing > 0 ? request.getEntryBytes() : 0;
@@ -97,8 +105,9 @@ final class EstimateService implements PeerService.Call {
     }
 
     /**
-     * The bytes that wait for the link to the leader. Entries that this peer already lacked at the previous request are such
-     * bytes too, although the leader may have committed them with other followers. Their size is not known here.
+     * Returns the bytes that are waiting for the link to the leader. They include entries that this peer already lacked
+     * at the previous request, even if the leader has committed them with other followers. The size of those entries is
+     * unknown here, so they count as the largest sample.
      */
     private long waitingBytes(EstimateRequest request) {
         boolean lagging = previousLastIndex.getAndSet(request.getLastIndex()) > local.lastIndex() && !local.isCutOff();
@@ -109,7 +118,10 @@ final class EstimateService implements PeerService.Call {
         return sync.recentNanos(limits.stall()) + apply.recentNanos(limits.stall());
     }
 
-    /** Errs on the slow side, since it also multiplies the round trip. That can only keep a leader in place. */
+    /**
+     * Scales the time of a sample to more bytes. The result is too high, since the round-trip time is scaled too. That
+     * error is safe, because it can only prevent a leadership transfer.
+     */
     private static long extrapolate(long sampleNanos, long bytes) {
         return sampleNanos * Math.max(1, bytes / SAMPLE_BYTES_MAX);
     }
@@ -122,7 +134,10 @@ final class EstimateService implements PeerService.Call {
         return leaderPings;
     }
 
-    /** Completes with true as soon as this peer and those that have responded are a majority, or else with false. */
+    /**
+     * Pings the voters other than the leader. Completes with true as soon as this peer and the responders form a
+     * majority, and otherwise with false.
+     */
     private CompletableFuture<Boolean> pingMajorityWithout(long leader, int bytes) {
         Configuration members = raft.configuration();
         Set<Long> reached = new HashSet<>(Set.of(ownId));
@@ -147,7 +162,7 @@ final class EstimateService implements PeerService.Call {
                 .handle((response, failure) -> failure == null || isUnknownCall(failure));
     }
 
-    /** Whether the callee responded, but runs version 1.0.0, which lacks the calls of this package. */
+    /** Returns whether the callee responded, but runs version 1.0.0, which lacks the calls of this package. */
     static boolean isUnknownCall(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         return cause instanceof PeerRefusalException refusal && refusal.reason() == Refusal.Reason.NOT_READY;

@@ -12,20 +12,29 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the other voters have last told the leader through their {@link EstimateService}. Each is asked once
- * in an election timeout, and sooner when an entry is overdue. Thread-safe; never blocks.
+ * The latest estimates that the leader has received from the {@link EstimateService} of each other voter. Each voter is
+ * queried once per election timeout, and more often while an entry is overdue. Thread-safe; never blocks.
  */
 final class FollowerEstimates {
-    /** A follower rests this many times as long as its samples took, so that they leave a thin link mostly free. */
+    /**
+     * The pause between two queries is at least this multiple of the time that the follower's samples took, so that the
+     * samples leave a slow link mostly free.
+     */
     private static final int REST_FACTOR = 3;
 
-    /** A follower of version 1.0.0 gives no estimate. It is taken to be fast, or no leader would ever hand over to it. */
+    /**
+     * The estimate for a follower of version 1.0.0, which reports none. Such a follower is assumed to be fast, or no
+     * leader would ever transfer leadership to it.
+     */
     private static final EstimateResponse ASSUMED =
             EstimateResponse.newBuilder().setCanLead(true).build();
 
     /** @param overdue whether an entry was overdue when the request was sent */
     private record Estimate(EstimateRequest request, boolean overdue, EstimateResponse response, long answeredNanos) {
-        /** An estimate for an idle leader or for much smaller entries says nothing about the entries in flight. */
+        /**
+         * Returns whether this estimate applies to the entries in flight. It does not if it was made for an idle leader
+         * or for much smaller entries.
+         */
         boolean covers(long entryBytes) {
             return overdue && 2 * request.getEntryBytes() >= entryBytes;
         }
@@ -50,12 +59,12 @@ final class FollowerEstimates {
         this.clock = clock;
     }
 
-    /** Call when the term or the leader has changed. */
+    /** Discards all estimates. Call when the term or the leader has changed. */
     synchronized void clear() {
         estimates.clear();
     }
 
-    /** Asks the followers whose turn it is. */
+    /** Requests a new estimate from each follower whose estimate is due. */
     synchronized void refresh(List<Long> followers, boolean overdue) {
         estimates.keySet().retainAll(followers);
         long now = clock.nanoTime();
@@ -68,7 +77,10 @@ final class FollowerEstimates {
         }
     }
 
-    /** The call avoids the quick connection, which the reads of a leader with a thin link keep clogged. */
+    /**
+     * Requests an estimate. The call does not use the connection for quick calls, which reads keep congested if the
+     * leader has a slow link.
+     */
     private void ask(long follower, boolean overdue) {
         EstimateRequest request = EstimateRequest.newBuilder()
                 .setLastIndex(local.lastIndex())
@@ -85,7 +97,10 @@ final class FollowerEstimates {
                 .thenAccept(response -> answered(follower, new Estimate(request, overdue, response, clock.nanoTime())));
     }
 
-    /** The commands of one follower's clients stand for all: the others then test their links with as many bytes. */
+    /**
+     * Returns the largest backlog of commands that any follower has reported. All followers then test their links with
+     * that many bytes.
+     */
     private long proposalBytes() {
         return estimates.values().stream()
                 .mapToLong(estimate -> estimate.response().getProposalBytes())
@@ -98,7 +113,10 @@ final class FollowerEstimates {
         estimates.put(follower, estimate);
     }
 
-    /** The followers that respond, but need a leader that works before they can help to commit. */
+    /**
+     * Returns the followers that respond, but that a working leader must bring up to date before they can help to
+     * commit.
+     */
     synchronized List<Long> catchingUp() {
         return estimates.entrySet().stream()
                 .filter(estimate -> estimate.getValue().response().getCatchingUp())
@@ -107,7 +125,8 @@ final class FollowerEstimates {
     }
 
     /**
-     * The followers that the leader is clearly behind, each with how long work has waited for the leader, in nanoseconds.
+     * Returns the followers that would be clearly faster than the leader. Each is mapped to the time that work has
+     * waited for the leader, in nanoseconds.
      *
      * @param pendingNanos how long the leader's oldest entry has waited to be applied
      */

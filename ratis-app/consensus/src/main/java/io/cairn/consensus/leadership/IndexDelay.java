@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Measures how long one Raft log index takes to catch up with another, for example the applied index with the commit
- * index. It follows one entry at a time and only reads the two indices, so it costs the thread that does the work nothing
- * and cannot hang with it. The results are too low by up to two intervals between polls. Thread-safe.
+ * index. It tracks one entry at a time and only reads the two indices, so it adds no cost to the measured thread and
+ * keeps working if that thread hangs. The results are too low by up to two intervals between polls. Thread-safe.
  */
 final class IndexDelay {
     private static final long NONE = 0;
@@ -16,7 +16,7 @@ final class IndexDelay {
     private final LongSupplier done;
     private final Clock clock;
 
-    /** The entry that is being followed, and since when. */
+    /** The entry that is being tracked, and since when. */
     private long index = NONE;
 
     private long sinceNanos;
@@ -35,7 +35,10 @@ final class IndexDelay {
         this.completedNanos = clock.nanoTime();
     }
 
-    /** Returns whether work was completed since the last poll: the entry that it followed, or else any entry. */
+    /**
+     * Reads both indices. Returns whether the tracked entry has completed since the last poll or, if no entry was
+     * tracked, whether any entry has.
+     */
     synchronized boolean poll() {
         long now = clock.nanoTime();
         long reached = done.getAsLong();
@@ -56,18 +59,21 @@ final class IndexDelay {
         return completed;
     }
 
-    /** Forgets the entry that is being followed. */
+    /** Stops tracking the current entry. */
     synchronized void reset() {
         index = NONE;
         pendingNanos = 0;
     }
 
-    /** How long the entry that is being followed had waited at the last poll; 0 if there is none. */
+    /** Returns how long the tracked entry had waited at the last poll; 0 if there is none. */
     synchronized long pendingNanos() {
         return pendingNanos;
     }
 
-    /** The longer of the current wait and the previous one, unless the previous one ended longer ago than this. */
+    /**
+     * Returns the longer of the current wait and the previous wait. The previous wait counts only if it ended within
+     * the given time.
+     */
     synchronized long recentNanos(Duration within) {
         boolean recent = clock.nanoTime() - completedNanos < within.toNanos();
         return Math.max(pendingNanos, recent ? tookNanos : 0);

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * How long a follower takes to reach the leader of one term. Raft needs only the connections that the leader opens, so it
- * would keep a leader to which the followers can forward neither reads nor writes. Thread-safe.
+ * Measures how long a follower takes to reach the leader of one term. Raft needs only the connections that the leader
+ * opens, so Raft alone would keep a leader to which the followers can forward neither reads nor writes. Thread-safe.
  */
 final class LeaderPings {
     private final long term;
@@ -29,7 +29,10 @@ final class LeaderPings {
         return term;
     }
 
-    /** Sends a ping, which completes with whether the leader responded, unless the previous one is still in flight. */
+    /**
+     * Sends a ping, unless the previous ping is still in flight. The ping's future completes with whether the leader
+     * responded.
+     */
     void send(Supplier<CompletableFuture<Boolean>> ping) {
         if (begin()) {
             ping.get().thenAccept(this::end);
@@ -56,7 +59,10 @@ final class LeaderPings {
         }
     }
 
-    /** How long the last successful ping took, or how long this follower has been trying since, whichever is longer. */
+    /**
+     * Returns how long the last successful ping took, or how long this follower has been trying since, whichever is
+     * longer.
+     */
     synchronized long waitedNanos() {
         return Math.max(tookNanos, waiting ? clock.nanoTime() - sinceNanos : 0);
     }

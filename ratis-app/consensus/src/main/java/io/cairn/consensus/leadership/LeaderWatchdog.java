@@ -23,12 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Judges a leader by its progress: <b>a leader that has work pending and falls clearly behind what a majority could do
- * without it hands over.</b>
+ * Transfers leadership away from a leader that has pending work and is clearly slower than a majority would be without
+ * it.
  *
  * <p>The leader measures only how long work waits for it, from the append of an entry until it is applied, and from a
  * follower's call until the response. The followers estimate how long the same work would take among themselves. The
- * cause therefore does not matter. It may be a hung or slow disk, a stuck apply thread, a thin link, or a firewall. And
+ * cause therefore does not matter. It may be a hung or slow disk, a stuck apply thread, a slow link, or a firewall. And
  * if all peers are equally slow, the estimates are slow too, and the leader stays.
  *
  * <p>A leader that hears from no majority at all steps down, which Raft calls check-quorum. Ratis does that only while
@@ -38,17 +38,20 @@ public final class LeaderWatchdog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatchdog.class);
 
     /**
-     * The patience with a slow leader doubles each time that this peer has handed over, up to this many times. If the load
-     * that slows the leader moves with leadership, handing over does not help.
+     * The time for which a slow leader is tolerated doubles with each transfer by this peer, up to this many times. If
+     * the load that slows the leader moves with leadership, repeated transfers do not help.
      */
     private static final int DOUBLINGS_MAX = 6;
 
-    /** After this long without handing over, the earlier times no longer count. Several times the longest patience. */
+    /**
+     * The backoff is reset after this many election timeouts without a transfer. That is several times the longest
+     * backoff.
+     */
     private static final int BACKOFF_RESET_ELECTION_TIMEOUTS = 600;
 
     /**
-     * Time without completed work makes up for being behind this many times more slowly. A few slow writes in a row thus
-     * count, but not the odd delay over a quiet day.
+     * {@link #behindNanos} decreases this many times more slowly while no work completes. A few slow writes in a row
+     * therefore add up, but occasional delays over a quiet day do not.
      */
     private static final int IDLE_RECOVERY_DIVISOR = 20;
 
@@ -67,7 +70,9 @@ public final class LeaderWatchdog implements AutoCloseable {
     /** How long each voter has not responded while this peer was running as the leader. */
     private Map<Long, Long> silentNanos = Map.of();
 
-    /** Rises while the leader is behind, and falls with the work that it completes in time. */
+    /**
+     * The accumulated time for which this leader has been behind. It decreases while the leader completes work in time.
+     */
     private long behindNanos;
 
     /** Whether the last poll found this leader behind. Other threads read it. */
@@ -77,9 +82,10 @@ public final class LeaderWatchdog implements AutoCloseable {
     private long handedOverNanos;
 
     /**
-     * Registers the calls that other peers' watchdogs make.
+     * Registers the handlers for the calls from other peers' watchdogs.
      *
-     * @param scheduler a scheduler whose tasks may block, since a transfer can wait for a lock of Ratis; closed with this watchdog
+     * @param scheduler a scheduler whose tasks may block, since a transfer can wait for a lock of Ratis; closed with
+     *     this watchdog
      */
     public LeaderWatchdog(
             MemberChanges raft,
@@ -110,8 +116,8 @@ public final class LeaderWatchdog implements AutoCloseable {
     }
 
     /**
-     * Whether this leader keeps up and all members respond. As long as that holds and there are no writes, the scheduler may poll less
-     * often. Thread-safe; never blocks.
+     * Returns whether this leader keeps up and all members respond. As long as that holds and there are no writes, the
+     * scheduler may poll less often. Thread-safe; never blocks.
      */
     public boolean isHealthy() {
         for (Participant member : raft.configuration().current()) {
@@ -156,8 +162,9 @@ public final class LeaderWatchdog implements AutoCloseable {
     }
 
     /**
-     * A long silence grows by only one interval with each poll, so that a pause of this process does not count as the voter's silence. A
-     * short one counts in full, because the polls of an idle leader are further apart.
+     * Returns how long a voter has been silent, in nanoseconds. A long silence grows by only one interval per poll, so
+     * that a pause of this process does not count as the voter's silence. A short silence counts in full, because the
+     * polls of an idle leader are further apart.
      */
     private long silenceOf(long voter) {
         long silent = voter == ownId ? 0 : TimeUnit.MILLISECONDS.toNanos(raft.silentMillis(voter));
@@ -190,9 +197,9 @@ public final class LeaderWatchdog implements AutoCloseable {
     }
 
     /**
-     * Whether the others would be a majority if this leader brought those that lag up to date. That counts only if the
-     * leader does not itself wait for them, since a successor would have to wait as well, and only after a longer time,
-     * since a new leader interrupts their snapshot transfers.
+     * Returns whether the other voters would form a majority if this leader brought the lagging followers up to date.
+     * This counts only if the leader is not itself waiting for the lagging followers, since a successor would have to
+     * wait as well. It also requires a longer delay, since a change of leader interrupts their snapshot transfers.
      */
     private boolean isKeepingFromMajority(Configuration members, Map<Long, Long> faster) {
         return !faster.isEmpty()
@@ -205,7 +212,10 @@ public final class LeaderWatchdog implements AutoCloseable {
         return Stream.concat(some.stream(), others.stream()).collect(Collectors.toSet());
     }
 
-    /** Counts polls instead of time, so that a pause of this process counts only once. */
+    /**
+     * Updates {@link #behindNanos}. It counts polls instead of elapsed time, so that a pause of this process counts
+     * only once.
+     */
     private void account(boolean behind, boolean completed) {
         long step = limits.pollInterval().toNanos();
         if (behind) {
@@ -216,7 +226,10 @@ public final class LeaderWatchdog implements AutoCloseable {
         wasBehind = behind;
     }
 
-    /** The backoff spares only a leader that still completes its work. */
+    /**
+     * Returns how long this leader may be behind before it transfers leadership. The backoff does not apply if its work
+     * is stuck.
+     */
     private long patienceNanos(long waitedNanos) {
         Duration reset = limits.electionTimeout().multipliedBy(BACKOFF_RESET_ELECTION_TIMEOUTS);
         if (clock.nanoTime() - handedOverNanos >= reset.toNanos()) {
@@ -226,8 +239,9 @@ public final class LeaderWatchdog implements AutoCloseable {
     }
 
     /**
-     * A transfer fails if the successor cannot be brought up to date in time, if this leader has not applied an entry of
-     * its term, and during a change of members. The others then hold an ordinary election.
+     * Transfers leadership to the most up-to-date of the faster followers. The transfer fails if the successor cannot
+     * be brought up to date in time, if this leader has not applied an entry of its term, or during a membership
+     * change. This leader then steps down, and the others hold an ordinary election.
      */
     private void handOver(Map<Long, Long> faster) {
         long successor = Collections.max(faster.keySet(), Comparator.comparingLong(raft::commitOf));
@@ -240,7 +254,7 @@ public final class LeaderWatchdog implements AutoCloseable {
                 stepDown();
             }
         });
-        // This comes last, because the log may be on the disk that hangs.
+        // Logging comes last, because the log file may be on the disk that hangs.
         LOG.warn(
                 "transferring leadership to {}: work has waited for this leader for {} ms, and a majority of the other"
                         + " members could do it much faster; run `cairn doctor`",

@@ -3,47 +3,60 @@ package io.cairn.consensus.leadership;
 import java.time.Duration;
 
 /**
- * When a leader counts as clearly behind. All times are derived from the election timeout, which is how an operator
- * states what delay is tolerable; the examples are for the default of one second.
+ * The thresholds at which a leader counts as clearly behind. All times are derived from the election timeout, with
+ * which an operator states what delay is tolerable. The values given here are for the default of one second.
  */
 record LeadershipLimits(Duration electionTimeout) {
     /**
-     * How many times longer than the others a leader must take. Between equal peers it takes up to twice as long, because
-     * an entry may have to wait for the sync of the previous one.
+     * A leader is slow only if it takes more than this many times as long as the others. Among equal peers, the leader
+     * takes up to twice as long, because an entry may have to wait for the sync of the previous entry.
      */
     private static final int SLOWDOWN_MIN = 4;
 
-    /** 100 ms, which is precise enough for delays that matter from {@link #delayMin} on. */
+    /**
+     * Returns the interval between checks (100 ms), which is precise enough for delays of {@link #delayMin} or more.
+     */
     Duration pollInterval() {
         return electionTimeout.dividedBy(10);
     }
 
-    /** 250 ms. A shorter delay never counts, since moving leadership would cost clients more than it saves them. */
+    /**
+     * Returns the shortest delay that counts (250 ms). For a shorter delay, a leadership transfer would cost clients
+     * more time than it saves.
+     */
     Duration delayMin() {
         return electionTimeout.dividedBy(4);
     }
 
-    /** 1.5 s: how long a leader may be behind in total, so that one slow sync or garbage collection does not count. */
+    /**
+     * Returns how long a leader may be behind in total (1.5 s). One slow sync or garbage collection therefore does not
+     * cause a transfer.
+     */
     Duration patience() {
         return electionTimeout.multipliedBy(3).dividedBy(2);
     }
 
-    /** 750 ms. A follower that has been silent for this long has missed a heartbeat. */
+    /** Returns the silence after which a follower has missed a heartbeat (750 ms). */
     Duration heartbeatOverdue() {
         return electionTimeout.multipliedBy(3).dividedBy(4);
     }
 
-    /** 2 s, in which a follower is sent four heartbeats. */
+    /**
+     * Returns the silence after which a voter counts as lost (2 s). A follower is sent four heartbeats in this time.
+     */
     Duration silenceMax() {
         return electionTimeout.multipliedBy(2);
     }
 
-    /** 4 s. Work that has waited this long is stuck and not merely slow, and a measurement this old is out of date. */
+    /**
+     * Returns the wait after which work counts as stuck rather than slow (4 s). A measurement of this age is out of
+     * date.
+     */
     Duration stall() {
         return electionTimeout.multipliedBy(4);
     }
 
-    /** Whether work that has waited this long for the leader is clearly later than the other peers would have it. */
+    /** Returns whether work has waited clearly longer for the leader than the other peers would need for it. */
     boolean isClearlyBehind(long waitedNanos, long othersNanos) {
         return waitedNanos >= delayMin().toNanos() && waitedNanos / SLOWDOWN_MIN > othersNanos;
     }

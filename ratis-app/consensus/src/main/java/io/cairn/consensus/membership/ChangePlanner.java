@@ -22,9 +22,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for membership changes. Turns one change into steps, and refuses it if the voters after any step would have no
- * quorum that is in sync. It changes nothing, so a dry run and the real change share it. A refusal does not end the
- * planning, because a dry run also shows the steps of a change that is refused. Not thread-safe.
+ * The rules for membership changes. The planner turns one change into steps, and rejects the change if, after any step,
+ * the voters that are in sync would not form a quorum. It changes nothing, so a dry run and the real change both use
+ * it. Planning continues after a rejection, because a dry run also shows the steps of a rejected change. Not
+ * thread-safe.
  */
 final class ChangePlanner {
     private final MemberChanges raft;
@@ -72,7 +73,7 @@ final class ChangePlanner {
         return new Plan(descriptions, quorums, refusal);
     }
 
-    /** The steps of the plan that the request itself executes. */
+    /** Returns the steps of the plan that the request itself executes. */
     List<ChangeStep> steps() {
         return steps.stream()
                 .takeWhile(step -> !(step instanceof ChangeStep.AwaitJoin))
@@ -84,12 +85,14 @@ final class ChangePlanner {
         boolean replaces = add.learner() && add.replaces() != 0;
         if (!add.learner()) {
             requireStartedForOneMore();
-            // Like etcd, this does not count on a voter that has yet to start, unless the cluster has only one.
+            // As in etcd, a voter that has not started yet counts as unavailable, unless the cluster has only one
+            // voter.
             if (voters.size() > 1) {
                 requireQuorum(voters.with(add.id()).withUnavailable(add.id(), name + " has not started"));
             }
         }
-        // A replacement is a learner only while it catches up, so read replicas must not use up its place.
+        // A replacement is a learner only while it catches up, so it may exceed a limit that read replicas have already
+        // reached.
         int limit = replaces ? learnersMax + 1 : learnersMax;
         step(
                 new ChangeStep.Propose(new AddMember(add.id(), add.name(), add.peerUrls(), add.learner(), limit)),
@@ -143,13 +146,14 @@ final class ChangePlanner {
                     table.label(id) + " cannot replace itself; the new member needs its own peer URL");
         }
         swap(leaving, by, table.label(by));
-        // This refusal comes last, because callers take it to mean that they only have to wait.
+        // This check comes last, because callers interpret its rejection to mean that they only have to wait.
         requireCaughtUp(by);
     }
 
     /**
-     * Takes two changes if a voter is replaced, in the order that never tolerates fewer failures than before: a voter
-     * that is in sync leaves last, and any other leaves first.
+     * Plans a replacement. Replacing a voter takes two configuration changes, ordered so that the cluster never
+     * tolerates fewer failures than before. A voter that is in sync is removed last, and any other voter is removed
+     * first.
      */
     private void swap(Participant leaving, long by, String name) {
         leaveLeadership(leaving.id());
@@ -165,8 +169,9 @@ final class ChangePlanner {
     }
 
     /**
-     * Once the configuration changes, others connect to the new address, where the peer may not be listening yet. So
-     * the moving peer must not be the leader or be needed for a quorum, unless it is the only voter.
+     * Plans an address change. Once the configuration changes, others connect to the new address, where the peer may
+     * not be listening yet. So the moving peer must not be the leader or be needed for a quorum, unless it is the only
+     * voter.
      */
     private void update(MemberChange.Update update) {
         long id = update.id();
@@ -209,7 +214,10 @@ final class ChangePlanner {
         quorums.add(next.quorum());
     }
 
-    /** A leader that removed or moved itself could not ensure that the others learn of the change. */
+    /**
+     * Plans a leadership transfer if the member is the leader. A leader that removed or moved itself could not ensure
+     * that the others learn of the change.
+     */
     private void leaveLeadership(long id) {
         if (id != raft.leader()) {
             return;
@@ -233,7 +241,10 @@ final class ChangePlanner {
         }
     }
 
-    /** A single started member may always add a second. */
+    /**
+     * Rejects one more voter unless a majority of the resulting voters has started. A single voter may always add a
+     * second.
+     */
     private void requireStartedForOneMore() {
         List<Member> listed = listedVoters();
         if (listed.size() > 1) {
@@ -250,7 +261,10 @@ final class ChangePlanner {
         requireStarted(remaining, remaining.size());
     }
 
-    /** etcd's strict reconfiguration check. It counts a member that was added as a voter before its peer has joined. */
+    /**
+     * Performs etcd's strict reconfiguration check. A member that was added as a voter counts as a voter even before
+     * its peer has joined.
+     */
     private void requireStarted(List<Member> listed, int plannedVoters) {
         List<String> unstarted = listed.stream()
                 .filter(member -> member.name().isEmpty())
@@ -302,7 +316,7 @@ final class ChangePlanner {
         descriptions.add(description);
     }
 
-    /** Keeps the first refusal. */
+    /** Records a rejection, unless an earlier one was recorded. */
     private void refuse(Reason reason, String detail) {
         if (refusal == null) {
             refusal = new MemberChangeException(reason, detail);

@@ -11,7 +11,7 @@ sealed interface ChangeStep {
     /** Makes another voter the leader. The request is then sent again, and the successor plans the remaining steps. */
     record TransferLeadership(long successor) implements ChangeStep {}
 
-    /** Ends the request. The remaining steps follow when the new member's peer has started and caught up. */
+    /** Completes the request. The remaining steps follow when the new member's peer has started and caught up. */
     record AwaitJoin() implements ChangeStep {}
 
     record Promote(long id) implements ChangeStep {}

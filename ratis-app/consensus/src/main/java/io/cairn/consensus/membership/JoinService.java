@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The leader's side of a join. An invited peer is admitted if it holds the claim. A peer that lost its data directory
- * replaces its {@link Predecessor}, provided that one is dead. Either becomes a learner at once, so other changes do not
- * wait while it catches up, and gets its vote only when it is in sync. Every step is idempotent, and the joiner repeats it
- * until it succeeds. Thread-safe; never blocks.
+ * replaces its {@link Predecessor}, provided that the predecessor is down. In both cases, the joiner becomes a learner
+ * immediately, so that other changes do not wait while it catches up. It becomes a voter only when it is in sync. Every
+ * step is idempotent, and the joiner repeats it until it succeeds. Thread-safe; never blocks.
  */
 public record JoinService(MemberChanges raft, ReplicatedState store, Proposals proposals, Duration electionTimeout)
         implements PeerService.Call {
@@ -113,7 +113,10 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
         return admit(now, kept, join, replacesVoter);
     }
 
-    /** One voter changes at a time. The predecessor leaves first, so that the majority never depends on the joiner. */
+    /**
+     * Removes the predecessor, and then continues with the request. Only one voter changes at a time. The predecessor
+     * leaves first, so that the majority never depends on the joiner.
+     */
     private CompletableFuture<PeerResponse.Builder> removeFirst(
             Configuration now, Predecessor predecessor, PeerRequest request) {
         if (predecessor.votes()) {
@@ -128,7 +131,10 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
                 .thenCompose(done -> handle(rest));
     }
 
-    /** A spare remains a spare when it loses its disk, and a member under maintenance remains under maintenance. */
+    /**
+     * Copies the predecessor's spare and maintenance marks to the joiner, so that a member keeps them when it loses its
+     * disk.
+     */
     private CompletableFuture<?> inheritMarks(long predecessor, long joiner) {
         SpareTable table = store.cluster().spareTable();
         List<ClusterCommand> marks = new ArrayList<>();
@@ -146,7 +152,7 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
     }
 
     /**
-     * Lists the joiner at its address, and in its last step promotes it.
+     * Adds the joiner to the configuration at its address, and promotes it in the last step of the join.
      *
      * @param kept the participants that stay in the configuration
      * @param isToVote false if the joiner remains a learner
@@ -248,13 +254,19 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
         }
     }
 
-    /** Whether the joiner acknowledges entries at the predecessor's address. Only one process can listen there. */
+    /**
+     * Returns whether the joiner acknowledges entries at the predecessor's address. That proves that the predecessor is
+     * gone, since only one process can listen there.
+     */
     private boolean hasTakenAddress(long joiner, Predecessor predecessor, Configuration now) {
         return now.address(joiner).equals(now.address(predecessor.id()))
                 && raft.replication(joiner).isInSync();
     }
 
-    /** The joiner knows only that it has what was committed when it was added, which may be long ago. */
+    /**
+     * Rejects a joiner that is not in sync. The joiner cannot check this itself. It knows only that it has the entries
+     * that were committed when it was added, which may be long ago.
+     */
     private void requireInSync(long joiner) {
         MemberProbe.cause(raft.replication(joiner)).ifPresent(cause -> {
             throw new PeerRefusalException(Refusal.Reason.NOT_READY, "this peer " + cause);
@@ -277,7 +289,10 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
         return new VoterSet(ids, unavailable);
     }
 
-    /** Reports every failure as a refusal, even if its outcome is unknown, because the step is safe to repeat. */
+    /**
+     * Changes the configuration. Every failure is reported as a rejection, even if its outcome is unknown, because the
+     * step is safe to repeat.
+     */
     private CompletableFuture<?> reconfigure(Configuration from, List<Participant> to) {
         LOG.info("changing the configuration from {} to {}", from.current(), to);
         return raft.reconfigure(from, to).exceptionally(failure -> {

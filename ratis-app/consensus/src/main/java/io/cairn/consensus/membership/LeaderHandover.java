@@ -34,7 +34,10 @@ public record LeaderHandover(long ownId, MemberChanges raft, LongPredicate hasSp
         }
     }
 
-    /** Responsive voters, those in sync and most up to date first: a peer that has just died lags behind. */
+    /**
+     * Returns the responsive voters, best successor first. Voters that are in sync and most up to date are preferred,
+     * because a peer that has just crashed lags behind.
+     */
     private List<Long> successors() {
         return raft.configuration().current().stream()
                 .filter(p -> p.voter() && p.id() != ownId)

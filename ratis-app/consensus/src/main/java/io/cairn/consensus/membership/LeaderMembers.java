@@ -70,6 +70,8 @@ record LeaderMembers(
     private static final int ALIVE_ELECTION_TIMEOUTS = 2;
 
     /**
+     * Plans a change and executes its steps.
+     *
      * @return an index at which the change is visible
      * @throws MemberChangeException if etcd would reject the change
      * @throws PeerRefusalException if nothing changed and a retry, later or on another peer, may succeed
@@ -93,7 +95,10 @@ record LeaderMembers(
         return raft.commit();
     }
 
-    /** The first change of a replacement has taken effect, so a refusal of the second must not claim that nothing has. */
+    /**
+     * Returns the error for a replacement whose second change was rejected. The first change has taken effect, so the
+     * error must not claim that nothing has changed.
+     */
     private static UnavailableException halfDone(PeerRefusalException refusal) {
         LOG.warn("a replacement stopped after its first change: {}", refusal.getMessage());
         return new UnavailableException(UnavailableException.Reason.TIMED_OUT);
@@ -127,7 +132,10 @@ record LeaderMembers(
         return new ChangePlanner(raft, table(), unavailable, learnersMax);
     }
 
-    /** The voters, and the learner that the change promotes. No other learner can delay a change. */
+    /**
+     * Returns the members that a change depends on, which are the voters and the learner that it promotes. No other
+     * learner can delay a change.
+     */
     private List<Long> countedOn(MemberChange change) {
         Configuration now = raft.configuration();
         List<Long> ids = new ArrayList<>(VoterSet.idsOf(now));
@@ -139,7 +147,7 @@ record LeaderMembers(
         return ids.stream().filter(now::includes).distinct().toList();
     }
 
-    /** Returns the name and the cause for each of the members that cannot take the next entry. */
+    /** Returns the members that are not in sync, each mapped to a sentence with its name and the cause. */
     private Map<Long, String> probe(List<Long> ids) {
         MemberProbe probe = new MemberProbe(raft, calls);
         long deadline = clock.nanoTime() + MemberProbe.CATCH_UP_TIMEOUT.toNanos();
@@ -168,7 +176,7 @@ record LeaderMembers(
             throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "not the leader");
         }
         if (stopping.getAsBoolean()) {
-            // A change counts on its leader's vote, so it is left to the successor.
+            // A change depends on its leader's vote, so a leader that is stopping leaves the change to its successor.
             throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "the leader is shutting down");
         }
         if (!raft.configuration().isStable()) {
@@ -176,7 +184,7 @@ record LeaderMembers(
         }
     }
 
-    /** Thread-safe. */
+    /** Returns the progress of all participants; empty unless this peer is the leader. Thread-safe. */
     List<MemberProgress> progress() {
         if (!raft.leadsReady()) {
             return List.of();
@@ -304,7 +312,7 @@ record LeaderMembers(
         return new UnavailableException(UnavailableException.Reason.TIMED_OUT);
     }
 
-    /** Whether the local proposer never sent the command. */
+    /** Returns whether the local proposer never sent the command. */
     private static boolean changedNothing(UnavailableException failure) {
         return switch (failure.reason()) {
             case TOO_MANY_REQUESTS, NO_SPACE, NOT_READY, NOT_SENT -> true;
@@ -313,8 +321,8 @@ record LeaderMembers(
     }
 
     /**
-     * Tells a peer that it was removed. This is best effort: otherwise the peer finds out when it stops hearing from
-     * the leader and calls the other members.
+     * Notifies a peer that it was removed. This is best effort. If the call fails, the peer finds out when it stops
+     * hearing from the leader and calls the other members.
      */
     private void notifyRemoved(Participant removed) {
         boolean replaced = store.cluster().spareTable().vacancy() == removed.id();

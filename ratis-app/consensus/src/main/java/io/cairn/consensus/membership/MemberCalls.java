@@ -46,7 +46,10 @@ public record MemberCalls(
     /** Same as etcd's request timeout: 5 s plus two election timeouts. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
-    /** Ends retries early, so that a change that was never submitted is not reported as having an unknown outcome. */
+    /**
+     * Retries stop before the request times out, so that a change that was never submitted is not reported as having an
+     * unknown outcome.
+     */
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(6);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
@@ -88,7 +91,10 @@ public record MemberCalls(
         return local.progress();
     }
 
-    /** A peer that is removed, or moved to another address, may never receive the entry that does so. */
+    /**
+     * Returns whether the change removes this peer or moves it to another address. This peer may then never receive the
+     * entry with the change.
+     */
     private boolean cutsOffThisPeer(MemberChange change) {
         if (change.id() != ownId) {
             return false;
@@ -138,7 +144,7 @@ public record MemberCalls(
             return cause;
         }
         boolean leaderless = cause instanceof PeerRefusalException && raft.leader() == 0;
-        // Whatever else has failed, the leader may have made the change, as after a timeout.
+        // After any other failure, the leader may have made the change, so the failure is reported as a timeout.
         return new UnavailableException(
                 leaderless ? UnavailableException.Reason.NO_LEADER : UnavailableException.Reason.TIMED_OUT);
     }

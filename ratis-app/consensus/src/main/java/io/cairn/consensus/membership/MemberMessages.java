@@ -74,7 +74,11 @@ final class MemberMessages {
         return response.addAllSteps(plan.steps());
     }
 
-    /** @throws MemberChangeException if the leader refused the change */
+    /**
+     * Returns the index at which the change is visible.
+     *
+     * @throws MemberChangeException if the leader rejected the change
+     */
     static long index(MemberChangeResponse response) {
         MemberChangeException refusal = refusal(response);
         if (refusal != null) {
@@ -83,7 +87,11 @@ final class MemberMessages {
         return response.getIndex();
     }
 
-    /** @throws MemberChangeException if the leader could not plan the change at all */
+    /**
+     * Returns the plan in the response to a dry run.
+     *
+     * @throws MemberChangeException if the leader could not plan the change at all
+     */
     static Plan plan(MemberChangeResponse response) {
         MemberChangeException refusal = refusal(response);
         if (refusal != null && response.getQuorumsCount() == 0) {

@@ -12,12 +12,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out whether a membership change or a leadership transfer may count on a member. The member must be {@linkplain
- * MemberChanges#replication in sync}, and must also answer a call now: a script that stops or moves one peer and then
- * changes another takes less time than the leader needs to miss the first. Thread-safe; never blocks.
+ * Checks whether a membership change or a leadership transfer can rely on a member. The member must be
+ * {@linkplain MemberChanges#replication in sync}, and must also respond to a call now. The call is needed because a
+ * script can stop or move one peer and then change another before the leader notices that the first is gone.
+ * Thread-safe; never blocks.
  */
 record MemberProbe(MemberChanges raft, PeerCalls calls) {
-    /** How long a request waits for a member that {@linkplain #isCatchingUp is catching up}, of its 7 s in all. */
+    /**
+     * How much of its 7 s timeout a request spends waiting for a member that {@linkplain #isCatchingUp is catching up}.
+     */
     static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
 
     /** Only a peer that hangs takes this long. */
@@ -25,13 +28,16 @@ record MemberProbe(MemberChanges raft, PeerCalls calls) {
 
     private static final String SILENT = "does not respond";
 
-    /** Whether the member may be in sync in a moment, for example after an election or a burst of writes. */
+    /** Returns whether the member may be in sync soon, for example after an election or a burst of writes. */
     boolean isCatchingUp(long id) {
         ReplicationState state = raft.replication(id);
         return state == ReplicationState.UNKNOWN || state == ReplicationState.LAGGING;
     }
 
-    /** Completes with the reason not to count on the member, in words that follow its name; empty if there is none. */
+    /**
+     * Completes with the reason why the member is unavailable, as a clause that follows its name; empty if it is
+     * available.
+     */
     CompletableFuture<Optional<String>> check(long id) {
         Optional<String> known = cause(raft.replication(id));
         if (known.isPresent() || id == raft.leader()) {

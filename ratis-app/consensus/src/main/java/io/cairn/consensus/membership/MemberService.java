@@ -36,7 +36,7 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
     /** The maximum number of queued changes. It is small, because membership changes are manual. */
     private static final int WAITING_MAX = 16;
 
-    /** Short beside the time that a voter must be down before a spare replaces it. */
+    /** This is short compared with the time that a voter must be down before a spare replaces it. */
     private static final Duration TAKEOVER_POLL_INTERVAL = Duration.ofMillis(500);
 
     private final LeaderMembers leader;
@@ -44,7 +44,7 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
     private final WarningThrottle refusals = new WarningThrottle();
 
     /**
-     * @param learnersMax how many learners there may be at once
+     * @param learnersMax how many learners there may be at the same time
      * @param stopping whether this peer has begun to shut down
      */
     public MemberService(
@@ -81,7 +81,8 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
         try {
             return MemberChangeResponse.newBuilder().setIndex(leader.execute(change));
         } catch (MemberChangeException refusal) {
-            // etcd's clients show only etcd's fixed error texts. A caller that waits for a learner asks every second.
+            // The detail is logged because etcd's clients show only etcd's fixed error texts. Logging is throttled
+            // because a caller that waits for a learner retries every second.
             refusals.log(LOG::info, "refused " + change + " with " + refusal.reason() + ": " + refusal.detail());
             throw refusal;
         }
@@ -92,7 +93,7 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
         SpareTakeover takeover = new SpareTakeover(leader);
         Runnable poll = () -> poll(takeover);
         scheduler.every(TAKEOVER_POLL_INTERVAL, () -> {
-            // A poll waits its turn, since users can keep the thread busy with plans.
+            // The poll is queued behind other requests, since users can keep the thread busy with dry runs.
             if (takeover.isEnabled()
                     && !thread.getQueue().contains(poll)
                     && thread.getQueue().remainingCapacity() > 0) {

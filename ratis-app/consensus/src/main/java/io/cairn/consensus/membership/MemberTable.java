@@ -15,12 +15,15 @@ record MemberTable(ClusterState state) {
         return state.invitations().stream().filter(i -> i.id() == id).findFirst();
     }
 
-    /** The name that the member's peer published after it had joined; empty until then. */
+    /** Returns the name that the member's peer published after it had joined; empty until then. */
     String publishedName(long id) {
         return member(id).map(Member::name).orElse("");
     }
 
-    /** What to call the member in a message: its published name, the name that it was added with, or its id. */
+    /**
+     * Returns a name for the member in messages. This is its published name, or else the name that it was added with,
+     * or else its id.
+     */
     String label(long id) {
         return Optional.of(publishedName(id))
                 .filter(name -> !name.isEmpty())

@@ -37,12 +37,12 @@ record Predecessor(long id, boolean votes) {
         return matches.stream().findFirst().map(p -> new Predecessor(p.id(), p.voter() || isInvitedToVote(p, table)));
     }
 
-    /** Whether the participant is a replacement at the joiner's address that never finished joining. */
+    /** Returns whether the participant is a replacement at the joiner's address that never finished joining. */
     static boolean isEarlierAttempt(Participant p, InitialMember joiner, MemberTable table) {
         return p.id() != joiner.getId() && p.address().equals(joiner.getPeerUrl()) && isUnfinishedReplacement(p, table);
     }
 
-    /** Whether the participant has joined without an invitation, and has not taken its predecessor's place yet. */
+    /** Returns whether the participant has joined without an invitation, and has not replaced its predecessor yet. */
     static boolean isUnfinishedReplacement(Participant p, MemberTable table) {
         return !p.voter()
                 && table.publishedName(p.id()).isEmpty()

@@ -28,7 +28,7 @@ record SpareTakeover(LeaderMembers members) {
     /** {@link MemberChanges#silentMillis} adds this many election timeouts for a member that never responded to this leader. */
     private static final int UNOBSERVED_ELECTION_TIMEOUTS = 2;
 
-    /** Whether a {@link #poll} can have anything to do. Thread-safe; never blocks. */
+    /** Returns whether a {@link #poll} can have anything to do. Thread-safe; never blocks. */
     boolean isEnabled() {
         return table().vacancy() != 0 || !table().spares().isEmpty();
     }
@@ -54,7 +54,10 @@ record SpareTakeover(LeaderMembers members) {
         }
     }
 
-    /** Marks can change until the vacancy is committed, so the choice is made again after that. */
+    /**
+     * Commits the vacancy and continues the takeover. Spare and maintenance marks can change until the vacancy is
+     * committed, so the spare is chosen again afterwards.
+     */
     private void begin(long voter) {
         members.propose(new SetVacancy(voter));
         resume(voter);
@@ -72,13 +75,17 @@ record SpareTakeover(LeaderMembers members) {
                 names.label(replacement.id()),
                 downMillis(replacement.id()) / 1000,
                 names.label(replacement.by()));
-        // These have been down as long as the voter. One that came back later would add a voter too many.
+        // The voter's unfinished replacements are down too. They are removed, because one that restarted later would
+        // become an extra voter.
         rejoining(replacement.id()).forEach(joiner -> members.execute(new Remove(joiner)));
         members.execute(new Remove(replacement.id()));
         members.execute(new Promote(replacement.by()));
     }
 
-    /** Any spare will do, because the one that was chosen may have failed or lost its disk since. */
+    /**
+     * Promotes a spare to fill the vacancy. Any ready spare qualifies, because the spare that was chosen may have
+     * failed or lost its disk since.
+     */
     private void fillVacancy() {
         ClusterState applied = members.store().cluster();
         // The table may not show yet that a promotion has filled the vacancy.
@@ -92,7 +99,11 @@ record SpareTakeover(LeaderMembers members) {
         }
     }
 
-    /** @param vacancy the only voter to consider, or 0 */
+    /**
+     * Returns a replacement of a voter by a spare that is allowed now, if there is one.
+     *
+     * @param vacancy the only voter to consider, or 0
+     */
     private Optional<Replace> choose(long vacancy) {
         return readySpares()
                 .flatMap(spare -> downFor(spare).map(voter -> new Replace(voter, spare.id())))
@@ -112,7 +123,7 @@ record SpareTakeover(LeaderMembers members) {
                 .filter(spare -> !table().maintenance().contains(spare.id()));
     }
 
-    /** The voters that this spare may replace. */
+    /** Returns the voters that this spare may replace. */
     private Stream<Long> downFor(Spare spare) {
         return VoterSet.idsOf(raft().configuration()).stream()
                 .filter(voter -> isDown(voter, spare) && !table().maintenance().contains(voter))
@@ -123,13 +134,19 @@ record SpareTakeover(LeaderMembers members) {
         return raft().replication(member) == ReplicationState.UNREACHABLE && downMillis(member) >= spare.afterMillis();
     }
 
-    /** A lower bound. It starts again with each leader, so an outage of the majority never counts. */
+    /**
+     * Returns a lower bound for how long a voter has been down. Each new leader starts counting from zero, so an outage
+     * of the majority never counts.
+     */
     private long downMillis(long voter) {
         return raft().silentMillis(voter)
                 - UNOBSERVED_ELECTION_TIMEOUTS * members.electionTimeout().toMillis();
     }
 
-    /** The peers that have lost their disks and may be catching up in this voter's place: at its address, or at a new one. */
+    /**
+     * Returns the peers that have lost their disks and may be catching up to replace this voter, either at its address
+     * or at a new address.
+     */
     private List<Long> rejoining(long voter) {
         MemberTable known = members.table();
         List<Participant> all = raft().configuration().current();

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The voters of a current or planned configuration, and which of them cannot take the next entry.
+ * The voters of a current or planned configuration, and which of them are not in sync.
  *
  * @param unavailable a sentence with the name and the cause for each member that is not in sync, by member id
  */

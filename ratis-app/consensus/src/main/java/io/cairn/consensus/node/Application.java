@@ -4,12 +4,15 @@ import io.cairn.consensus.StartRefusedException;
 import java.io.IOException;
 import java.util.List;
 
-/** The services that run on a {@link RaftNode}. The node calls them on its startup thread, as its start proceeds. */
+/** The services that run on a {@link RaftNode}. The node calls them on its startup thread, as startup proceeds. */
 public interface Application {
     /** Starts the background work that needs a cluster. Called once this peer is a member of one. */
     void joined();
 
-    /** Whether this peer cannot apply its next entry without an operator, who needs the client port to intervene. */
+    /**
+     * Returns whether this peer cannot apply its next entry without an operator, who needs the client port to
+     * intervene.
+     */
     boolean awaitsOperator();
 
     /**

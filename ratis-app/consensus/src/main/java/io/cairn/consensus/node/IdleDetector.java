@@ -8,12 +8,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Tells an {@link IdleBackoff} whether this peer is idle. A peer is idle when its Raft log has not changed for {@link #IDLE_AFTER}, and it has
- * been healthy all that time. A peer that has lost its leader or has entries to apply is never idle. A step of the wall clock,
- * such as after the machine was suspended, also counts as activity. Never blocks; not thread-safe.
+ * Reports to an {@link IdleBackoff} whether this peer is idle. A peer is idle when its Raft log has not changed for
+ * {@link #IDLE_AFTER}, and it has been healthy all that time. A peer that has lost its leader or has entries to apply
+ * is never idle. A step of the wall clock, such as after the machine was suspended, also counts as activity. Never
+ * blocks; not thread-safe.
  */
 final class IdleDetector {
-    /** Long enough for the background work that follows a write, such as a flush and the comparison of checksums. */
+    /**
+     * This is long enough for the background work that follows a write, such as a flush and the comparison of
+     * checksums.
+     */
     static final Duration IDLE_AFTER = Duration.ofSeconds(10);
 
     /** The longest time until background tasks resume their usual periods. At 100 MB/s, the Raft log grows by 25 MB in this time. */
@@ -21,7 +25,7 @@ final class IdleDetector {
 
     private static final int POLLS_PER_ELECTION_TIMEOUT = 4;
 
-    /** Far more than a clock is slewed between two polls. */
+    /** A larger change counts as a step of the wall clock. Slewing moves a clock far less between two polls. */
     private static final long CLOCK_STEP_MILLIS = 1000;
 
     private final LongSupplier lastIndex;

@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Gathers this peer's state from the parts of its node.
+ * Collects this peer's state from the components of its node.
  *
  * @param supported the highest versions that this peer can run
  * @param waitingFor what bootstrap waits for; empty once it is done
@@ -155,8 +155,8 @@ record LocalReplica(
     }
 
     /**
-     * How far this peer's clock is ahead of the cluster's time. The time of the applied entries counts too, since it
-     * stands still until clocks that were set back have caught up.
+     * Returns how far this peer's clock is ahead of the cluster's time. The cluster's time is at least the time of the
+     * applied entries, which stalls until clocks that were set back have caught up.
      */
     private long clockSkewMillis() {
         OptionalLong agreed = clock.millis();
@@ -201,7 +201,7 @@ record LocalReplica(
         return lagReason(lag.entries());
     }
 
-    /** Whether this peer rejects entries, so that its state no longer advances. */
+    /** Returns whether this peer rejects entries, so that its state no longer advances. */
     private boolean hasNoSpace() {
         return storage.disk().space().level() == Level.FULL && lag.entries() == ReplicaLag.UNKNOWN;
     }
@@ -218,7 +218,9 @@ record LocalReplica(
         return raft().leads() ? toleratedFailures(raft()) : -1;
     }
 
-    /** The number of voters that may still fail. In a joint configuration, the lower value of the two halves. */
+    /**
+     * Returns the number of voters that may still fail. In a joint configuration, the lower value of the two halves.
+     */
     static int toleratedFailures(MemberChanges leader) {
         Configuration configuration = leader.configuration();
         int now = tolerated(leader, configuration.current());

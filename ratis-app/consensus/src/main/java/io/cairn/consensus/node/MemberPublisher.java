@@ -36,8 +36,8 @@ record MemberPublisher(
     }
 
     /**
-     * The peer URL to publish. The data directory knows only the original address; {@code member update} may have
-     * changed it since.
+     * Returns the peer URL to publish. The data directory knows only the original address; {@code member update} may
+     * have changed it since.
      */
     private String peerUrl() {
         HostPort advertised = options.address().advertised();

@@ -17,7 +17,10 @@ record NodeProgress(NodeContext core, StorageComponents storage, GroupCommit gro
         return core.raft().flushIndex();
     }
 
-    /** The store is ahead of the delivered entries during a replay, and behind them until an entry is published. */
+    /**
+     * Returns the lower of the delivered index and the store's index. The store is ahead of the delivered entries
+     * during a replay, and behind them until an entry is published.
+     */
     @Override
     public long appliedIndex() {
         return Math.min(

@@ -78,15 +78,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One peer's {@link Consensus}. {@link #open} loads the data directory, and {@link #start} runs the remaining
- * {@linkplain StartupPhase phases} of the start. {@link #stop} or {@link #halt} ends the peer's part in its cluster, and
- * {@link #close} releases its resources.
+ * {@linkplain StartupPhase phases} of startup. {@link #stop} or {@link #halt} stops the peer's participation in its
+ * cluster, and {@link #close} releases its resources.
  */
 public final class RaftNode implements Consensus, AutoCloseable {
 
     /**
      * The resources that the process provides, and that it closes after the node.
      *
-     * @param timer the timer of this start, which the process has begun
+     * @param timer the startup timer, which the process has already started
      * @param states the factory that opens the store; the node closes the store
      * @param tls the credentials for the peer port; null for plaintext
      * @param machine supplies the state machine that this peer offers, or null if there is none
@@ -167,7 +167,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 .register(core.network().service());
         resources.push(RatisRegistries.export(core.id(), host.metrics()));
         ratis = resources.push(ratis(host.tls()));
-        // The applier must be told before Ratis closes, or it treats the close as a fault.
+        // The applier must be notified before Ratis closes, or it treats the close as a fault.
         resources.push(applier::stopping);
 
         members = memberCalls();
@@ -374,7 +374,10 @@ public final class RaftNode implements Consensus, AutoCloseable {
         timer.every(IdleDetector.pollInterval(core.options().electionTimeout()), idle::poll);
     }
 
-    /** Runs on the timer thread, so it must not ask for the last index of the Raft log, whose lock can wait for the disk. */
+    /**
+     * Returns whether this peer has applied its entries and is in contact with its cluster. Runs on the timer thread,
+     * so it must not query the last index of the Raft log, whose lock can wait for the disk.
+     */
     private boolean isHealthy() {
         RatisLog raft = core.raft();
         return core.progress().delivered().index() >= raft.flushIndex()
@@ -382,7 +385,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
     }
 
     /**
-     * Whether this peer is back at the state that it had before it stopped. Until then, its state must not be served.
+     * Returns whether this peer has recovered the state that it had before it stopped. Until then, its state must not
+     * be served.
      */
     public boolean hasReplayed() {
         return startup.hasReplayed();
@@ -436,7 +440,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         return new SegmentReader(core.raft()::files, () -> progress.delivered().index());
     }
 
-    /** Returns the calls between this peer and the other members. */
+    /** Returns the client and the service for calls between this peer and the other members. */
     public PeerNetwork network() {
         return core.network();
     }
@@ -461,7 +465,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         listeners.add(listener);
     }
 
-    /** Finds out which commands the members can apply. */
+    /** Returns the component that queries which commands the members can apply. */
     public MemberFeatures features() {
         return features;
     }
@@ -472,14 +476,14 @@ public final class RaftNode implements Consensus, AutoCloseable {
         core.network().service().refuse(senders);
     }
 
-    /** For tests: gives access to the simulation of a full disk. */
+    /** Returns the disk monitor, with which tests simulate a full disk. */
     public DiskWatch disk() {
         return storage.disk();
     }
 
     /**
-     * Transfers leadership, lets the requests in progress complete, and takes a last snapshot, so that the next start has nothing to
-     * replay. Blocks, with timeouts.
+     * Transfers leadership, lets the requests in progress complete, and takes a last snapshot, so that the next startup
+     * has nothing to replay. Blocks, with timeouts.
      *
      * @param drain stops the application; runs while this peer can still replicate its requests
      */
@@ -488,7 +492,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 () -> leave(this::handOver), drain::run, storage.disk(), proposer, storage.snapshots()::stop);
     }
 
-    /** Drops off the network as in a crash, without a leadership transfer or a last snapshot. */
+    /** Disconnects this peer as a crash would, without a leadership transfer or a last snapshot. */
     public void halt() {
         leave(() -> refuse(sender -> true));
     }

@@ -6,11 +6,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * How far this peer is behind the cluster. Uses the highest commit index reported by any peer, because the local commit
- * index never exceeds the local Raft log and so is meaningless during catch-up. Thread-safe.
+ * Measures how far this peer is behind the cluster. Uses the highest commit index reported by any peer, because the
+ * local commit index never exceeds the local Raft log and so is meaningless during catch-up. Thread-safe.
  */
 final class ReplicaLag {
-    /** The lag while a snapshot is being fetched: unknown, but more than the Raft log could supply. */
+    /**
+     * The lag while a snapshot is being fetched. The exact value is unknown, but it is more than the Raft log could
+     * supply.
+     */
     static final long UNKNOWN = Long.MAX_VALUE;
 
     /** The cluster's commit index changes with every write, but is too expensive to query that often. */
@@ -36,7 +39,7 @@ final class ReplicaLag {
         this.installing = installing;
     }
 
-    /** The number of entries committed but not yet applied locally, or {@link #UNKNOWN}. */
+    /** Returns the number of entries committed but not yet applied locally, or {@link #UNKNOWN}. */
     long entries() {
         if (installing.getAsBoolean()) {
             return UNKNOWN;

@@ -7,10 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long a thread that works through the Raft log has had entries to process without finishing one. It only
- * reads two indices, so it costs that thread nothing and cannot hang with it. One thread polls, and any may read.
+ * reads two indices, so it adds no cost to that thread and keeps working if the thread hangs. One thread polls, and any
+ * thread may read.
  */
 final class StallTimer {
-    /** Precise enough for stalls, which matter once they last seconds. */
+    /** This is precise enough, since stalls matter only once they last seconds. */
     static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private record Wait(long done, long sinceNanos) {}
@@ -40,7 +41,7 @@ final class StallTimer {
         }
     }
 
-    /** Zero while the thread has nothing to do. */
+    /** Returns how long the thread has made no progress; zero while it has nothing to do. */
     Duration stalledFor() {
         Wait current = wait;
         return current == null ? Duration.ZERO : Duration.ofNanos(clock.nanoTime() - current.sinceNanos);

@@ -37,12 +37,15 @@ final class StallWatch implements AutoCloseable {
         });
     }
 
-    /** Whether applying has stalled for so long that this peer would have to hand over as the leader. Never blocks. */
+    /**
+     * Returns whether applying has stalled for so long that this peer would have to transfer leadership if it were the
+     * leader. Never blocks.
+     */
     boolean isApplyStalled() {
         return apply.stalledFor().compareTo(applyWaitMax) >= 0;
     }
 
-    /** Never blocks. */
+    /** Returns the current measurements. Never blocks. */
     Stalls stalls() {
         return new Stalls(
                 Collections.max(List.of(disk.pending(), raftLog.stalledFor())), disk.latency(), apply.stalledFor());

@@ -154,12 +154,12 @@ final class StartupSequence implements AutoCloseable {
         return new EntryLimitPublisher(own, core.store()::entryLimits, proposals);
     }
 
-    /** Whether this peer has bootstrapped or joined its cluster. Thread-safe. */
+    /** Returns whether this peer has bootstrapped or joined its cluster. Thread-safe. */
     boolean hasJoined() {
         return joined;
     }
 
-    /** Whether this peer is back at the state that it had before it stopped. Thread-safe. */
+    /** Returns whether this peer has recovered the state that it had before it stopped. Thread-safe. */
     boolean hasReplayed() {
         return core.progress().appliedIndex().get() >= storedCommit;
     }

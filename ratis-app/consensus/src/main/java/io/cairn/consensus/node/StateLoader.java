@@ -40,7 +40,7 @@ final class StateLoader {
         }
     }
 
-    /** Addresses of all other peers named in the Raft log, the flags or the identity file. */
+    /** Returns the addresses of all other peers that the Raft log, the flags or the identity file name. */
     private static List<String> others(ConsensusOptions options, DataDirectory directory) {
         String me = options.address().advertised().hostPort();
         Identity identity = directory.identity();

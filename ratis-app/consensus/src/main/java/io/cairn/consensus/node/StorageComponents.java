@@ -55,13 +55,13 @@ record StorageComponents(SnapshotComponents snapshots, DiskWatch disk, DiskPress
         return new StorageComponents(snapshots, disk, pressure);
     }
 
-    /** Call once the Raft log exists. */
+    /** Starts taking snapshots and monitoring the disk. Call once the Raft log exists. */
     void start() {
         snapshots.start();
         disk.start();
     }
 
-    /** Whether replication to this peer is suspended, for a snapshot transfer or for lack of disk space. */
+    /** Returns whether replication to this peer is suspended, for a snapshot transfer or for lack of disk space. */
     boolean isCutOff() {
         return snapshots.fetcher().inProgress() || pressure.rejectsEntries();
     }

@@ -44,8 +44,8 @@ final class WriteAdmission implements Admission {
         if (fullNanos() >= WAIT_NANOS) {
             return Reason.NO_SPACE;
         }
-        // The response comes from the local apply, which is too late on a lagging peer. Alarms are exempt: they need no
-        // response, and a lagging peer must be able to stop the others.
+        // A write is acknowledged when this peer applies it, which takes too long on a lagging peer. Alarms are exempt,
+        // because they need no response, and a lagging peer must be able to stop the others.
         long behind = command instanceof SetAlarm ? 0 : lag.getAsLong();
         if (behind == ReplicaLag.UNKNOWN) {
             return Reason.NOT_READY;
@@ -61,7 +61,7 @@ final class WriteAdmission implements Admission {
         return fullNanos() >= 0 ? Reason.NO_SPACE : null;
     }
 
-    /** How long the Raft log has been full; negative if it is not. */
+    /** Returns how long the Raft log has been full; negative if it is not. */
     private long fullNanos() {
         if (!raftLogFull.getAsBoolean()) {
             fullSince = null;

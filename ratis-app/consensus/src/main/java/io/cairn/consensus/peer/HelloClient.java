@@ -27,7 +27,7 @@ public record HelloClient(PeerCalls calls, InitialMember self, String token) {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * Returns null if the peer does not respond.
+     * Queries the peer at an address. Returns null if the peer does not respond.
      *
      * @throws PeerRefusalException if the peer has another cluster token
      */
@@ -58,8 +58,8 @@ public record HelloClient(PeerCalls calls, InitialMember self, String token) {
     }
 
     /**
-     * Calls another member of this peer's cluster, and tells the peer at that address which member and cluster it is
-     * expected to be. Does not block.
+     * Calls another member of this peer's cluster. The request names the member and the cluster that this peer expects
+     * at the address. Does not block.
      */
     public CompletableFuture<HelloResponse> callMember(String address, String name) {
         return send(

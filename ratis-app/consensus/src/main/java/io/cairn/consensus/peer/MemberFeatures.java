@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which commands the members can apply, so that no command that would stop a member reaches the Raft log.
+ * Queries which commands the members can apply, so that no command that would stop a member reaches the Raft log.
  * Thread-safe.
  */
 public final class MemberFeatures implements PeerService.Call {
@@ -50,7 +50,7 @@ public final class MemberFeatures implements PeerService.Call {
         return ofThisBuild(machine.get());
     }
 
-    /** The features that a peer of this build reports. */
+    /** Returns the features that a peer of this build reports. */
     public static FeaturesResponse ofThisBuild(@Nullable LocalMachine machine) {
         FeaturesResponse.Builder features = FeaturesResponse.newBuilder().setClusterVersion(ClusterVersion.latest());
         if (machine != null) {
@@ -61,16 +61,22 @@ public final class MemberFeatures implements PeerService.Call {
         return features.build();
     }
 
-    /** @param received the features by member id; includes this peer, and omits members that did not respond */
+    /**
+     * The responses to a query of all members.
+     *
+     * @param received the features by member id; includes this peer, and omits members that did not respond
+     */
     public record Responses(List<Participant> members, Map<Long, FeaturesResponse> received) {
-        /** Whether all members have the feature. A member that did not respond counts as not having the feature. */
+        /**
+         * Returns whether all members have the feature. A member that did not respond counts as not having the feature.
+         */
         public boolean allHave(Predicate<FeaturesResponse> feature) {
             return members.stream()
                     .map(member -> received.get(member.id()))
                     .allMatch(one -> one != null && feature.test(one));
         }
 
-        /** These responses, as if the learners that did not respond were no members. */
+        /** Returns these responses with the learners that did not respond removed from the members. */
         public Responses withoutSilentLearners() {
             return new Responses(
                     members.stream()
@@ -79,7 +85,7 @@ public final class MemberFeatures implements PeerService.Call {
                     received);
         }
 
-        /** Whether a majority of the voters responded. */
+        /** Returns whether a majority of the voters responded. */
         public boolean hasMajority() {
             List<Participant> voters =
                     members.stream().filter(Participant::voter).toList();
@@ -90,12 +96,12 @@ public final class MemberFeatures implements PeerService.Call {
         }
     }
 
-    /** The highest versions that this peer can run. */
+    /** Returns the highest versions that this peer can run. */
     public Versions supported() {
         return new Versions(ClusterVersion.latest(), machine(own()));
     }
 
-    /** Returns null if the member has no state machine. */
+    /** Returns the member's state machine, or null if it has none. */
     public static Versions.@Nullable Machine machine(FeaturesResponse features) {
         return features.getMachineVersion() == 0
                 ? null
@@ -103,8 +109,8 @@ public final class MemberFeatures implements PeerService.Call {
     }
 
     /**
-     * Whether two members run the same state machine. Checksums are compared only if both members have one; an embedded
-     * peer does not.
+     * Returns whether two members run the same state machine. Checksums are compared only if both members have one; an
+     * embedded peer does not.
      */
     public static boolean haveSameMachine(FeaturesResponse one, FeaturesResponse other) {
         String first = one.getMachineChecksum();

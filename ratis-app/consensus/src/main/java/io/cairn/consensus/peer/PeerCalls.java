@@ -51,7 +51,7 @@ public final class PeerCalls {
                 transport, ownId, clusterId, id -> members.address(id).orElse(null));
     }
 
-    /** The cluster id; 0 while this peer has no cluster. */
+    /** Returns the cluster id; 0 while this peer has no cluster. */
     public long clusterId() {
         return clusterId.getAsLong();
     }

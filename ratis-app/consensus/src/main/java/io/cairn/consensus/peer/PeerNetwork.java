@@ -4,7 +4,7 @@ import io.cairn.store.model.Configuration;
 import java.util.function.Supplier;
 
 /**
- * This peer's communication with the other members, in both directions.
+ * The client and the service for calls between this peer and the other members.
  *
  * @param configuration the current participants; empty while this peer belongs to no cluster
  */

@@ -46,7 +46,7 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
 
     private static void cutTornTail(DataDirectory directory, RaftLogFiles files, RaftLogDamage damage, long covered)
             throws IOException, StartRefusedException {
-        // A committed entry was synced, so damage to it cannot be a torn write.
+        // A committed entry was synced, so corruption in it cannot be a torn write.
         if (!damage.torn() || damage.index() <= Math.max(covered, files.commitIndex())) {
             throw new StartRefusedException("the Raft log is damaged where it may have been acknowledged: " + damage
                     + ". Nothing was changed, and without it this peer must not vote. " + directory.remedy());
@@ -56,9 +56,9 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
     }
 
     /**
-     * Whether the Raft log leads up to the snapshot. False if it ends before the snapshot, or has a different entry at
-     * the snapshot's last index: its entries were then never committed, and this peer must not replicate them as the
-     * leader (Raft, figure 13).
+     * Returns whether the Raft log leads up to the snapshot. False if it ends before the snapshot, or has a different
+     * entry at the snapshot's last index: its entries were then never committed, and this peer must not replicate them
+     * as the leader (Raft, figure 13).
      */
     boolean leadsTo(EntryId snapshot) {
         long term = contents.term(snapshot.index());

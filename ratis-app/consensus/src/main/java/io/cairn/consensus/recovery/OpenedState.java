@@ -25,7 +25,11 @@ import org.slf4j.LoggerFactory;
 public record OpenedState(ReplicatedState store, SnapshotStore snapshots, EntryId from) {
     private static final Logger LOG = LoggerFactory.getLogger(OpenedState.class);
 
-    /** @throws StartRefusedException if the disk has lost state that other peers may rely on */
+    /**
+     * Opens the store and the snapshots, repairs them if necessary, and validates the Raft log.
+     *
+     * @throws StartRefusedException if the disk has lost state that other peers may rely on
+     */
     public static OpenedState open(
             DataDirectory directory, ReplicatedState.Factory states, int keepSnapshots, RemoteSnapshots others)
             throws StartRefusedException {
@@ -74,7 +78,7 @@ public record OpenedState(ReplicatedState store, SnapshotStore snapshots, EntryI
         return new OpenedState(store, snapshots, from);
     }
 
-    /** Whether the store is freshly restored, with no election since. The first election will be for term 1. */
+    /** Returns whether the store is freshly restored, with no election since. The first election will be for term 1. */
     private static boolean isRestored(ReplicatedState store, RaftLogFiles files, @Nullable Snapshot newest)
             throws IOException {
         return newest != null

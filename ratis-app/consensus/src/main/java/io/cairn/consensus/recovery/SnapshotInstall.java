@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The only way in which a peer installs a snapshot: from its leader, as a new member, for a repair, or from a restore.
- * It sets the store, the Raft log and the configuration together, while Ratis is not running. Every start goes through
- * it too, which completes an install that a crash has interrupted.
+ * Installs a snapshot. A peer uses this class for every install, whether it catches up with its leader, joins as a new
+ * member, repairs its store or starts from a restore. The install sets the store, the Raft log and the configuration
+ * together, while Ratis is not running. Every startup also runs it, which completes an install that a crash has
+ * interrupted.
  *
  * <p>Afterwards the Raft log is empty or contains the store's last entry, there is no gap between a snapshot and the
  * Raft log, and Ratis starts with the store's configuration or a later one from the Raft log.
@@ -36,7 +37,11 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
         return of(received);
     }
 
-    /** @param snapshot one of {@link #snapshots}; null to keep the store as it is */
+    /**
+     * Installs a snapshot, and returns the entry that the Raft log continues from.
+     *
+     * @param snapshot one of {@link #snapshots}; null to keep the store as it is
+     */
     public EntryId of(@Nullable Snapshot snapshot) throws IOException {
         try {
             return run(snapshot, checkRaftLog());
@@ -50,11 +55,15 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
         return CheckedRaftLog.check(directory, files(), covered);
     }
 
-    /** @throws StartRefusedException if the Raft log lacks entries that no snapshot covers */
+    /**
+     * Installs the snapshot, if there is one, and aligns the Raft log with the store. Returns the entry to replay from.
+     *
+     * @throws StartRefusedException if the Raft log lacks entries that no snapshot covers
+     */
     EntryId run(@Nullable Snapshot snapshot, CheckedRaftLog raftLog) throws IOException, StartRefusedException {
         RaftLogFiles files = files();
         if (snapshot != null) {
-            // The store must never be of a later term than the Raft log.
+            // The store must never have a later term than the Raft log.
             files.raiseTerm(Inspection.of(snapshot.files()).state().lastEntry().term());
             store.install(snapshot.files());
             CrashPoint.INSTALL_STORED.reached();
@@ -106,7 +115,7 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
     }
 
     /**
-     * Takes a snapshot of the store. The files of a snapshot may hold later entries than its name says, so this is
+     * Takes a snapshot of the store. The files of a snapshot may hold later entries than its name indicates, so this is
      * common after an install.
      */
     private EntryId snapshotOfStore() throws IOException {

@@ -17,8 +17,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delays opening the client port at startup. Clients must not see state older than what was acknowledged before, so the
- * peer first gets the leader's commit index and applies up to it. Only a peer that neither reaches a majority nor hears
- * from a leader that it can call serves the state that it had before it stopped. Blocks.
+ * peer first gets the leader's commit index and applies up to it. The exception is a peer that neither reaches a
+ * majority nor hears from a leader that it can call. Such a peer serves the state that it had before it stopped.
+ * Blocks.
  */
 public final class StartBarrier {
     private static final Logger LOG = LoggerFactory.getLogger(StartBarrier.class);
@@ -27,8 +28,9 @@ public final class StartBarrier {
     static final Duration ALONE_AFTER = Duration.ofSeconds(5);
 
     /**
-     * How long to wait for a leader that this peer hears but has never been able to call. An overloaded leader responds sooner. One that has
-     * moved to another address never does, and the operator needs the client port to correct that.
+     * How long to wait for a leader that this peer hears but has never been able to call. An overloaded leader responds
+     * sooner. A leader that has moved to another address never responds, and the operator needs the client port to
+     * correct that.
      */
     private static final Duration UNCALLABLE_LEADER_MAX = Duration.ofSeconds(30);
 
@@ -106,7 +108,8 @@ public final class StartBarrier {
     }
 
     /**
-     * A probe that fails takes long, so the leader may have been heard only before it or only after it.
+     * Returns whether a majority is reachable. A failing probe takes a long time, so contact with the leader is checked
+     * both before and after the probe.
      *
      * @param leaderCounts whether hearing a leader is enough
      */
@@ -127,7 +130,7 @@ public final class StartBarrier {
         return Math.min(target, Objects.requireNonNullElse(resultOrNull(committed.get()), target));
     }
 
-    /** Null on failure or timeout; a retry may find another leader. */
+    /** Returns the result of the request, or null after a failure or a timeout. A retry may find another leader. */
     private static <T> @Nullable T resultOrNull(CompletableFuture<T> request) throws InterruptedException {
         try {
             return request.get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

@@ -27,9 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rebuilds a corrupt store before the Raft log starts: from a local snapshot, by replaying the Raft log, or from
- * another peer. A store that was outvoted is only rebuilt from the majority. Keeps the peer's votes and acknowledged
- * entries, and the bad files as {@link RepairEvidence}. A start after a crash continues the repair.
+ * Rebuilds a corrupt store before the Raft log starts. The data comes from a local snapshot, from a replay of the Raft
+ * log, or from another peer. A store that has diverged from the majority is rebuilt only from that majority. The repair
+ * keeps the peer's votes and acknowledged entries, and saves the replaced files as {@link RepairEvidence}. After a
+ * crash, the next startup continues the repair.
  */
 public record StoreRepair(
         DataDirectory directory, SnapshotStore snapshots, RemoteSnapshots others, ReplicatedState.Factory states) {
@@ -39,9 +40,9 @@ public record StoreRepair(
     private static final Pattern SNAPSHOT_NAME = Pattern.compile("\\d+_(\\d+)(\\.corrupt)?");
 
     /**
-     * The live store, or an empty store if the live store is damaged.
+     * Opens the live store. If it is corrupt, sets it aside and opens an empty store instead.
      *
-     * @throws StartRefusedException if the store is damaged, and the last repair is too recent
+     * @throws StartRefusedException if the store is corrupt, and the last repair is too recent
      */
     ReplicatedState open() throws IOException, StartRefusedException {
         String damage = knownDamage();
@@ -70,7 +71,7 @@ public record StoreRepair(
         return directory.isSuspect() ? verify() : null;
     }
 
-    /** Verifies the store and returns a description of the damage; null if there is none. */
+    /** Verifies the store and returns a description of the corruption; null if there is none. */
     private @Nullable String verify() throws IOException {
         if (Files.exists(directory.store())) {
             LOG.warn("the store may be damaged: verifying all of it");
@@ -124,7 +125,7 @@ public record StoreRepair(
                         snapshots.list());
     }
 
-    /** Call once the store has been rebuilt. */
+    /** Clears the markers and saves the replaced files as evidence. Call once the store has been rebuilt. */
     void finish() throws IOException {
         directory.clearSuspect();
         if (Files.exists(directory.damagedStore())) {
@@ -135,7 +136,10 @@ public record StoreRepair(
         }
     }
 
-    /** Returns null if the Raft log suffices. */
+    /**
+     * Returns an intact local snapshot or, if necessary, a snapshot from any other peer. Returns null if the Raft log
+     * suffices.
+     */
     private @Nullable Snapshot fromAnywhere(ReplicatedState store, long needed)
             throws IOException, StartRefusedException {
         List<Snapshot> bad = new ArrayList<>();
@@ -155,8 +159,8 @@ public record StoreRepair(
     }
 
     /**
-     * The minimum snapshot index that the Raft log can continue from. An empty Raft log ends at its newest snapshot and
-     * must not move back, because this peer has acknowledged everything up to there.
+     * Returns the minimum snapshot index that the Raft log can continue from. An empty Raft log ends at its newest
+     * snapshot and must not move back, because this peer has acknowledged everything up to there.
      */
     private long needed(RaftLogFiles raftLog) throws IOException, StartRefusedException {
         long raftLogStart = raftLog.exists() ? raftLog.firstIndex() : 0;
@@ -181,7 +185,7 @@ public record StoreRepair(
             try {
                 if (snapshot.lastIncluded().index() >= needed) {
                     snapshots.verify(snapshot);
-                    // The manifest may have been made from a table that was already damaged.
+                    // The manifest may have been made from a table that was already corrupt.
                     Inspection.verify(snapshot.files());
                     return snapshot;
                 }
@@ -225,7 +229,7 @@ public record StoreRepair(
         }
     }
 
-    /** Another peer's snapshot, for a peer whose own files are damaged. */
+    /** Fetches a snapshot from another peer, for a peer whose own files are corrupt. */
     @FunctionalInterface
     public interface RemoteSnapshots {
         /**

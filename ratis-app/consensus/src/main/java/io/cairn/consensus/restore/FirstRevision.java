@@ -3,7 +3,7 @@ package io.cairn.consensus.restore;
 import java.time.Instant;
 
 /**
- * The revision at which a restored cluster begins. It must exceed every revision that earlier clusters issued,
+ * Computes the revision at which a restored cluster begins. It must exceed every revision that earlier clusters issued,
  * including clusters that left no backup, such as an earlier restore of the same backup. It is therefore derived from
  * the clock, which advances faster than any cluster issues revisions.
  */
@@ -13,24 +13,31 @@ final class FirstRevision {
             Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
     /**
-     * A higher rate than any cluster sustains over its lifetime. Revisions stay below 10^14, which Lua's and other JSON
-     * encoders print exactly, until 2057.
+     * This rate is higher than any cluster sustains over its lifetime. Until 2057, revisions stay below 10^14, which
+     * Lua's and other JSON encoders print exactly.
      */
     private static final long REVISIONS_PER_MILLI = 100;
 
-    /** The increment that etcd recommends for a restore: more revisions than clients can have seen since a backup. */
+    /**
+     * The increment that etcd recommends for a restore. It exceeds the number of revisions that clients can have seen
+     * since a backup.
+     */
     private static final long BUMP_WITHOUT_CLOCK = 1_000_000_000;
 
     private FirstRevision() {}
 
-    /** @param highestRevision the highest revision of any known backup */
+    /**
+     * Returns the first revision of a cluster that is bootstrapped at this time.
+     *
+     * @param highestRevision the highest revision of any known backup
+     */
     static long at(long millis, long highestRevision) {
         return isAhead(millis, highestRevision) ? byClock(millis) : Math.addExact(highestRevision, BUMP_WITHOUT_CLOCK);
     }
 
     /**
-     * Whether the revision derived from the clock exceeds the highest known revision. False if this clock is wrong, or
-     * the clock of an earlier restore was.
+     * Returns whether the revision derived from the clock exceeds the highest known revision. False if this clock is
+     * wrong, or the clock of an earlier restore was.
      */
     static boolean isAhead(long millis, long highestRevision) {
         return byClock(millis) > highestRevision;

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 
 /**
  * An empty data directory that a restore fills, locked against peers and other restores. Everything is written inside
- * it, since it may be a mount point with a read-only parent. The identity file is written last: without it, no peer
- * uses the other files.
+ * it, since it may be a mount point with a read-only parent. The identity file is written last, because no peer uses
+ * the other files without it.
  */
 public final class RestoreTarget implements AutoCloseable {
     private final Path path;
@@ -40,7 +40,11 @@ public final class RestoreTarget implements AutoCloseable {
         this.restored = new RestoredStore(path);
     }
 
-    /** @throws StartRefusedException if the path holds anything but the remains of an interrupted restore */
+    /**
+     * Checks that a restore may write to the path.
+     *
+     * @throws StartRefusedException if the path holds anything but the remains of an interrupted restore
+     */
     public static void requireEmpty(Path path) throws IOException, StartRefusedException {
         if (!Files.exists(path)) {
             return;
@@ -86,7 +90,7 @@ public final class RestoreTarget implements AutoCloseable {
         }
     }
 
-    /** Where the caller creates the store. Temporary files may go beside it. */
+    /** Returns the directory in which the caller creates the store. Temporary files may be placed next to it. */
     public Path store() {
         return restored.store();
     }
@@ -94,14 +98,18 @@ public final class RestoreTarget implements AutoCloseable {
     /**
      * Durably records what the store holds.
      *
-     * @param copied the checksums of the files that were copied into the store, which spare the first start from reading them
+     * @param copied the checksums of the files that were copied into the store, so that the first startup need not read
+     *     them
      */
     public void describe(RestoredData data, List<FileSum> copied) throws IOException {
         restored.describe(data, copied);
         DurableFiles.sync(path);
     }
 
-    /** Turns the {@linkplain #describe described} directory into a founder's data directory. The result is durable on return. */
+    /**
+     * Turns the {@linkplain #describe described} directory into the data directory of an initial member. The result is
+     * durable on return.
+     */
     public void finish(String name, String token, RestoredData data) throws IOException {
         long id = Identity.randomId();
         Participant local = new Participant(

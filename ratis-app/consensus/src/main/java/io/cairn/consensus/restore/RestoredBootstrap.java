@@ -37,13 +37,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Founds a cluster from restored directories. Its ids and its first revision are decided here rather than by the
- * restore: members that are restored on separate machines must agree on them, yet no two restores may share them.
+ * Bootstraps a cluster from restored directories. The cluster's ids and its first revision are decided here and not by
+ * the restore. Members that are restored on separate machines must agree on these values, but no two restores may share
+ * them.
  */
 public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestoredBootstrap.class);
 
-    /** A founding links files and flushes a few rows; only a stalled disk takes longer. */
+    /** A bootstrap only links files and flushes a few rows, so it takes longer than this only on a stalled disk. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
     private final DataDirectory directory;
@@ -53,10 +54,13 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
     private final Clock clock;
     private final Lock initialCluster = new ReentrantLock();
 
-    /** Null unless the directory was waiting for its cluster when this peer started. */
+    /** The restored data. Null unless the directory was waiting for its cluster when this peer started. */
     private final @Nullable RestoredData data;
 
-    /** Null unless this directory has founded a cluster from restored data. */
+    /**
+     * The values that the initial members agreed on. Null unless this directory has bootstrapped a cluster from
+     * restored data.
+     */
     private volatile @Nullable RestoredCluster adopted;
 
     private volatile boolean closed;
@@ -91,8 +95,8 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
     }
 
     /**
-     * Reads the stored agreement of the founders. Only founders that start late need it, so a damaged file must not
-     * keep this peer from starting.
+     * Reads the stored agreement of the initial members. Only initial members that start late need it, so a corrupt
+     * file must not keep this peer from starting.
      */
     private @Nullable RestoredCluster readAdopted() throws IOException {
         if (!Files.exists(directory.initialCluster())) {
@@ -162,7 +166,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
         return InitialCluster.clusterId(cluster, directory.identity().token());
     }
 
-    /** Describes the members that are not available to found a cluster; empty if all are available. */
+    /** Describes the members that are not available to bootstrap a cluster; empty if all are available. */
     private static Optional<String> absence(Round round) {
         if (!round.silent().isEmpty()) {
             return Optional.of(round.waitingForSilent() + ". To do without a member, repeat the restore without it");
@@ -175,12 +179,12 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
     }
 
     /**
-     * Refuses to start if a cluster is already running without this directory. Joining it would silently undo a restore
-     * whose members are replaced one at a time.
+     * Fails the startup if a cluster is already running without this directory. Joining it would silently undo a
+     * restore whose members are replaced one at a time.
      */
     private void requireNoRunningCluster(InitialMember self, RestoredData local, Round round)
             throws IOException, StartRefusedException {
-        // Only a founder can say which data its cluster began with.
+        // Only an initial member can report which data its cluster began with, so its response is preferred.
         Optional<HelloResponse> running = round.responses().values().stream()
                 .filter(HelloResponse::getStarted)
                 .filter(response -> response.getMembersList().stream().noneMatch(m -> m.getId() == self.getId()))
@@ -253,8 +257,8 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
     }
 
     /**
-     * Founds the cluster. Writing the identity is the commit point; after a crash before it, the next start discards
-     * the partial results.
+     * Bootstraps the cluster. Writing the identity is the commit point. After a crash before that point, the next
+     * startup discards the partial results.
      */
     private void found(RestoredCluster cluster) throws IOException, InterruptedException {
         requireOpen();
@@ -276,8 +280,8 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
     }
 
     /**
-     * Waits, with a timeout, for a founding in progress, which uses the store and the directory. Interrupt its thread
-     * first. An abandoned founding stops before its next step, and the next start repeats or completes it.
+     * Waits, with a timeout, for a bootstrap in progress, which uses the store and the directory. Interrupt its thread
+     * first. An abandoned bootstrap stops before its next step, and the next startup repeats or completes it.
      */
     @Override
     public void close() {

@@ -12,9 +12,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What a restore put into a data directory, and the cluster that is to be founded with it.
+ * Describes the data that a restore put into a data directory, and the cluster to bootstrap from it.
  *
- * @param highestRevision the highest revision of any backup that the restore saw; the only field in which founders may differ
+ * @param highestRevision the highest revision of any backup that the restore saw; the only field in which initial
+ *     members may differ
  */
 public record RestoredData(Contents contents, Options options, long highestRevision) {
     static final String FILE = "description";
@@ -43,7 +44,7 @@ public record RestoredData(Contents contents, Options options, long highestRevis
     /**
      * The options of the restore.
      *
-     * @param members the host:port of each founder's peer port, by name
+     * @param members the host:port of each initial member's peer port, by name
      * @param bumpRevision the amount to add to the revision; empty to leave the choice to {@link FirstRevision}
      * @param markCompacted whether all earlier revisions count as compacted
      */
@@ -64,7 +65,7 @@ public record RestoredData(Contents contents, Options options, long highestRevis
         }
     }
 
-    /** Whether two directories may found a cluster together. */
+    /** Returns whether two directories may bootstrap a cluster together. */
     boolean matches(RestoredData other) {
         return contents.equals(other.contents) && options.equals(other.options);
     }

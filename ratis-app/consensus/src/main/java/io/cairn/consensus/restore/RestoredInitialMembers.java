@@ -11,7 +11,10 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which restored directories found a cluster: a majority of the members, with the same data. */
+/**
+ * Decides which restored directories bootstrap a cluster. They must be a majority of the members, and must have the
+ * same data.
+ */
 final class RestoredInitialMembers {
     /**
      * A member's response.
@@ -36,7 +39,7 @@ final class RestoredInitialMembers {
         this.matching = all.stream().filter(candidate -> candidate.has(local)).toList();
     }
 
-    /** The member that proposes the cluster; empty if no majority has this member's data. */
+    /** Returns the member that proposes the cluster; empty if no majority has this member's data. */
     Optional<String> coordinator() {
         return Majority.isReached(matching.size(), all.size())
                 ? Optional.of(matching.get(0).name())
@@ -45,7 +48,7 @@ final class RestoredInitialMembers {
 
     /**
      * Builds the proposal for the new cluster. A member without the data is listed under an id that no directory has.
-     * It thus cannot vote before it has fetched the data, as after the loss of its disk.
+     * Like a member that has lost its disk, it therefore cannot vote before it has fetched the data.
      */
     RestoredCluster propose(LongSupplier unusedIds) {
         long millis = medianClock();
@@ -63,7 +66,9 @@ final class RestoredInitialMembers {
         return cluster.build();
     }
 
-    /** Whether the first revision should come from the clock but cannot. */
+    /**
+     * Returns whether the first revision should be derived from the clock, but the clock is too far behind for that.
+     */
     boolean clockIsBehind() {
         return local.options().bumpRevision().isEmpty() && !FirstRevision.isAhead(medianClock(), highestRevision());
     }
@@ -75,7 +80,7 @@ final class RestoredInitialMembers {
                 .orElseGet(() -> FirstRevision.at(millis, highestRevision()));
     }
 
-    /** The median of the members' clocks, so that one wrong clock among three has no effect. */
+    /** Returns the median of the members' clocks, so that one wrong clock among three has no effect. */
     private long medianClock() {
         return all.stream().mapToLong(Candidate::clockMillis).sorted().toArray()[all.size() / 2];
     }

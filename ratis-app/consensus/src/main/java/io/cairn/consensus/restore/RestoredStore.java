@@ -27,8 +27,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * The data that a restore leaves in a data directory. It stays unchanged until the cluster is founded, so a founding that
- * is interrupted begins again.
+ * The data that a restore leaves in a data directory. It stays unchanged until the cluster is bootstrapped, so an
+ * interrupted bootstrap can begin again.
  */
 final class RestoredStore {
 
@@ -62,7 +62,7 @@ final class RestoredStore {
     }
 
     /**
-     * Makes the snapshot that the cluster's Raft log starts after. Joining peers receive it until a newer snapshot
+     * Creates the snapshot that the cluster's Raft log starts after. Joining peers receive it until a newer snapshot
      * exists.
      */
     Snapshot snapshot(RestoredCluster cluster, long clusterId, SnapshotStore snapshots) throws IOException {
@@ -78,8 +78,9 @@ final class RestoredStore {
     }
 
     /**
-     * The checksums of the copied files that still have their size, by name. Empty after a restore by version 1.0.0, or if the list is damaged.
-     * The snapshot reads all other files.
+     * Returns the recorded checksums of the copied files whose size is unchanged, by file name. The result is empty
+     * after a restore by version 1.0.0, or if the list is corrupt. The snapshot computes the checksums of all other
+     * files.
      */
     private Map<String, Integer> checksums(Path files) throws IOException {
         try {

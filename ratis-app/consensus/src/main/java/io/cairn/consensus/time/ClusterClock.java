@@ -28,9 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time that a majority of the voters' clocks have reached: with three voters, the median. A minority of wrong clocks
- * cannot move it ahead. Every peer samples all clocks, so that it knows the time when it becomes the leader. Between
- * samples, and for a voter that has stopped responding, the time advances with this peer's monotonic clock. Thread-safe.
+ * The cluster's time, which is the latest time that a majority of the voters' clocks have reached. With three voters,
+ * that is the median. A minority of wrong clocks cannot move it ahead. Every peer samples all clocks, so that it knows
+ * the time when it becomes the leader. Between samples, and for a voter that has stopped responding, the time advances
+ * with this peer's monotonic clock. Thread-safe.
  */
 public final class ClusterClock implements PeerService.Call, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
@@ -41,10 +42,13 @@ public final class ClusterClock implements PeerService.Call, AutoCloseable {
     /** The timeout of a clock request. A sample is behind by up to the time that its response took. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** A sole voter ignores a longer jump of its clock. A shorter jump may mean that the machine was suspended. */
+    /**
+     * A sole voter ignores a forward jump of its clock that is longer than this. A shorter jump may mean that the
+     * machine was suspended.
+     */
     static final Duration SOLE_JUMP_MAX = Duration.ofDays(30);
 
-    /** What a wall clock showed at a time of this peer's monotonic clock. */
+    /** A reading of a wall clock, and the time on this peer's monotonic clock at which it was taken. */
     private record Sample(long millis, long nanos) {
         long millisAt(long nowNanos) {
             return millis + TimeUnit.NANOSECONDS.toMillis(nowNanos - nanos);
@@ -60,7 +64,7 @@ public final class ClusterClock implements PeerService.Call, AutoCloseable {
     private final Map<Long, Sample> samples = new HashMap<>();
     private final Set<Long> asked = ConcurrentHashMap.newKeySet();
 
-    /** Null until a majority has been sampled. */
+    /** The cluster's time. Null until a majority has been sampled. */
     private volatile @Nullable Sample agreed;
 
     public ClusterClock(
@@ -72,15 +76,15 @@ public final class ClusterClock implements PeerService.Call, AutoCloseable {
         this.scheduler = scheduler;
     }
 
-    /** Call once this peer knows the members of its cluster. */
+    /** Starts sampling the clocks. Call once this peer knows the members of its cluster. */
     public void start() {
         sampleAll();
         scheduler.every(SAMPLE_INTERVAL, this::sampleAll);
     }
 
     /**
-     * The cluster's time in milliseconds since the epoch; may go back when a clock is corrected. Empty until a majority
-     * has been sampled, so callers should retry soon.
+     * Returns the cluster's time in milliseconds since the epoch. The time may go back when a clock is corrected. Empty
+     * until a majority has been sampled, so callers should retry soon.
      */
     public OptionalLong millis() {
         Sample now = agreed;

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
  * entry is applied. Thread-safe.
  */
 public final class Ticker implements Consensus.Listener, AutoCloseable {
-    /** Entries within this time share one check, so that few of them wake the scheduler. */
+    /** All entries that are applied within this time share one check, so that few entries wake the scheduler. */
     static final Duration CHECK_DELAY = Duration.ofMillis(10);
 
     /**

@@ -16,14 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises a cluster that has just been founded to the latest version of its founders. An empty store has the oldest version, because
- * the founders may run different builds. A new cluster has no earlier build to go back to, so it needs no operator to finalize.
+ * Raises the version of a newly bootstrapped cluster to the latest version, if all initial members support it. An empty
+ * store has the oldest version, because the initial members may run different builds. A new cluster has no earlier
+ * build to roll back to, so no operator has to finalize the version.
  */
 public record InitialVersion(
         Supplier<Versions> active, Supplier<CompletableFuture<Responses>> features, Proposals proposals) {
     private static final Logger LOG = LoggerFactory.getLogger(InitialVersion.class);
 
-    /** Every founder tries, so one that gives up leaves it to the others. */
+    /** Every initial member makes the attempt, so a member that times out leaves it to the others. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Blocks, with a timeout. Does nothing if a member is down or runs an older build. */

@@ -48,8 +48,8 @@ record UpgradePlanner(Versions active, List<Member> listed, Responses responses)
     }
 
     /**
-     * The features with the newest state machine. Among equal versions, picks the machine that most members have, so
-     * that the deviating member is reported.
+     * Returns the features of the member with the newest state machine. Among equal versions, picks the state machine
+     * that most members have, so that the deviating member is reported.
      */
     private FeaturesResponse newestMachine() {
         Collection<FeaturesResponse> all = responses.received().values();

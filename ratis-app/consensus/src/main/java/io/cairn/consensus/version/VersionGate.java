@@ -24,7 +24,7 @@ public record VersionGate(IntSupplier version, Supplier<CompletableFuture<Long>>
         if (allows(command)) {
             return next.propose(command, requester);
         }
-        // This peer may lag behind an upgrade that the client knows of.
+        // This peer may not yet have applied an upgrade that the client already knows of.
         return caughtUp.get()
                 .handle((index, failure) -> {
                     if (failure != null) {
