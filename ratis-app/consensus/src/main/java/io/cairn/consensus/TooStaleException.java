@@ -17,7 +17,8 @@ public final class TooStaleException extends RuntimeException {
                         + (age == null
                                 ? "has not been up to date since it started"
                                 : "was up to date " + age.toMillis() + " ms ago")
-                        + ", the read allows " + atMost.toMillis() + " ms; ask another peer, or allow more",
+                        + ", but the read allows " + atMost.toMillis()
+                        + " ms; use another peer, or raise the staleness bound",
                 null,
                 false,
                 false);

@@ -39,7 +39,7 @@ class RepairIT {
 
             Await.until("n1 stops", () -> cluster.peer("n1").stopReason().isPresent());
             String reason = cluster.peer("n1").stopReason().orElseThrow();
-            assertTrue(reason.contains("the next start repairs it"), reason);
+            assertTrue(reason.contains("the next startup repairs it"), reason);
             cluster.stop("n1");
             cluster.start("n1");
             assertEquals(VALUE, client.kv().get("unread").orElseThrow().value().text());

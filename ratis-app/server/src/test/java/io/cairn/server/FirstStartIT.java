@@ -58,7 +58,7 @@ class FirstStartIT {
         DataDirectory.open(data, "n1", "t").close();
         DirectoryReset.run(data, 1);
 
-        assertTrue(refusal(config("")).contains("would found a new, empty cluster"));
+        assertTrue(refusal(config("")).contains("would bootstrap a new, empty cluster"));
         FirstStart.check(config(",n2=http://127.0.0.1:1").consensus());
     }
 }

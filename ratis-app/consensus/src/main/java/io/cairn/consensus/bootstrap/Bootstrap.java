@@ -143,7 +143,8 @@ public final class Bootstrap {
             return round.waitingForSilent();
         }
         return round.responses().values().stream().anyMatch(Bootstrap::isRestored)
-                ? "the restored members to found the cluster; this directory is empty, and they must be a majority"
+                ? "the restored members to bootstrap the cluster; this directory is empty, so they must be a"
+                        + " majority without it"
                 : coordinator() + " to finalize the list of initial members";
     }
 
@@ -184,7 +185,7 @@ public final class Bootstrap {
         CrashPoint.FOUNDERS_ADOPTED.reached();
         adopted = List.copyOf(initialMembers);
         LOG.info(
-                "founding cluster {} with {}",
+                "bootstrapping cluster {} with {}",
                 Long.toHexString(clusterId),
                 initialMembers.stream().map(InitialMember::getName).toList());
     }
@@ -229,7 +230,7 @@ public final class Bootstrap {
                     + "` and start this peer with --initial-cluster-state=existing");
         }
         LOG.warn(
-                "this peer's directory is new, but cluster {} knows {}: joining as its replacement",
+                "the data directory is new, but cluster {} already has a member {}; joining as its replacement",
                 Long.toHexString(cluster.getClusterId()),
                 self.getName());
         waitingFor = "this peer to catch up as a replacement member";

@@ -45,7 +45,8 @@ record HelloService(
             throw new PeerRefusalException(
                     Refusal.Reason.INVALID,
                     self.getName() + " has the cluster token '" + identity.token()
-                            + "', the caller another one; correct --initial-cluster-token or --initial-cluster");
+                            + "', but the caller has a different token;"
+                            + " correct --initial-cluster-token or --initial-cluster");
         }
         existingCluster.calledBy(request.getHello());
         // The member list is empty while the Raft log is opening; callers must not mistake that for the real list.

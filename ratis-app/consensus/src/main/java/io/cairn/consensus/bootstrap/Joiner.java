@@ -86,7 +86,7 @@ record Joiner(
 
     private void listen(InitialMember self) throws IOException, StartRefusedException, InterruptedException {
         JoinResponse listening = retryUntilDone(self, Step.LISTEN);
-        LOG.info("added as a listener; catching up to {}", listening.getCommit());
+        LOG.info("added as a learner; catching up to entry {}", listening.getCommit());
         if (listening.getReplacesVoter()) {
             directory.listed();
         }

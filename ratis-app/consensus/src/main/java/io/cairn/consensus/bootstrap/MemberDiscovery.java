@@ -42,7 +42,7 @@ public final class MemberDiscovery {
         }
 
         public String waitingForSilent() {
-            return String.join(", ", silent) + " to respond: the first start needs all initial members";
+            return String.join(", ", silent) + " to respond: bootstrapping a cluster needs all initial members";
         }
     }
 

@@ -47,7 +47,10 @@ public final class CopySources {
             Set<Long> sources = lines.stream().skip(1).map(Long::valueOf).collect(Collectors.toUnmodifiableSet());
             return new Copies(Long.parseLong(lines.get(0)), sources);
         } catch (CorruptSnapshotException damaged) {
-            LOG.warn("{} is damaged: this peer is no witness until the next complete check", file);
+            LOG.warn(
+                    "{} is corrupt; the checksum of this peer does not count as independent until the next"
+                            + " complete check",
+                    file);
             return new Copies(1, Set.of(ownId, UNKNOWN));
         }
     }

@@ -48,7 +48,7 @@ public record DivergenceMarker(long index, Set<Long> majority, boolean supersede
             return new DivergenceMarker(
                     numbers.get(0), Set.copyOf(numbers.subList(1, numbers.size())), text.startsWith(SUPERSEDED));
         } catch (NumberFormatException e) {
-            throw new IOException(file + " is damaged", e);
+            throw new IOException(file + " is corrupt", e);
         }
     }
 }

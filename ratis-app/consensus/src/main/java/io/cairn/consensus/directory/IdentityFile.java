@@ -47,7 +47,7 @@ public final class IdentityFile {
                 && Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
                         .anyMatch(UNRELEASED_FORMATS::contains)) {
             throw new StartRefusedException(
-                    "the data directory " + file.getParent() + " is of an older, unreleased build; nothing was"
+                    "the data directory " + file.getParent() + " was written by an older, unreleased build; nothing was"
                             + " changed. Run `cairn backup save DIR` with that build,"
                             + " and `cairn backup restore DIR` with this one, into"
                             + " new data directories");
@@ -59,24 +59,25 @@ public final class IdentityFile {
         try (Reader reader = Files.newBufferedReader(file)) {
             p.load(reader);
         } catch (CharacterCodingException e) {
-            throw new StartRefusedException(file + " is damaged: it is not valid UTF-8", e);
+            throw new StartRefusedException(file + " is corrupt: it is not valid UTF-8", e);
         } catch (IllegalArgumentException e) {
-            throw new StartRefusedException(file + " is damaged: " + e.getMessage(), e);
+            throw new StartRefusedException(file + " is corrupt: " + e.getMessage(), e);
         }
         String format = p.getProperty("format", "");
         if (!format.equals(FORMAT)) {
             throw new StartRefusedException(
-                    file + " is damaged, or of a newer Cairn, which you should start instead: it has format '" + format
-                            + "', this Cairn reads " + FORMAT);
+                    file + " is corrupt, or was written by a newer Cairn, which you should start instead:"
+                            + " it has format '" + format
+                            + "', but this Cairn reads " + FORMAT);
         }
         try {
             Identity identity = decode(p);
             if (!checksum(identity).equals(p.getProperty("checksum"))) {
-                throw new StartRefusedException(file + " is damaged: its checksum is wrong");
+                throw new StartRefusedException(file + " is corrupt: its checksum is wrong");
             }
             return identity;
         } catch (IllegalArgumentException | NullPointerException | IndexOutOfBoundsException e) {
-            throw new StartRefusedException(file + " is damaged: " + e.getMessage(), e);
+            throw new StartRefusedException(file + " is corrupt: " + e.getMessage(), e);
         }
     }
 

@@ -26,14 +26,14 @@ public record StopReason(DataDirectory directory, FailStop failStop) implements 
             return;
         }
         if (cause instanceof OutvotedException outvoted && outvoted.isSuperseded()) {
-            failStop.stop(what + "; the next start fetches their data", new RepairableException(cause));
+            failStop.stop(what + "; the next startup fetches their data", new RepairableException(cause));
             return;
         }
         String obstacle = directory.evidence().obstacle();
         if (obstacle == null) {
-            failStop.stop("the store is damaged; the next start repairs it: " + what, new RepairableException(cause));
+            failStop.stop("the store is corrupt; the next startup repairs it: " + what, new RepairableException(cause));
         } else {
-            failStop.stop("the store is damaged: " + what + ". " + obstacle, cause);
+            failStop.stop("the store is corrupt: " + what + ". " + obstacle, cause);
         }
     }
 

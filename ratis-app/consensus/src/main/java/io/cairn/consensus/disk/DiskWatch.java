@@ -204,8 +204,9 @@ public final class DiskWatch implements AutoCloseable {
                         worse ? "taking a snapshot" : "writes are accepted again");
             case REFUSING ->
                 LOG.error(
-                        "the disk is nearly full: {} of {} MiB are free; until {} are, this peer leads only if no"
-                                + " other can, and the cluster rejects writes unless a majority has space",
+                        "the disk is nearly full: {} of {} MiB are free; until {} MiB are free, this peer"
+                                + " leads only if no other can,"
+                                + " and the cluster rejects writes unless a majority has space",
                         free,
                         total,
                         mib(DiskLevelPolicy.clearBytes(marks.refuseBytes())));

@@ -27,7 +27,8 @@ public final class StartSpace {
             return null;
         }
         return "not enough free space on the disk of " + dataDir + ": " + (disk.usableBytes() >> 10)
-                + " KiB are free, a start needs " + (NEEDED_BYTES >> 10) + "; free some space and restart the peer";
+                + " KiB are free, but startup needs " + (NEEDED_BYTES >> 10)
+                + " KiB; free some space and restart the peer";
     }
 
     private static boolean isEnough(long usable) {

@@ -61,7 +61,7 @@ public record LeaderTransfers(
 
     private CompletableFuture<Result> refuse(long member, String cause) {
         String detail = new MemberTable(cluster.get()).label(member) + " " + cause;
-        LOG.info("refused to transfer leadership: {}", detail);
+        LOG.info("rejected a leadership transfer: {}", detail);
         return CompletableFuture.failedFuture(new MemberChangeException(Reason.BAD_TRANSFEREE, detail));
     }
 

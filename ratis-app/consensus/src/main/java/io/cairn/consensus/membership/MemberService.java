@@ -83,7 +83,7 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
         } catch (MemberChangeException refusal) {
             // The detail is logged because etcd's clients show only etcd's fixed error texts. Logging is throttled
             // because a caller that waits for a learner retries every second.
-            refusals.log(LOG::info, "refused " + change + " with " + refusal.reason() + ": " + refusal.detail());
+            refusals.log(LOG::info, "rejected " + change + " with " + refusal.reason() + ": " + refusal.detail());
             throw refusal;
         }
     }

@@ -48,7 +48,7 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
             throws IOException, StartRefusedException {
         // A committed entry was synced, so corruption in it cannot be a torn write.
         if (!damage.torn() || damage.index() <= Math.max(covered, files.commitIndex())) {
-            throw new StartRefusedException("the Raft log is damaged where it may have been acknowledged: " + damage
+            throw new StartRefusedException("the Raft log is corrupt where it may have been acknowledged: " + damage
                     + ". Nothing was changed, and without it this peer must not vote. " + directory.remedy());
         }
         LOG.warn("truncating a torn, unacknowledged write left by a power loss or a kill: {}", damage);

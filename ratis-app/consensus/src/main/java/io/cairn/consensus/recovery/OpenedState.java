@@ -118,7 +118,7 @@ public record OpenedState(ReplicatedState store, SnapshotStore snapshots, EntryI
                             + directory.remedy());
         }
         if (files.exists() && files.term() < store.lastEntry().term()) {
-            throw new StartRefusedException("the Raft log knows term " + files.term() + " but the store has term "
+            throw new StartRefusedException("the Raft log is at term " + files.term() + " but the store has term "
                     + store.lastEntry().term() + ": the Raft log is older than the store. " + directory.remedy());
         }
     }

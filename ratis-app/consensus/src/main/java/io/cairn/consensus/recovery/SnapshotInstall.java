@@ -120,7 +120,7 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
      */
     private EntryId snapshotOfStore() throws IOException {
         EntryId lastIncluded = store.lastEntry();
-        LOG.info("no snapshot reaches the Raft log: taking one of the store at {}", lastIncluded);
+        LOG.info("no snapshot covers the entries before the Raft log; taking a snapshot at {}", lastIncluded);
         SnapshotInfo info = new SnapshotInfo(
                 lastIncluded,
                 store.cluster().revision(),

@@ -74,7 +74,7 @@ public record StoreRepair(
     /** Verifies the store and returns a description of the corruption; null if there is none. */
     private @Nullable String verify() throws IOException {
         if (Files.exists(directory.store())) {
-            LOG.warn("the store may be damaged: verifying all of it");
+            LOG.warn("the store may be corrupt: verifying all of it");
             try {
                 Inspection.verify(Inspection.live(directory.store()));
             } catch (FaultException | FileNotFoundException damage) {
@@ -99,9 +99,9 @@ public record StoreRepair(
         } else {
             String obstacle = directory.evidence().obstacle();
             if (obstacle != null) {
-                throw new StartRefusedException("the store is damaged: " + damage + ". " + obstacle);
+                throw new StartRefusedException("the store is corrupt: " + damage + ". " + obstacle);
             }
-            LOG.error("the live store is damaged: {}", damage);
+            LOG.error("the live store is corrupt: {}", damage);
             directory.evidence().begin(Files.createDirectories(directory.store()), damage);
         }
         DurableFiles.rename(directory.store(), directory.damagedStore());
@@ -174,7 +174,7 @@ public record StoreRepair(
         }
         if (snapshotIndex == 0) {
             throw new StartRefusedException(
-                    "the store is damaged, and neither a Raft log nor a snapshot shows this peer's last index. "
+                    "the store is corrupt, and neither a Raft log nor a snapshot shows this peer's last index. "
                             + directory.remedy());
         }
         return snapshotIndex;
@@ -190,7 +190,7 @@ public record StoreRepair(
                     return snapshot;
                 }
             } catch (CorruptSnapshotException | FaultException e) {
-                LOG.error("the snapshot {} is damaged: {}", snapshot.lastIncluded(), e.getMessage());
+                LOG.error("the snapshot {} is corrupt: {}", snapshot.lastIncluded(), e.getMessage());
                 bad.add(snapshot);
             }
         }
@@ -207,7 +207,7 @@ public record StoreRepair(
             throw e;
         } catch (IOException e) {
             throw new StartRefusedException(
-                    "the store is damaged, no local snapshot can replace it, and " + e.getMessage()
+                    "the store is corrupt, no local snapshot can replace it, and " + e.getMessage()
                             + ". Start any other peers, then this one again; do the following only if that does not"
                             + " help. "
                             + directory.remedy(),

@@ -88,7 +88,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
             return restored.description();
         } catch (IOException e) {
             throw new IOException(
-                    "the restored data in " + restored.path() + " is damaged (" + e.getMessage()
+                    "the restored data in " + restored.path() + " is corrupt (" + e.getMessage()
                             + "); repeat the restore into an empty directory",
                     e);
         }
@@ -105,7 +105,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
         try {
             return RestoredCluster.parseFrom(Files.readAllBytes(directory.initialCluster()));
         } catch (InvalidProtocolBufferException e) {
-            LOG.warn("ignoring {}, which is damaged", directory.initialCluster());
+            LOG.warn("ignoring {}, which is corrupt", directory.initialCluster());
             return null;
         }
     }
@@ -125,7 +125,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
     @Override
     public void run(InitialMember self, MemberDiscovery discovery, Consumer<String> waitingFor)
             throws IOException, StartRefusedException, InterruptedException {
-        RestoredData local = Objects.requireNonNull(data, "only a restored directory founds this way");
+        RestoredData local = Objects.requireNonNull(data, "only a restored directory bootstraps this way");
         while (true) {
             Round round = discovery.query(local.options().members());
             Optional<RestoredCluster> proposed = proposalWith(self, round);
@@ -144,7 +144,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
                 }
                 reason = initialMembers
                         .coordinator()
-                        .map(coordinator -> coordinator + " to found the cluster")
+                        .map(coordinator -> coordinator + " to bootstrap the cluster")
                         .orElse("a majority with this peer's data: " + initialMembers.differences()
                                 + ". Stop all members, then restore one backup, by its name and with the same"
                                 + " flags, on each");
@@ -169,7 +169,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
     /** Describes the members that are not available to bootstrap a cluster; empty if all are available. */
     private static Optional<String> absence(Round round) {
         if (!round.silent().isEmpty()) {
-            return Optional.of(round.waitingForSilent() + ". To do without a member, repeat the restore without it");
+            return Optional.of(round.waitingForSilent() + ". To exclude a member, repeat the restore without it");
         }
         return round.responses().values().stream()
                 .filter(response -> response.getClusterId() != 0)
@@ -191,7 +191,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
                 .max(Comparator.comparing(HelloResponse::hasRestoredCluster));
         if (running.isPresent()) {
             HelloResponse response = running.get();
-            throw new StartRefusedException("this directory was restored and can only found a new cluster, but "
+            throw new StartRefusedException("this directory was restored and can only bootstrap a new cluster, but "
                     + response.getMe().getName() + " already runs cluster " + Long.toHexString(response.getClusterId())
                     + difference(local, response)
                     + ". To join that cluster, run `" + RecoveryAdvice.resetCommand(directory.path())
@@ -273,7 +273,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
         start.from(snapshot);
         restored.delete();
         LOG.info(
-                "founding cluster {} at revision {}, from {}",
+                "bootstrapping cluster {} at revision {}, from {}",
                 Long.toHexString(clusterId),
                 cluster.getFirstRevision(),
                 RestoredData.decode(cluster.getData().toByteArray()).contents());

@@ -89,7 +89,7 @@ class IdentityFileTest {
         try {
             assertEquals(SOMEBODY, file.read(), damage);
         } catch (StartRefusedException refused) {
-            assertTrue(refused.getMessage().contains(" is damaged: ")
+            assertTrue(refused.getMessage().contains(" is corrupt: ")
                     || refused.getMessage().contains(" has format "));
         } catch (IOException | RuntimeException e) {
             fail(damage + " gave " + e);

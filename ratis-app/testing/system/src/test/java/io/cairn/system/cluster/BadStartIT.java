@@ -126,7 +126,7 @@ class BadStartIT {
         byte[] intact = Files.readAllBytes(identity);
         Files.writeString(
                 identity, new String(intact, StandardCharsets.UTF_8).replace("incarnation=", "incarnation=9"));
-        assertRefused("is damaged");
+        assertRefused("is corrupt");
         Files.delete(identity);
         assertRefused("has no identity");
         Files.write(identity, intact);
@@ -181,7 +181,7 @@ class BadStartIT {
         changed[(int) LogTail.of(damaged).offset() / 2] ^= 1;
         Files.write(damaged, changed);
         try {
-            assertRefused("the Raft log is damaged where it may have been acknowledged");
+            assertRefused("the Raft log is corrupt where it may have been acknowledged");
             assertTrue(peer.errors().contains("cairn member reset " + peer.data()), peer::errors);
         } finally {
             // The other tests share these peers.

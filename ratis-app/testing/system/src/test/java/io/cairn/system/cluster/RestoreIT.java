@@ -128,7 +128,7 @@ class RestoreIT {
         restore(cluster, backup, cluster.peer(2));
         restore(cluster, newerBackup, cluster.peer(3));
         cluster.peers().forEach(PeerProcess::start);
-        awaitLogged(cluster.peer(1), "this directory is empty, and they must be a majority");
+        awaitLogged(cluster.peer(1), "this directory is empty, so they must be a majority without it");
         awaitLogged(cluster.peer(2), "n1 has an empty data directory; n2 has revision 51");
         awaitLogged(cluster.peer(2), "Stop all members, then restore one backup");
         assertFalse(cluster.peer(1).status().getReady());

@@ -107,7 +107,7 @@ class StalenessIT {
         assertTrue(
                 refused.getStatus()
                         .getDescription()
-                        .matches("cairn: this peer was up to date \\d+ ms ago, the read allows 300 ms; .*"),
+                        .matches("cairn: this peer was up to date \\d+ ms ago, but the read allows 300 ms; .*"),
                 refused.getStatus().getDescription());
         assertEquals("old", read(learner, ANY), "it was up to date within the last hour");
         assertEquals("old", readAnything(learner));
