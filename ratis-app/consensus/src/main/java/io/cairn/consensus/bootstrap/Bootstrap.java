@@ -43,7 +43,7 @@ public final class Bootstrap {
     private final InitialMember self;
     private final ExistingClusterDetector existingCluster;
     private final Clock clock;
-    private volatile List<InitialMember> adopted = List.of();
+    private volatile List<InitialMember> acceptedMembers = List.of();
     private volatile String waitingFor = "";
 
     public Bootstrap(
@@ -72,7 +72,7 @@ public final class Bootstrap {
 
     public PeerService.Call hello() {
         return new HelloService(
-                directory, self, () -> adopted, restored, existingCluster, server.raft(), joiner.store());
+                directory, self, () -> acceptedMembers, restored, existingCluster, server.raft(), joiner.store());
     }
 
     /**
@@ -83,8 +83,8 @@ public final class Bootstrap {
     }
 
     /** Returns whether this process has bootstrapped a new, empty cluster. Thread-safe. */
-    public boolean hasFounded() {
-        return !adopted.isEmpty();
+    public boolean hasBootstrapped() {
+        return !acceptedMembers.isEmpty();
     }
 
     /** Blocks until this peer has joined a cluster. */
@@ -129,7 +129,7 @@ public final class Bootstrap {
             }
             List<InitialMember> initialMembers = options.cluster().joining() ? List.of() : initialMembers(round);
             if (!initialMembers.isEmpty()) {
-                adopt(initialMembers);
+                acceptInitialMembers(initialMembers);
                 begin();
                 return;
             }
@@ -178,12 +178,12 @@ public final class Bootstrap {
         return all;
     }
 
-    private void adopt(List<InitialMember> initialMembers) throws IOException {
+    private void acceptInitialMembers(List<InitialMember> initialMembers) throws IOException {
         long clusterId =
                 InitialCluster.clusterId(initialMembers, directory.identity().token());
-        directory.adopt(clusterId, InitialCluster.participants(initialMembers));
+        directory.acceptInitialMembers(clusterId, InitialCluster.participants(initialMembers));
         CrashPoint.FOUNDERS_ADOPTED.reached();
-        adopted = List.copyOf(initialMembers);
+        acceptedMembers = List.copyOf(initialMembers);
         LOG.info(
                 "bootstrapping cluster {} with {}",
                 Long.toHexString(clusterId),
@@ -208,14 +208,14 @@ public final class Bootstrap {
 
     private void rejoin(HelloResponse cluster) throws IOException, StartRefusedException, InterruptedException {
         if (InitialCluster.includes(cluster.getFoundersList(), self)) {
-            adopt(cluster.getFoundersList());
+            acceptInitialMembers(cluster.getFoundersList());
             begin();
             return;
         }
         if (cluster.getMembersList().stream().anyMatch(m -> m.getId() == self.getId())) {
             // This directory is an initial member, but the responder has restarted since the bootstrap and no longer
             // reports the list.
-            directory.adopt(cluster.getClusterId(), HelloService.participants(cluster));
+            directory.acceptInitialMembers(cluster.getClusterId(), HelloService.participants(cluster));
             begin();
             return;
         }

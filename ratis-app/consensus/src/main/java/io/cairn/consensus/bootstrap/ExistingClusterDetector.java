@@ -54,7 +54,7 @@ final class ExistingClusterDetector {
         }
         if (identity.phase() == Identity.Phase.NEW && addresses.size() < CALLERS_MAX) {
             addresses.put(hello.getMe().getName(), hello.getMe().getPeerUrl());
-        } else if (hasFoundedAlone(identity)) {
+        } else if (hasBootstrappedAlone(identity)) {
             String message = advice(identity, hello);
             failStop.stop(message, new FailStop.DivergedException(message));
         }
@@ -64,7 +64,7 @@ final class ExistingClusterDetector {
      * Returns whether this peer bootstrapped an empty cluster and is still its only member. A cluster that was restored
      * or has grown was created on purpose, so calls from the previous cluster must not stop it.
      */
-    private boolean hasFoundedAlone(Identity identity) {
+    private boolean hasBootstrappedAlone(Identity identity) {
         return identity.initialMembers().size() == 1
                 && raft.configuration().memberIds().equals(List.of(identity.id()))
                 && !Files.exists(directory.initialCluster());

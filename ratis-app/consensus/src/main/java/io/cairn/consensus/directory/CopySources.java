@@ -46,7 +46,7 @@ public final class CopySources {
             List<String> lines = CheckedText.decode(file.toString(), CheckedText.read(file), INDEX);
             Set<Long> sources = lines.stream().skip(1).map(Long::valueOf).collect(Collectors.toUnmodifiableSet());
             return new Copies(Long.parseLong(lines.get(0)), sources);
-        } catch (CorruptSnapshotException damaged) {
+        } catch (CorruptSnapshotException corrupt) {
             LOG.warn(
                     "{} is corrupt; the checksum of this peer does not count as independent until the next"
                             + " complete check",

@@ -34,7 +34,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final String SUSPECT = "store-suspect";
 
     /** See {@link DivergenceMarker}. */
-    private static final String OUTVOTED = "outvoted";
+    private static final String DIVERGENCE_MARKER = "outvoted";
 
     /**
      * Marker file: this peer's history has diverged from its cluster's. The file contains the reason and the remedy.
@@ -42,14 +42,14 @@ public final class DataDirectory implements AutoCloseable {
     private static final String DIVERGED = "diverged";
 
     /** See {@link CopySources}. */
-    private static final String PROVENANCE = "provenance";
+    private static final String COPY_SOURCES = "provenance";
 
     static final String RAFT = "raft";
     static final String STORE = "store";
-    private static final String DAMAGED_STORE = "store.damaged";
+    private static final String CORRUPT_STORE = "store.damaged";
     static final String SNAPSHOTS = "snapshots";
     static final String INCOMING = "incoming";
-    private static final String FOUNDING = "founding";
+    private static final String INITIAL_CLUSTER = "founding";
 
     /**
      * The directory with restored data. A restore deletes whatever an interrupted restore left there, so the name must
@@ -64,16 +64,16 @@ public final class DataDirectory implements AutoCloseable {
             IdentityFile.NAME,
             RAFT,
             STORE,
-            DAMAGED_STORE,
+            CORRUPT_STORE,
             SNAPSHOTS,
             INCOMING,
-            FOUNDING,
+            INITIAL_CLUSTER,
             RESTORED,
             SUSPECT,
-            OUTVOTED,
+            DIVERGENCE_MARKER,
             RepairEvidence.NAME,
             DIVERGED,
-            PROVENANCE,
+            COPY_SOURCES,
             MACHINE);
 
     private final Path path;
@@ -229,8 +229,8 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Records the list of initial members, which irrevocably commits this peer to bootstrapping a cluster with them.
      */
-    public void adopt(long clusterId, List<Participant> initialMembers) throws IOException {
-        save(identity.adopted(clusterId, initialMembers));
+    public void acceptInitialMembers(long clusterId, List<Participant> initialMembers) throws IOException {
+        save(identity.withInitialMembers(clusterId, initialMembers));
     }
 
     /** Joins a cluster to replace this peer's lost identity. */
@@ -301,12 +301,12 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Makes the next startup replace the store and the snapshots with the majority's data. */
     public void markDiverged(DivergenceMarker divergenceMarker) throws IOException {
-        divergenceMarker.write(path.resolve(OUTVOTED));
+        divergenceMarker.write(path.resolve(DIVERGENCE_MARKER));
     }
 
     @Nullable
     public DivergenceMarker divergenceMarker() throws IOException {
-        return DivergenceMarker.read(path.resolve(OUTVOTED));
+        return DivergenceMarker.read(path.resolve(DIVERGENCE_MARKER));
     }
 
     /**
@@ -315,7 +315,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public CopySources copySources() throws IOException {
         if (copySources == null) {
-            copySources = new CopySources(path.resolve(PROVENANCE), identity.id());
+            copySources = new CopySources(path.resolve(COPY_SOURCES), identity.id());
         }
         return copySources;
     }
@@ -330,13 +330,13 @@ public final class DataDirectory implements AutoCloseable {
      */
     public void clearSuspect() throws IOException {
         Files.deleteIfExists(path.resolve(SUSPECT));
-        Files.deleteIfExists(path.resolve(OUTVOTED));
+        Files.deleteIfExists(path.resolve(DIVERGENCE_MARKER));
         DurableFiles.sync(path);
     }
 
     /** Returns the directory in which a corrupt store is kept until the repair is complete. */
-    public Path damagedStore() {
-        return path.resolve(DAMAGED_STORE);
+    public Path corruptStore() {
+        return path.resolve(CORRUPT_STORE);
     }
 
     public Path path() {
@@ -345,7 +345,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Returns the file that records what the initial members of a restored cluster agreed on. */
     public Path initialCluster() {
-        return path.resolve(FOUNDING);
+        return path.resolve(INITIAL_CLUSTER);
     }
 
     /**

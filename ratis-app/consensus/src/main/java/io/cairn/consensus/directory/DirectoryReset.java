@@ -79,7 +79,7 @@ public final class DirectoryReset {
     private static long clusterOf(IdentityFile file) throws IOException {
         try {
             return file.exists() ? file.read().clusterId() : 0;
-        } catch (StartRefusedException damaged) {
+        } catch (StartRefusedException corrupt) {
             return 0;
         }
     }

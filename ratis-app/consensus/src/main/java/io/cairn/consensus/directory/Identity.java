@@ -77,7 +77,7 @@ public record Identity(
         return new HelloClient(calls, self, token);
     }
 
-    Identity adopted(long cluster, List<Participant> list) {
+    Identity withInitialMembers(long cluster, List<Participant> list) {
         return new Identity(
                 id,
                 name,

@@ -66,7 +66,7 @@ public record RepairEvidence(Path directory) {
      * Like {@link #begin}, but for a store that is intact. Such evidence has no {@link #time}, and does not block a
      * later repair.
      */
-    public void beginWithoutDamage(Path store, String reason) throws IOException {
+    public void beginWithoutCorruption(Path store, String reason) throws IOException {
         begin(store, reason);
         DurableFiles.rename(store.resolve(REASON), store.resolve(SUPERSEDED));
     }

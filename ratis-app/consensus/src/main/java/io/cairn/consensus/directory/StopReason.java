@@ -21,11 +21,11 @@ public record StopReason(DataDirectory directory, FailStop failStop) implements 
         } catch (IOException e) {
             LOG.warn("cannot record why this peer stops", e);
         }
-        if (!(cause instanceof OutvotedException) && !isDamage(cause)) {
+        if (!(cause instanceof OutvotedException) && !isCorruption(cause)) {
             failStop.stop(what, cause);
             return;
         }
-        if (cause instanceof OutvotedException outvoted && outvoted.isSuperseded()) {
+        if (cause instanceof OutvotedException diverged && diverged.isSuperseded()) {
             failStop.stop(what + "; the next startup fetches their data", new RepairableException(cause));
             return;
         }
@@ -42,15 +42,15 @@ public record StopReason(DataDirectory directory, FailStop failStop) implements 
             directory.removed();
         } else if (cause instanceof DivergedException) {
             directory.diverged(what);
-        } else if (cause instanceof OutvotedException outvoted) {
+        } else if (cause instanceof OutvotedException diverged) {
             directory.markDiverged(
-                    new DivergenceMarker(outvoted.index(), outvoted.majority(), outvoted.isSuperseded()));
-        } else if (isDamage(cause)) {
+                    new DivergenceMarker(diverged.index(), diverged.majority(), diverged.isSuperseded()));
+        } else if (isCorruption(cause)) {
             directory.markSuspect(what);
         }
     }
 
-    private static boolean isDamage(Throwable cause) {
+    private static boolean isCorruption(Throwable cause) {
         for (Throwable one = cause; one != null; one = one.getCause()) {
             if (one instanceof FaultException fault && fault.isDamage()) {
                 return true;

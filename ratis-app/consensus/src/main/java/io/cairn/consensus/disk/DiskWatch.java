@@ -50,7 +50,7 @@ public final class DiskWatch implements AutoCloseable {
 
     private static final int MIB_SHIFT = 20;
 
-    private final DiskLevelPolicy rule;
+    private final DiskLevelPolicy policy;
     private final FreeSpace disk;
     private final BallastFile reserve;
     private final EarlyPurge purge;
@@ -87,7 +87,7 @@ public final class DiskWatch implements AutoCloseable {
             Clock clock,
             Scheduler scheduler)
             throws IOException {
-        this.rule = new DiskLevelPolicy(marks);
+        this.policy = new DiskLevelPolicy(marks);
         this.disk = disk;
         this.reserve = new BallastFile(dataDir, marks.reserveBytes());
         this.purge = purge;
@@ -168,7 +168,7 @@ public final class DiskWatch implements AutoCloseable {
         }
         fallsFast = space.freeBytes() - usable > FAST_BYTES;
         Level before = space.level();
-        Level now = rule.next(before, Math.max(0, usable - reserve.missing()));
+        Level now = policy.next(before, Math.max(0, usable - reserve.missing()));
         space = new DiskSpace(usable, disk.totalBytes(), reserve.held(), now);
         if (now != before) {
             logLevel(now, now.compareTo(before) > 0);
@@ -192,7 +192,7 @@ public final class DiskWatch implements AutoCloseable {
     private void logLevel(Level now, boolean worse) {
         long free = mib(space.freeBytes());
         long total = mib(space.totalBytes());
-        DiskWatermarks marks = rule.marks();
+        DiskWatermarks marks = policy.marks();
         switch (now) {
             case OK -> LOG.info("the disk has enough free space again: {} of {} MiB are free", free, total);
             case LOW -> LOG.warn("disk space is low: {} of {} MiB are free", free, total);

@@ -190,7 +190,7 @@ public final class LeaderWatchdog implements AutoCloseable {
         }
         Map<Long, Long> faster = estimates.faster(pending);
         boolean behind = members.isMajority(faster.keySet()) || isKeepingFromMajority(members, faster);
-        account(behind, completed);
+        updateTimeBehind(behind, completed);
         if (behind && behindNanos >= patienceNanos(Collections.min(faster.values()))) {
             handOver(faster);
         }
@@ -216,7 +216,7 @@ public final class LeaderWatchdog implements AutoCloseable {
      * Updates {@link #behindNanos}. It counts polls instead of elapsed time, so that a pause of this process counts
      * only once.
      */
-    private void account(boolean behind, boolean completed) {
+    private void updateTimeBehind(boolean behind, boolean completed) {
         long step = limits.pollInterval().toNanos();
         if (behind) {
             behindNanos += step;

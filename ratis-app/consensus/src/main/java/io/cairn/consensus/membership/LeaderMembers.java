@@ -126,7 +126,7 @@ record LeaderMembers(
 
     private ChangePlanner planner(MemberChange change) {
         requireStableLeadership();
-        Map<Long, String> unavailable = probe(countedOn(change));
+        Map<Long, String> unavailable = probe(requiredMembers(change));
         // The probe may have taken long enough for an election or a join.
         requireStableLeadership();
         return new ChangePlanner(raft, table(), unavailable, learnersMax);
@@ -136,7 +136,7 @@ record LeaderMembers(
      * Returns the members that a change depends on, which are the voters and the learner that it promotes. No other
      * learner can delay a change.
      */
-    private List<Long> countedOn(MemberChange change) {
+    private List<Long> requiredMembers(MemberChange change) {
         Configuration now = raft.configuration();
         List<Long> ids = new ArrayList<>(VoterSet.idsOf(now));
         if (change instanceof MemberChange.Promote promote) {

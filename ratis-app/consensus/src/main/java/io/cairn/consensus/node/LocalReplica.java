@@ -37,7 +37,7 @@ import java.util.function.Supplier;
  * @param waitingFor what bootstrap waits for; empty once it is done
  */
 record LocalReplica(
-        NodeContext core,
+        NodeContext context,
         StorageComponents storage,
         ReadIndex readIndex,
         ReplicaLag lag,
@@ -52,12 +52,12 @@ record LocalReplica(
 
     @Override
     public long memberId() {
-        return core.id();
+        return context.id();
     }
 
     @Override
     public long clusterId() {
-        return core.calls().clusterId();
+        return context.calls().clusterId();
     }
 
     @Override
@@ -67,7 +67,7 @@ record LocalReplica(
 
     @Override
     public RatisLog raft() {
-        return core.raft();
+        return context.raft();
     }
 
     @Override
@@ -77,7 +77,7 @@ record LocalReplica(
 
     @Override
     public AppliedIndex appliedIndex() {
-        return core.progress().appliedIndex();
+        return context.progress().appliedIndex();
     }
 
     @Override
@@ -100,7 +100,7 @@ record LocalReplica(
 
     @Override
     public long termBefore(long term) {
-        return core.progress().termBefore(term);
+        return context.progress().termBefore(term);
     }
 
     @Override
@@ -115,7 +115,7 @@ record LocalReplica(
 
     @Override
     public SnapshotStore snapshotFiles() {
-        return core.state().snapshots();
+        return context.state().snapshots();
     }
 
     @Override
@@ -131,7 +131,7 @@ record LocalReplica(
         return new ReplicaStatus(
                 raftLog(stalls),
                 raft().clusterCommit(),
-                core.progress().delivered().index(),
+                context.progress().delivered().index(),
                 storage.snapshots().control().list().stream().findFirst().orElse(null),
                 toleratedFailures(),
                 followers(),
@@ -141,17 +141,17 @@ record LocalReplica(
                 storage.snapshots().transfers(),
                 noSpace,
                 fetcher.lastingFailure(),
-                core.store().cluster().versions(),
+                context.store().cluster().versions(),
                 supported,
                 clockSkewMillis(),
                 standstillMillis(),
-                core.progress().startup(),
-                core.timer().phases());
+                context.progress().startup(),
+                context.timer().phases());
     }
 
     @Override
     public long timeMillis() {
-        return core.clock().currentTimeMillis() - clockSkewMillis();
+        return context.clock().currentTimeMillis() - clockSkewMillis();
     }
 
     /**
@@ -162,12 +162,13 @@ record LocalReplica(
         OptionalLong agreed = clock.millis();
         return agreed.isEmpty()
                 ? 0
-                : core.clock().currentTimeMillis()
-                        - Math.max(agreed.getAsLong(), core.store().cluster().timeMillis());
+                : context.clock().currentTimeMillis()
+                        - Math.max(agreed.getAsLong(), context.store().cluster().timeMillis());
     }
 
     private long standstillMillis() {
-        return Math.max(0, core.store().cluster().timeMillis() - clock.millis().orElse(Long.MAX_VALUE));
+        return Math.max(
+                0, context.store().cluster().timeMillis() - clock.millis().orElse(Long.MAX_VALUE));
     }
 
     private SnapshotControl.RaftLogExtent raftLog(Stalls stalls) {
@@ -250,7 +251,7 @@ record LocalReplica(
     }
 
     private String name(long id) {
-        return core.store().cluster().members().stream()
+        return context.store().cluster().members().stream()
                 .filter(member -> member.id() == id && !member.name().isEmpty())
                 .map(Member::name)
                 .findFirst()

@@ -21,7 +21,7 @@ record MemberPublisher(
 
     /** Blocks until the member table has this peer's current name and URLs. */
     void publish() throws InterruptedException {
-        for (PublishMember command = command(); !isMade(command); command = command()) {
+        for (PublishMember command = command(); !isApplied(command); command = command()) {
             try {
                 proposals.propose(command, Requester.CLUSTER).get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             } catch (ExecutionException | TimeoutException e) {
@@ -48,7 +48,7 @@ record MemberPublisher(
                 .orElse(advertised.url());
     }
 
-    private boolean isMade(PublishMember command) {
+    private boolean isApplied(PublishMember command) {
         return store.cluster().members().stream().anyMatch(member -> isPublished(command, member));
     }
 

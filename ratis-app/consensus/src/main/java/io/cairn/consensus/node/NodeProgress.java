@@ -5,16 +5,16 @@ import io.cairn.consensus.propose.Forwarder;
 import io.cairn.consensus.propose.GroupCommit;
 
 /** Collects a peer's {@link LocalProgress} from the components that know it. */
-record NodeProgress(NodeContext core, StorageComponents storage, GroupCommit groupCommit, Forwarder forwarder)
+record NodeProgress(NodeContext context, StorageComponents storage, GroupCommit groupCommit, Forwarder forwarder)
         implements LocalProgress {
     @Override
     public long lastIndex() {
-        return core.raft().lastIndex();
+        return context.raft().lastIndex();
     }
 
     @Override
     public long flushIndex() {
-        return core.raft().flushIndex();
+        return context.raft().flushIndex();
     }
 
     /**
@@ -24,8 +24,8 @@ record NodeProgress(NodeContext core, StorageComponents storage, GroupCommit gro
     @Override
     public long appliedIndex() {
         return Math.min(
-                core.progress().delivered().index(),
-                core.progress().appliedIndex().get());
+                context.progress().delivered().index(),
+                context.progress().appliedIndex().get());
     }
 
     @Override

@@ -102,7 +102,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
             FailStop failStop) {}
 
     private final CloseStack resources;
-    private final NodeContext core;
+    private final NodeContext context;
     private final StorageComponents storage;
     private final MemberFeatures features;
     private final ClusterClock clock;
@@ -134,50 +134,54 @@ public final class RaftNode implements Consensus, AutoCloseable {
         }
     }
 
-    private RaftNode(NodeContext core, Host host, CloseStack resources) throws IOException {
-        this.core = core;
+    private RaftNode(NodeContext context, Host host, CloseStack resources) throws IOException {
+        this.context = context;
         this.resources = resources;
-        storage = StorageComponents.open(core, this, resources);
-        features = new MemberFeatures(core.id(), core.raft()::configuration, core.calls(), host.machine());
-        core.serve(CallCase.FEATURES, features);
+        storage = StorageComponents.open(context, this, resources);
+        features = new MemberFeatures(context.id(), context.raft()::configuration, context.calls(), host.machine());
+        context.serve(CallCase.FEATURES, features);
 
-        SlowRequests slow = new SlowRequests(core.options().slowRequest(), core.clock());
+        SlowRequests slow = new SlowRequests(context.options().slowRequest(), context.clock());
         ReplicaLag lag = new ReplicaLag(
-                core.raft()::clusterCommit, () -> core.progress().delivered().index(), storage::isCutOff, core.clock());
-        listeners = new ConsensusListeners(core.raft(), core.metrics(), core.proposerLoop());
+                context.raft()::clusterCommit,
+                () -> context.progress().delivered().index(),
+                storage::isCutOff,
+                context.clock());
+        listeners = new ConsensusListeners(context.raft(), context.metrics(), context.proposerLoop());
         clock = resources.push(new ClusterClock(
-                core.id(),
-                core.raft()::configuration,
-                core.calls(),
-                core.clock(),
+                context.id(),
+                context.raft()::configuration,
+                context.calls(),
+                context.clock(),
                 backgroundScheduler("cluster-clock")));
-        core.serve(CallCase.CLOCK, clock);
+        context.serve(CallCase.CLOCK, clock);
         timer = resources.push(new TimerScheduler());
         groupCommit = openGroupCommit();
-        Forwarder forwarder = new Forwarder(core.id(), groupCommit, core.calls(), timer, core.proposerLoop()::wake);
+        Forwarder forwarder =
+                new Forwarder(context.id(), groupCommit, context.calls(), timer, context.proposerLoop()::wake);
         proposer = resources.push(proposer(forwarder, lag, slow));
-        readIndex = new ReadIndex(core.id(), core.raft(), core.progress(), core.calls());
+        readIndex = new ReadIndex(context.id(), context.raft(), context.progress(), context.calls());
         reads = resources.push(reads(slow));
 
         gate = new VersionGate(this::clusterVersion, reads::linearizable, proposer);
         listeners.add(resources.push(ticker()));
         applier = applier();
-        stalls = resources.push(new StallWatch(core));
-        new ReadIndexService(core.raft(), readIndex, applier::isStopping, stalls::isApplyStalled)
-                .register(core.network().service());
-        resources.push(RatisRegistries.export(core.id(), host.metrics()));
+        stalls = resources.push(new StallWatch(context));
+        new ReadIndexService(context.raft(), readIndex, applier::isStopping, stalls::isApplyStalled)
+                .register(context.network().service());
+        resources.push(RatisRegistries.export(context.id(), host.metrics()));
         ratis = resources.push(ratis(host.tls()));
         // The applier must be notified before Ratis closes, or it treats the close as a fault.
         resources.push(applier::stopping);
 
         members = memberCalls();
         Bootstrap bootstrap = bootstrap();
-        startup = new StartupSequence(core, ratis, bootstrap, readIndex, proposer, features);
+        startup = new StartupSequence(context, ratis, bootstrap, readIndex, proposer, features);
         memberWatch = resources.push(memberWatch());
-        watchdog = resources.push(watchdog(new NodeProgress(core, storage, groupCommit, forwarder)));
+        watchdog = resources.push(watchdog(new NodeProgress(context, storage, groupCommit, forwarder)));
 
         replica = new LocalReplica(
-                core,
+                context,
                 storage,
                 readIndex,
                 lag,
@@ -185,97 +189,98 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 clock,
                 features.supported(),
                 bootstrap::waitingFor,
-                committedRaftLog(core));
+                committedRaftLog(context));
     }
 
     private GroupCommit openGroupCommit() {
         GroupCommit created = new GroupCommit(
-                core.raft(),
+                context.raft(),
                 clock::millis,
-                core.options().memory(),
+                context.options().memory(),
                 storage.snapshots().schedule()::writeDelayNanos,
-                core.clock(),
+                context.clock(),
                 timer,
-                core.proposerLoop()::wake);
-        core.serve(CallCase.PROPOSE, new ProposeService(created));
+                context.proposerLoop()::wake);
+        context.serve(CallCase.PROPOSE, new ProposeService(created));
         return created;
     }
 
     private Proposer proposer(Forwarder forwarder, ReplicaLag lag, SlowRequests slow) {
         return new Proposer(
-                core.identity(),
+                context.identity(),
                 forwarder,
                 new WriteAdmission(
                         () -> startup.hasJoined(),
                         storage.snapshots().schedule()::isRaftLogFull,
                         lag::entries,
-                        core.clock()),
+                        context.clock()),
                 slow,
                 traces(),
-                core.options().memory(),
-                core.clock(),
-                core.proposerLoop());
+                context.options().memory(),
+                context.clock(),
+                context.proposerLoop());
     }
 
     private LeaderWatchdog watchdog(NodeProgress progress) {
         return new LeaderWatchdog(
-                core.raft(),
+                context.raft(),
                 progress,
-                core.network(),
-                core.options().electionTimeout(),
-                core.clock(),
+                context.network(),
+                context.options().electionTimeout(),
+                context.clock(),
                 backgroundScheduler("leader-watchdog"));
     }
 
     private int clusterVersion() {
-        return core.store().cluster().versions().cluster();
+        return context.store().cluster().versions().cluster();
     }
 
     private Ticker ticker() {
-        ReplicatedState store = core.store();
+        ReplicatedState store = context.store();
         LongSupplier now =
                 () -> Math.max(store.cluster().timeMillis(), clock.millis().orElse(0));
-        return new Ticker(core.raft()::leads, store::nextDueMillis, now, proposer, new PooledScheduler("ticker"));
+        return new Ticker(context.raft()::leads, store::nextDueMillis, now, proposer, new PooledScheduler("ticker"));
     }
 
     private WriteTrace.Source traces() {
-        LongSupplier applyBegan = core.progress().meter()::begunAt;
+        LongSupplier applyBegan = context.progress().meter()::begunAt;
         return () -> listeners.trace(applyBegan);
     }
 
     private LinearizableReads reads(SlowRequests slow) {
         return new LinearizableReads(
-                core.progress().appliedIndex(),
+                context.progress().appliedIndex(),
                 readIndex,
                 storage.pressure()::rejectsEntries,
                 slow,
-                core.clock(),
+                context.clock(),
                 new PooledScheduler("read-timer"),
                 EventLoops::afterReading);
     }
 
     private Applier applier() {
-        var notified = new Applier.Listeners(proposer, storage.snapshots().fetcher(), listeners, core.raft()::commit);
-        return new Applier(core.store(), core.identity(), core.progress(), notified, core.failStop());
+        var notified =
+                new Applier.Listeners(proposer, storage.snapshots().fetcher(), listeners, context.raft()::commit);
+        return new Applier(context.store(), context.identity(), context.progress(), notified, context.failStop());
     }
 
     private RatisServer ratis(@Nullable TlsEndpoint tls) throws IOException {
-        ConsensusOptions options = core.options();
+        ConsensusOptions options = context.options();
         HostPort listen = options.address().listen();
-        Identity identity = core.directory().identity();
+        Identity identity = context.directory().identity();
 
         return RatisServer.open(
                 new RatisServer.Options(
-                        core.directory().raft(),
-                        core.id(),
+                        context.directory().raft(),
+                        context.id(),
                         options.address().open() ? new InetSocketAddress(listen.host(), listen.port()) : null,
                         options.electionTimeout(),
                         tls,
                         options.memory()),
                 new RatisServer.Connections(
-                        core.raft(),
+                        context.raft(),
                         applier,
-                        core.network().service(),
+                        context.network().service(),
                         storage.pressure()::rejectsEntries,
                         storage.snapshots().costs()),
                 identity.clusterId(),
@@ -283,28 +288,28 @@ public final class RaftNode implements Consensus, AutoCloseable {
     }
 
     private MemberCalls memberCalls() {
-        Duration silenceMax = core.options().electionTimeoutMax();
+        Duration silenceMax = context.options().electionTimeoutMax();
         MemberService service = resources.push(new MemberService(
-                core.raft(),
-                core.store(),
+                context.raft(),
+                context.store(),
                 proposer,
-                core.calls(),
-                core.options().maxLearners(),
+                context.calls(),
+                context.options().maxLearners(),
                 silenceMax,
                 applier::isStopping,
-                core.clock()));
+                context.clock()));
         service.watchVoters(resources.push(backgroundScheduler("spare-takeover")));
-        core.serve(CallCase.MEMBER_CHANGE, service);
-        core.serve(CallCase.JOIN, new JoinService(core.raft(), core.store(), proposer, silenceMax));
-        core.serve(CallCase.REMOVED, new RemovalListener(this::removed, new PooledScheduler("removal")));
+        context.serve(CallCase.MEMBER_CHANGE, service);
+        context.serve(CallCase.JOIN, new JoinService(context.raft(), context.store(), proposer, silenceMax));
+        context.serve(CallCase.REMOVED, new RemovalListener(this::removed, new PooledScheduler("removal")));
         return new MemberCalls(
-                core.id(),
-                core.raft(),
+                context.id(),
+                context.raft(),
                 service,
-                core.calls(),
-                core.progress().appliedIndex(),
-                core.store(),
-                core.clock(),
+                context.calls(),
+                context.progress().appliedIndex(),
+                context.store(),
+                context.clock(),
                 new PooledScheduler("member-calls"));
     }
 
@@ -314,42 +319,42 @@ public final class RaftNode implements Consensus, AutoCloseable {
     }
 
     private MemberWatch memberWatch() {
-        HelloClient hello = core.directory()
+        HelloClient hello = context.directory()
                 .identity()
-                .helloClient(core.calls(), core.options().address().advertised());
+                .helloClient(context.calls(), context.options().address().advertised());
         return new MemberWatch(
                 hello,
-                core.raft(),
-                core.store(),
-                core.options().electionTimeout(),
+                context.raft(),
+                context.store(),
+                context.options().electionTimeout(),
                 this::removed,
                 backgroundScheduler("member-watch"));
     }
 
     private Bootstrap bootstrap() throws IOException {
-        DataDirectory directory = core.directory();
+        DataDirectory directory = context.directory();
         SnapshotFetcher fetcher = storage.snapshots().fetcher();
         JoinProgress catchUp = new JoinProgress(
-                core.progress().appliedIndex(),
+                context.progress().appliedIndex(),
                 fetcher::fetchedBytes,
                 () -> !fetcher.noSpace().isEmpty(),
-                core.clock());
+                context.clock());
         RestoredBootstrap restored = resources.push(new RestoredBootstrap(
                 directory,
-                core.state().snapshots(),
-                snapshot -> core.progress().startFrom(core.install().of(snapshot)),
-                core.clock()));
+                context.state().snapshots(),
+                snapshot -> context.progress().startFrom(context.install().of(snapshot)),
+                context.clock()));
         Bootstrap created = new Bootstrap(
-                core.options(),
+                context.options(),
                 directory,
                 ratis,
-                core.calls(),
-                core.store(),
+                context.calls(),
+                context.store(),
                 catchUp,
                 restored,
-                core.failStop(),
-                core.clock());
-        core.serve(CallCase.HELLO, created.hello());
+                context.failStop(),
+                context.clock());
+        context.serve(CallCase.HELLO, created.hello());
         return created;
     }
 
@@ -362,16 +367,17 @@ public final class RaftNode implements Consensus, AutoCloseable {
         proposer.start();
         stalls.start();
         watchdog.start();
-        long storedIndex = core.raft().lastIndex();
+        long storedIndex = context.raft().lastIndex();
         startup.proceed(() -> startAsMember(storedIndex), application);
     }
 
     private void startAsMember(long storedIndex) {
         storage.start();
         clock.start();
-        memberWatch.start(core.directory().identity(), storedIndex);
-        IdleDetector idle = new IdleDetector(core.raft()::flushIndex, this::isHealthy, core.backoff(), core.clock());
-        timer.every(IdleDetector.pollInterval(core.options().electionTimeout()), idle::poll);
+        memberWatch.start(context.directory().identity(), storedIndex);
+        IdleDetector idle =
+                new IdleDetector(context.raft()::flushIndex, this::isHealthy, context.backoff(), context.clock());
+        timer.every(IdleDetector.pollInterval(context.options().electionTimeout()), idle::poll);
     }
 
     /**
@@ -379,8 +385,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
      * so it must not query the last index of the Raft log, whose lock can wait for the disk.
      */
     private boolean isHealthy() {
-        RatisLog raft = core.raft();
-        return core.progress().delivered().index() >= raft.flushIndex()
+        RatisLog raft = context.raft();
+        return context.progress().delivered().index() >= raft.flushIndex()
                 && (raft.leads() ? groupCommit.bytesInFlight() == 0 && watchdog.isHealthy() : raft.hearsLeader());
     }
 
@@ -420,11 +426,11 @@ public final class RaftNode implements Consensus, AutoCloseable {
     @Override
     public LeaderTransfer leadership() {
         return new LeaderTransfers(
-                core.id(),
-                core.raft(),
-                core.calls(),
-                core.store()::cluster,
-                core.clock(),
+                context.id(),
+                context.raft(),
+                context.calls(),
+                context.store()::cluster,
+                context.clock(),
                 new PooledScheduler("leader-transfer"),
                 task -> DaemonThreads.start("transfer", task));
     }
@@ -432,22 +438,23 @@ public final class RaftNode implements Consensus, AutoCloseable {
     @Override
     public UpgradeControl upgrades() {
         return new Finalizer(
-                () -> reads.linearizable().thenApply(index -> core.store().cluster()), features::query, proposer);
+                () -> reads.linearizable().thenApply(index -> context.store().cluster()), features::query, proposer);
     }
 
-    private static AppliedRaftLog committedRaftLog(NodeContext core) {
-        ApplyProgress progress = core.progress();
-        return new SegmentReader(core.raft()::files, () -> progress.delivered().index());
+    private static AppliedRaftLog committedRaftLog(NodeContext context) {
+        ApplyProgress progress = context.progress();
+        return new SegmentReader(
+                context.raft()::files, () -> progress.delivered().index());
     }
 
     /** Returns the client and the service for calls between this peer and the other members. */
     public PeerNetwork network() {
-        return core.network();
+        return context.network();
     }
 
     /** Returns the members from which this peer has copied its data. */
     public CopySources copySources() throws IOException {
-        return core.directory().copySources();
+        return context.directory().copySources();
     }
 
     @Override
@@ -457,7 +464,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
 
     @Override
     public Scheduler backgroundScheduler(String name) {
-        return core.backgroundScheduler(name);
+        return context.backgroundScheduler(name);
     }
 
     @Override
@@ -473,7 +480,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
     /** For tests: rejects the messages of these members. The predicate runs on network threads. */
     public void refuse(LongPredicate senders) {
         ratis.rejectCallsFrom(senders);
-        core.network().service().refuse(senders);
+        context.network().service().refuse(senders);
     }
 
     /** Returns the disk monitor, with which tests simulate a full disk. */
@@ -508,8 +515,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
     }
 
     private void handOver() {
-        Duration timeout = core.options().electionTimeout();
-        new LeaderHandover(core.id(), core.raft(), storage.pressure()::hasSpace, timeout).run();
+        Duration timeout = context.options().electionTimeout();
+        new LeaderHandover(context.id(), context.raft(), storage.pressure()::hasSpace, timeout).run();
     }
 
     /**

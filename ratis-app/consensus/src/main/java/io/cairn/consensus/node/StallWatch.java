@@ -18,15 +18,15 @@ final class StallWatch implements AutoCloseable {
     private final StallTimer apply;
     private final Scheduler polls;
 
-    StallWatch(NodeContext core) {
-        Clock clock = core.clock();
-        RatisLog raft = core.raft();
-        polls = core.backgroundScheduler("stall-watch");
-        applyWaitMax = core.options().electionTimeoutMax();
+    StallWatch(NodeContext context) {
+        Clock clock = context.clock();
+        RatisLog raft = context.raft();
+        polls = context.backgroundScheduler("stall-watch");
+        applyWaitMax = context.options().electionTimeoutMax();
         disk = new DiskProbe(
-                DiskProbe.touching(core.directory().raft(), clock), clock, new PooledScheduler("disk-probe"));
+                DiskProbe.touching(context.directory().raft(), clock), clock, new PooledScheduler("disk-probe"));
         raftLog = new StallTimer(raft::flushIndex, raft::lastIndex, clock);
-        apply = new StallTimer(() -> core.progress().delivered().index(), raft::commit, clock);
+        apply = new StallTimer(() -> context.progress().delivered().index(), raft::commit, clock);
     }
 
     void start() {

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class StartupSequence implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StartupSequence.class);
 
-    private final NodeContext core;
+    private final NodeContext context;
     private final RatisServer ratis;
     private final Bootstrap bootstrap;
     private final ReadIndex readIndex;
@@ -44,33 +44,33 @@ final class StartupSequence implements AutoCloseable {
     private volatile long storedCommit;
 
     StartupSequence(
-            NodeContext core,
+            NodeContext context,
             RatisServer ratis,
             Bootstrap bootstrap,
             ReadIndex readIndex,
             Proposals proposals,
             MemberFeatures features) {
-        this.core = core;
+        this.context = context;
         this.ratis = ratis;
         this.bootstrap = bootstrap;
         this.readIndex = readIndex;
         this.proposals = proposals;
         this.features = features;
         for (StartupPhase phase : StartupPhase.values()) {
-            core.metrics()
+            context.metrics()
                     .duration(
                             MetricName.of("cairn_startup_phase_seconds", "phase", phase.label()),
-                            () -> core.timer().phases().getOrDefault(phase, Duration.ZERO));
+                            () -> context.timer().phases().getOrDefault(phase, Duration.ZERO));
         }
     }
 
     /** Opens the peer port and, if this peer has a cluster, the Raft log. Blocks. */
     void openRaftLog() throws IOException {
-        core.timer().enter(StartupPhase.RAFT_LOG);
-        ratis.start(core.calls().clusterId());
-        storedCommit = core.raft().commit();
-        if (!core.options().address().open()
-                && core.raft().configuration().current().size() > 1) {
+        context.timer().enter(StartupPhase.RAFT_LOG);
+        ratis.start(context.calls().clusterId());
+        storedCommit = context.raft().commit();
+        if (!context.options().address().open()
+                && context.raft().configuration().current().size() > 1) {
             throw new IOException("the other members of this peer's cluster must reach it; set listen-peer-urls");
         }
     }
@@ -93,19 +93,19 @@ final class StartupSequence implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (IOException | StartRefusedException | RuntimeException | Error e) {
             if (!closed) {
-                core.failStop().stop(Objects.requireNonNullElse(e.getMessage(), "joining the cluster"), e);
+                context.failStop().stop(Objects.requireNonNullElse(e.getMessage(), "joining the cluster"), e);
             }
         }
     }
 
     private void run(Runnable afterJoin, Application application)
             throws IOException, StartRefusedException, InterruptedException {
-        StartupTimer timer = core.timer();
+        StartupTimer timer = context.timer();
         timer.enter(StartupPhase.JOIN);
         bootstrap.run();
         afterJoin.run();
         joined = true;
-        core.proposerLoop().wake();
+        context.proposerLoop().wake();
         application.joined();
 
         timer.enter(StartupPhase.LEADER);
@@ -116,42 +116,44 @@ final class StartupSequence implements AutoCloseable {
         timer.finish();
         LOG.info("startup took {}", timer);
 
-        new MemberPublisher(core.options(), clientUrls, core.id(), proposals, core.store()).publish();
+        new MemberPublisher(context.options(), clientUrls, context.id(), proposals, context.store()).publish();
         entryLimit().publish();
     }
 
     /** Blocks until this peer has applied everything that was acknowledged before it started. Returns false if it cannot. */
     private boolean catchUp(Application application) throws InterruptedException {
-        QuorumProbe probe = new QuorumProbe(core.id(), core.raft(), core.calls());
+        QuorumProbe probe = new QuorumProbe(context.id(), context.raft(), context.calls());
         StartBarrier barrier = new StartBarrier(
                 this::leaderCommit,
                 probe::reachesMajority,
-                core.raft()::hearsLeader,
-                core.progress().appliedIndex()::get,
-                core.clock());
+                context.raft()::hearsLeader,
+                context.progress().appliedIndex()::get,
+                context.clock());
         boolean caughtUp = barrier.await(storedCommit, application::awaitsOperator);
-        LOG.info("{}", core.progress().recovered(Duration.ofNanos(core.clock().nanoTime() - core.openedNanos())));
+        LOG.info(
+                "{}",
+                context.progress().recovered(Duration.ofNanos(context.clock().nanoTime() - context.openedNanos())));
         if (caughtUp) {
             // The limit is published before this peer's clients can send a command that the peer has no memory for.
             entryLimit().tryPublish();
         }
-        if (caughtUp && bootstrap.hasFounded()) {
-            new InitialVersion(() -> core.store().cluster().versions(), features::query, proposals).raise();
+        if (caughtUp && bootstrap.hasBootstrapped()) {
+            new InitialVersion(() -> context.store().cluster().versions(), features::query, proposals).raise();
         }
         return caughtUp;
     }
 
     private CompletableFuture<Long> leaderCommit() {
         return readIndex.fromLeader().thenApply(index -> {
-            core.timer().enter(StartupPhase.CATCH_UP);
+            context.timer().enter(StartupPhase.CATCH_UP);
             return index;
         });
     }
 
     private EntryLimitPublisher entryLimit() {
         PublishEntryLimit own =
-                new PublishEntryLimit(core.id(), core.options().memory().entryBytes());
-        return new EntryLimitPublisher(own, core.store()::entryLimits, proposals);
+                new PublishEntryLimit(context.id(), context.options().memory().entryBytes());
+        return new EntryLimitPublisher(own, context.store()::entryLimits, proposals);
     }
 
     /** Returns whether this peer has bootstrapped or joined its cluster. Thread-safe. */
@@ -161,7 +163,7 @@ final class StartupSequence implements AutoCloseable {
 
     /** Returns whether this peer has recovered the state that it had before it stopped. Thread-safe. */
     boolean hasReplayed() {
-        return core.progress().appliedIndex().get() >= storedCommit;
+        return context.progress().appliedIndex().get() >= storedCommit;
     }
 
     /** Interrupts the sequence, without waiting for it. */

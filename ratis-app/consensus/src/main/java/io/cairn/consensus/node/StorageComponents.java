@@ -17,41 +17,41 @@ import java.io.IOException;
 /** The components that keep a peer's disk from filling up: its snapshots, and its reactions to low free space. */
 record StorageComponents(SnapshotComponents snapshots, DiskWatch disk, DiskPressure pressure) {
 
-    static StorageComponents open(NodeContext core, Proposals proposals, CloseStack resources) throws IOException {
-        ConsensusOptions options = core.options();
-        Clock clock = core.clock();
+    static StorageComponents open(NodeContext context, Proposals proposals, CloseStack resources) throws IOException {
+        ConsensusOptions options = context.options();
+        Clock clock = context.clock();
         LocalState state = new LocalState(
-                core.store(),
-                core.progress(),
-                core.state().snapshots(),
-                core.calls()::clusterId,
-                core.directory().copySources(),
-                core.install()::ofReceived);
+                context.store(),
+                context.progress(),
+                context.state().snapshots(),
+                context.calls()::clusterId,
+                context.directory().copySources(),
+                context.install()::ofReceived);
         SnapshotComponents snapshots = resources.push(new SnapshotComponents(
                 options,
                 state,
-                core.directory().incoming(),
-                core.raft(),
-                core.network(),
+                context.directory().incoming(),
+                context.raft(),
+                context.network(),
                 proposals,
-                core.metrics(),
-                core.failStop(),
+                context.metrics(),
+                context.failStop(),
                 clock,
-                core.backgroundScheduler("snapshotter")));
-        DiskPressure pressure = new DiskPressure(core.id(), core.raft(), core.calls(), clock);
+                context.backgroundScheduler("snapshotter")));
+        DiskPressure pressure = new DiskPressure(context.id(), context.raft(), context.calls(), clock);
         DiskWatch disk = resources.push(new DiskWatch(
                 options.disk(),
                 options.dataDir(),
                 DirectoryDisk.of(options.dataDir()),
                 new EarlyPurge(
                         snapshots.control()::create,
-                        () -> core.store().cluster().lastEntry().index(),
+                        () -> context.store().cluster().lastEntry().index(),
                         clock),
                 pressure::update,
-                core.failStop(),
+                context.failStop(),
                 clock,
                 new PooledScheduler("disk-watch")));
-        core.serve(CallCase.DISK, pressure);
+        context.serve(CallCase.DISK, pressure);
         return new StorageComponents(snapshots, disk, pressure);
     }
 

@@ -70,7 +70,7 @@ public record OpenedState(ReplicatedState store, SnapshotStore snapshots, EntryI
         requireRaftLogIntact(directory, store, files, newest);
         SnapshotInstall install = new SnapshotInstall(directory, store, snapshots);
         CheckedRaftLog raftLog = install.checkRaftLog();
-        if (!Files.exists(directory.damagedStore()) && store.lastEntry().index() >= snapshots.newestIndex()) {
+        if (!Files.exists(directory.corruptStore()) && store.lastEntry().index() >= snapshots.newestIndex()) {
             return new OpenedState(store, snapshots, install.run(null, raftLog));
         }
         EntryId from = install.run(repair.source(store, files), raftLog);

@@ -45,22 +45,22 @@ public record StoreRepair(
      * @throws StartRefusedException if the store is corrupt, and the last repair is too recent
      */
     ReplicatedState open() throws IOException, StartRefusedException {
-        String damage = knownDamage();
-        if (damage == null) {
+        String corruption = knownCorruption();
+        if (corruption == null) {
             try {
                 return states.open(directory.store());
             } catch (FaultException fault) {
                 if (!fault.isDamage()) {
                     throw fault;
                 }
-                damage = String.valueOf(fault.getMessage());
+                corruption = String.valueOf(fault.getMessage());
             }
         }
-        setAside(damage);
+        setAside(corruption);
         return states.open(directory.store());
     }
 
-    private @Nullable String knownDamage() throws IOException {
+    private @Nullable String knownCorruption() throws IOException {
         DivergenceMarker divergenceMarker = directory.divergenceMarker();
         if (divergenceMarker != null) {
             return "after entry " + divergenceMarker.index()
@@ -77,8 +77,8 @@ public record StoreRepair(
             LOG.warn("the store may be corrupt: verifying all of it");
             try {
                 Inspection.verify(Inspection.live(directory.store()));
-            } catch (FaultException | FileNotFoundException damage) {
-                return String.valueOf(damage.getMessage());
+            } catch (FaultException | FileNotFoundException corruption) {
+                return String.valueOf(corruption.getMessage());
             }
             LOG.warn("the store is intact");
         }
@@ -86,25 +86,25 @@ public record StoreRepair(
         return null;
     }
 
-    private void setAside(String damage) throws IOException, StartRefusedException {
-        if (Files.exists(directory.damagedStore())) {
+    private void setAside(String corruption) throws IOException, StartRefusedException {
+        if (Files.exists(directory.corruptStore())) {
             // The live store is only the remains of an interrupted repair.
             DurableFiles.delete(directory.store());
             return;
         }
         DivergenceMarker divergenceMarker = directory.divergenceMarker();
         if (divergenceMarker != null && divergenceMarker.superseded()) {
-            LOG.warn("setting the live store aside: {}", damage);
-            directory.evidence().beginWithoutDamage(Files.createDirectories(directory.store()), damage);
+            LOG.warn("setting the live store aside: {}", corruption);
+            directory.evidence().beginWithoutCorruption(Files.createDirectories(directory.store()), corruption);
         } else {
             String obstacle = directory.evidence().obstacle();
             if (obstacle != null) {
-                throw new StartRefusedException("the store is corrupt: " + damage + ". " + obstacle);
+                throw new StartRefusedException("the store is corrupt: " + corruption + ". " + obstacle);
             }
-            LOG.error("the live store is corrupt: {}", damage);
-            directory.evidence().begin(Files.createDirectories(directory.store()), damage);
+            LOG.error("the live store is corrupt: {}", corruption);
+            directory.evidence().begin(Files.createDirectories(directory.store()), corruption);
         }
-        DurableFiles.rename(directory.store(), directory.damagedStore());
+        DurableFiles.rename(directory.store(), directory.corruptStore());
     }
 
     /**
@@ -128,8 +128,8 @@ public record StoreRepair(
     /** Clears the markers and saves the replaced files as evidence. Call once the store has been rebuilt. */
     void finish() throws IOException {
         directory.clearSuspect();
-        if (Files.exists(directory.damagedStore())) {
-            directory.evidence().keep(directory.damagedStore(), snapshots.quarantined());
+        if (Files.exists(directory.corruptStore())) {
+            directory.evidence().keep(directory.corruptStore(), snapshots.quarantined());
             LOG.warn(
                     "the store was repaired; the replaced files are in {}",
                     directory.evidence().directory());

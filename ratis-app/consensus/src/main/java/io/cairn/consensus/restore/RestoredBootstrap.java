@@ -52,7 +52,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
     private final SnapshotStore snapshots;
     private final Start start;
     private final Clock clock;
-    private final Lock initialCluster = new ReentrantLock();
+    private final Lock bootstrapLock = new ReentrantLock();
 
     /** The restored data. Null unless the directory was waiting for its cluster when this peer started. */
     private final @Nullable RestoredData data;
@@ -61,7 +61,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
      * The values that the initial members agreed on. Null unless this directory has bootstrapped a cluster from
      * restored data.
      */
-    private volatile @Nullable RestoredCluster adopted;
+    private volatile @Nullable RestoredCluster accepted;
 
     private volatile boolean closed;
 
@@ -80,7 +80,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
         this.clock = clock;
         boolean seeded = directory.identity().phase() == Phase.SEEDED;
         this.data = seeded ? description() : null;
-        this.adopted = seeded ? null : readAdopted();
+        this.accepted = seeded ? null : readAccepted();
     }
 
     private RestoredData description() throws IOException {
@@ -98,7 +98,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
      * Reads the stored agreement of the initial members. Only initial members that start late need it, so a corrupt
      * file must not keep this peer from starting.
      */
-    private @Nullable RestoredCluster readAdopted() throws IOException {
+    private @Nullable RestoredCluster readAccepted() throws IOException {
         if (!Files.exists(directory.initialCluster())) {
             return null;
         }
@@ -113,7 +113,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
     @Override
     public void describe(HelloResponse.Builder hello) {
         hello.setClockMillis(clock.currentTimeMillis());
-        RestoredCluster cluster = adopted;
+        RestoredCluster cluster = accepted;
         if (cluster != null) {
             hello.setRestoredCluster(cluster);
         }
@@ -130,7 +130,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
             Round round = discovery.query(local.options().members());
             Optional<RestoredCluster> proposed = proposalWith(self, round);
             if (proposed.isPresent()) {
-                adopt(proposed.get());
+                acceptInitialMembers(proposed.get());
                 return;
             }
             requireNoRunningCluster(self, local, round);
@@ -139,7 +139,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
                 RestoredInitialMembers initialMembers =
                         new RestoredInitialMembers(local, candidates(self, local, round));
                 if (initialMembers.coordinator().equals(Optional.of(self.getName()))) {
-                    adopt(propose(initialMembers));
+                    acceptInitialMembers(propose(initialMembers));
                     return;
                 }
                 reason = initialMembers
@@ -241,12 +241,12 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
         return initialMembers.propose(Identity::randomId);
     }
 
-    private void adopt(RestoredCluster cluster) throws IOException, InterruptedException {
-        initialCluster.lock();
+    private void acceptInitialMembers(RestoredCluster cluster) throws IOException, InterruptedException {
+        bootstrapLock.lock();
         try {
-            found(cluster);
+            bootstrap(cluster);
         } finally {
-            initialCluster.unlock();
+            bootstrapLock.unlock();
         }
     }
 
@@ -260,15 +260,15 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
      * Bootstraps the cluster. Writing the identity is the commit point. After a crash before that point, the next
      * startup discards the partial results.
      */
-    private void found(RestoredCluster cluster) throws IOException, InterruptedException {
+    private void bootstrap(RestoredCluster cluster) throws IOException, InterruptedException {
         requireOpen();
         long clusterId = clusterId(cluster);
         Snapshot snapshot = restored.snapshot(cluster, clusterId, snapshots);
         requireOpen();
         DurableFiles.writeNew(directory.initialCluster(), cluster.toByteArray());
-        directory.adopt(clusterId, InitialCluster.participants(cluster.getFoundersList()));
+        directory.acceptInitialMembers(clusterId, InitialCluster.participants(cluster.getFoundersList()));
         CrashPoint.FOUNDERS_ADOPTED.reached();
-        adopted = cluster;
+        accepted = cluster;
         requireOpen();
         start.from(snapshot);
         restored.delete();
@@ -291,8 +291,8 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
     void close(Duration timeout) {
         closed = true;
         try {
-            if (initialCluster.tryLock() || initialCluster.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-                initialCluster.unlock();
+            if (bootstrapLock.tryLock() || bootstrapLock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+                bootstrapLock.unlock();
                 return;
             }
         } catch (InterruptedException e) {

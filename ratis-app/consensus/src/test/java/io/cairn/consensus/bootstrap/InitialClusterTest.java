@@ -44,7 +44,7 @@ class InitialClusterTest {
     }
 
     @Test
-    void shouldIdentifyAFounderByNameAndIdOnly() {
+    void shouldIdentifyAnInitialMemberByNameAndIdOnly() {
         assertTrue(InitialCluster.includes(List.of(A, B), initialMember("a", 1, "moved:1")));
         assertFalse(InitialCluster.includes(List.of(A, B), initialMember("a", 9, "h:1")), "the same name, wiped");
         assertFalse(InitialCluster.includes(List.of(A, B), initialMember("c", 1, "h:1")));

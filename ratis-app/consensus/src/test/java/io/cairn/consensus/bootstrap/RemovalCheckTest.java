@@ -21,7 +21,7 @@ class RemovalCheckTest {
     private static final Configuration WITHOUT_SELF = new Configuration(List.of(OTHER_VOTER), List.of());
 
     @Test
-    void shouldAcceptAnyConfigurationWithoutAFounder() {
+    void shouldAcceptAnyConfigurationWithoutAnInitialMember() {
         assertTrue(RemovalCheck.of(FOUNDER, 100, 100).provesRemoval(response(5, OTHER)));
     }
 

@@ -36,7 +36,7 @@ class CopySourcesTest {
     }
 
     @Test
-    void shouldAssumeAnySourceIfItsFileIsDamaged() throws IOException {
+    void shouldAssumeAnySourceIfItsFileIsCorrupt() throws IOException {
         Files.writeString(directory.resolve("provenance"), "damaged");
         assertTrue(reopened().sources().contains(CopySources.UNKNOWN));
     }

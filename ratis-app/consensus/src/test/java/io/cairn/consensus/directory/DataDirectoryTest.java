@@ -31,9 +31,9 @@ class DataDirectoryTest {
         return DataDirectory.open(folder.resolve("n1"), name, token);
     }
 
-    private void found() throws Exception {
+    private void bootstrap() throws Exception {
         try (DataDirectory directory = open("n1", "t")) {
-            directory.adopt(9, List.of());
+            directory.acceptInitialMembers(9, List.of());
         }
     }
 
@@ -63,7 +63,7 @@ class DataDirectoryTest {
 
     @Test
     void shouldBelongToOneNameAndOneToken() throws Exception {
-        found();
+        bootstrap();
         assertTrue(refusal("n2", "t").contains("belongs to the peer 'n1', not to 'n2'"));
         assertTrue(refusal("n1", "u").contains("token 't', not to 'u'"));
         open("n1", "t").close();
@@ -104,7 +104,7 @@ class DataDirectoryTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void shouldKeepOneDescriptorWhileAnotherClassLoaderHoldsTheLock() throws Exception {
-        found();
+        bootstrap();
         Path lock = folder.resolve("n1").resolve(DataDirectory.LOCK).toRealPath();
         try (FileChannel other = FileChannel.open(lock, StandardOpenOption.WRITE)) {
             other.lock();
@@ -138,7 +138,7 @@ class DataDirectoryTest {
 
     @Test
     void shouldReleaseTheLockWhenOpeningFails() throws Exception {
-        found();
+        bootstrap();
         refusal("n2", "t");
         open("n1", "t").close();
     }
@@ -160,7 +160,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void shouldRejectADamagedIdentity() throws Exception {
+    void shouldRejectACorruptIdentity() throws Exception {
         open("n1", "t").close();
         Files.write(folder.resolve("n1/identity"), new byte[10]);
         refusal("n1", "t");
@@ -172,7 +172,7 @@ class DataDirectoryTest {
     void shouldRememberHowFarItCame() throws Exception {
         List<Participant> initialMembers = List.of(new Participant(1, "a:1", true));
         try (DataDirectory directory = open("n1", "t")) {
-            directory.adopt(9, initialMembers);
+            directory.acceptInitialMembers(9, initialMembers);
         }
         try (DataDirectory directory = open("n1", "t")) {
             assertEquals(Phase.ADOPTED, directory.identity().phase());
@@ -188,7 +188,7 @@ class DataDirectoryTest {
     @Test
     void shouldShutOtherUsersOutOfANewDirectory() throws Exception {
         Path data = folder.resolve("n1");
-        found();
+        bootstrap();
         open("n1", "t").close();
         assertEquals(List.of(), Directories.openToOthers(data));
     }
@@ -196,7 +196,7 @@ class DataDirectoryTest {
     @Test
     void shouldShutOtherUsersOutOfAnOldDirectory() throws Exception {
         Path data = folder.resolve("n1");
-        found();
+        bootstrap();
         open("n1", "t").close();
 
         Path table =

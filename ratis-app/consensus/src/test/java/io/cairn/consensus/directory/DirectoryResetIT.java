@@ -23,7 +23,7 @@ class DirectoryResetIT {
 
     private DataDirectory member(String log) throws Exception {
         DataDirectory directory = DataDirectory.open(data, "n1", "t");
-        directory.adopt(CLUSTER, List.of());
+        directory.acceptInitialMembers(CLUSTER, List.of());
         Files.writeString(Files.createDirectory(directory.raft()).resolve("log"), log);
         return directory;
     }

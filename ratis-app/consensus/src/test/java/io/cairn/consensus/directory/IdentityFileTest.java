@@ -66,7 +66,7 @@ class IdentityFileTest {
     /** A flipped bit is either rejected or falls in a comment and changes nothing. */
     @Test
     @Tag("thorough")
-    void shouldNeverBecomeSomebodyElseByADamagedByte() throws IOException {
+    void shouldNeverBecomeSomebodyElseByACorruptByte() throws IOException {
         byte[] whole = Files.readAllBytes(path);
         for (int at = 0; at < whole.length; at++) {
             for (int bit = 0; bit < 8; bit++) {

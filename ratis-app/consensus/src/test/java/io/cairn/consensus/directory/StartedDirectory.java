@@ -17,7 +17,7 @@ public final class StartedDirectory {
     /** Opens a new directory as one of that cluster. */
     public static DataDirectory open(Path path, long clusterId) throws Exception {
         DataDirectory directory = DataDirectory.open(path, "n1", "t");
-        directory.adopt(clusterId, List.of());
+        directory.acceptInitialMembers(clusterId, List.of());
         directory.started();
         return directory;
     }

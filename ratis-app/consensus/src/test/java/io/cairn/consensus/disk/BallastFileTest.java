@@ -43,7 +43,7 @@ class BallastFileTest {
     }
 
     @Test
-    void shouldAdoptTheReserveOfAnEarlierProcess() throws IOException {
+    void shouldTakeOverTheReserveOfAnEarlierProcess() throws IOException {
         new BallastFile(directory, BYTES).build();
         assertEquals(BYTES, new BallastFile(directory, BYTES).held());
     }

@@ -63,7 +63,7 @@ class OpenedStateTest {
     @BeforeEach
     void start() throws Exception {
         directory = DataDirectory.open(folder, "n1", "t");
-        directory.adopt(CLUSTER, TWO);
+        directory.acceptInitialMembers(CLUSTER, TWO);
         directory.started();
     }
 
@@ -155,7 +155,7 @@ class OpenedStateTest {
 
     /** The process died after it had compared the files with the manifest, but before it had read their blocks. */
     @Test
-    void shouldNotInstallAReceivedSnapshotThatWasTakenOfADamagedTable(@TempDir Path theirs) throws Exception {
+    void shouldNotInstallAReceivedSnapshotThatWasTakenOfACorruptTable(@TempDir Path theirs) throws Exception {
         storeAt(9, 0);
         logFrom(1, 1);
         EntryId last = new EntryId(1, 30);
@@ -271,8 +271,8 @@ class OpenedStateTest {
     }
 
     @Test
-    void shouldLetAFounderAndAJoinerBeginWithoutALog() throws Exception {
-        directory.adopt(CLUSTER, TWO);
+    void shouldLetAnInitialMemberAndAJoinerBeginWithoutALog() throws Exception {
+        directory.acceptInitialMembers(CLUSTER, TWO);
         opensAt(0, 0);
         directory.join(CLUSTER, TWO);
         opensAt(0, 0);
@@ -280,7 +280,7 @@ class OpenedStateTest {
 
     /** RocksDB would open it; only the manifest's checksums reveal the corruption. */
     @Test
-    void shouldRefuseToRebuildFromADamagedSnapshot() throws Exception {
+    void shouldRefuseToRebuildFromACorruptSnapshot() throws Exception {
         storeAt(9, 9);
         deleteStore();
         logFrom(8, 1);
@@ -324,13 +324,13 @@ class OpenedStateTest {
     }
 
     private void assertMended() throws IOException {
-        assertTrue(Files.notExists(directory.damagedStore()), "the damaged store is gone");
+        assertTrue(Files.notExists(directory.corruptStore()), "the damaged store is gone");
         assertFalse(directory.isSuspect());
         assertNull(directory.divergenceMarker());
     }
 
     @Test
-    void shouldRepairADamagedStoreFromALocalSnapshot() throws Exception {
+    void shouldRepairACorruptStoreFromALocalSnapshot() throws Exception {
         storeAt(9, 9);
         logFrom(8, 1);
         damage("MANIFEST");
@@ -349,7 +349,7 @@ class OpenedStateTest {
 
     /** Startup would not detect it, because table blocks are read on demand. */
     @Test
-    void shouldReplayItsLogWhenTheSnapshotHasTheSameDamage() throws Exception {
+    void shouldReplayItsLogWhenTheSnapshotHasTheSameCorruption() throws Exception {
         storeAt(9, 9);
         logFrom(1, 1);
         damage(".sst");
@@ -360,7 +360,7 @@ class OpenedStateTest {
     }
 
     @Test
-    void shouldNotRestoreASnapshotThatWasTakenOfADamagedTable() throws Exception {
+    void shouldNotRestoreASnapshotThatWasTakenOfACorruptTable() throws Exception {
         storeAt(9, 0);
         logFrom(1, 1);
         try (Store store = Store.open(directory.store(), StoreOptions.DEFAULTS)) {
@@ -427,7 +427,7 @@ class OpenedStateTest {
     }
 
     @Test
-    void shouldReplaceAnOutvotedStoreOnlyWithASnapshotOfTheMajority(@TempDir Path theirs) throws Exception {
+    void shouldReplaceADivergedStoreOnlyWithASnapshotOfTheMajority(@TempDir Path theirs) throws Exception {
         storeAt(12, 12);
         logFrom(1, 1);
         directory.markDiverged(new DivergenceMarker(10, Set.of(2L)));
@@ -567,7 +567,7 @@ class OpenedStateTest {
     }
 
     @Test
-    void shouldKeepADamagedStoreUntilThereIsAGoodOne() throws Exception {
+    void shouldKeepACorruptStoreUntilThereIsAGoodOne() throws Exception {
         storeAt(9, 9);
         logFrom(8, 1);
         damage(".sst");
@@ -575,7 +575,7 @@ class OpenedStateTest {
         StartRefusedException refused = assertThrows(StartRefusedException.class, this::open);
         assertTrue(refused.getMessage().contains("nobody answers. Start any other peers"), refused.getMessage());
         assertTrue(refused.getMessage().contains("cairn member reset "), refused.getMessage());
-        assertTrue(Files.exists(directory.damagedStore()));
+        assertTrue(Files.exists(directory.corruptStore()));
         assertEquals(0, setAside());
     }
 

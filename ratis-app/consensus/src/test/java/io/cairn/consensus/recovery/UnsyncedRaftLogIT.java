@@ -39,7 +39,7 @@ class UnsyncedRaftLogIT {
         LossyDisk disk = disks.on(folder.resolve("disk"));
         RaftLogFiles files;
         try (DataDirectory directory = DataDirectory.open(disk.directory().resolve("n1"), "n1", "t")) {
-            directory.adopt(CLUSTER, List.of(new Participant(1, "1", true)));
+            directory.acceptInitialMembers(CLUSTER, List.of(new Participant(1, "1", true)));
             files = RatisLog.files(directory.raft(), CLUSTER);
             WrittenRaftLog raftLog = new WrittenRaftLog(directory.raft(), CLUSTER).term(1);
             open(directory);
@@ -58,7 +58,7 @@ class UnsyncedRaftLogIT {
         LossyDisk disk = disks.on(folder.resolve("disk"));
         RaftLogFiles files;
         try (DataDirectory directory = DataDirectory.open(disk.directory().resolve("n1"), "n1", "t")) {
-            directory.adopt(CLUSTER, List.of(new Participant(1, "1", true)));
+            directory.acceptInitialMembers(CLUSTER, List.of(new Participant(1, "1", true)));
             files = RatisLog.files(directory.raft(), CLUSTER);
             Path segment = new WrittenRaftLog(directory.raft(), CLUSTER)
                     .term(1)

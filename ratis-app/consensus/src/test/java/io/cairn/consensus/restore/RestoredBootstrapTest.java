@@ -35,7 +35,7 @@ class RestoredBootstrapTest {
     Path path;
 
     @Test
-    void shouldCloseAfterItsTimeoutWhenTheFoundingStalls() throws Exception {
+    void shouldCloseAfterItsTimeoutWhenTheBootstrapStalls() throws Exception {
         restoreSingleMember();
         CountDownLatch stalled = new CountDownLatch(1);
         CountDownLatch resume = new CountDownLatch(1);

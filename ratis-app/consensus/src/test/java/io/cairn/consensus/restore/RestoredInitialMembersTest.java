@@ -62,7 +62,7 @@ class RestoredInitialMembersTest {
     }
 
     @Test
-    void shouldLetTheMajorityFoundAndGiveTheOthersNoVote() {
+    void shouldLetTheMajorityBootstrapAndGiveTheOthersNoVote() {
         for (RestoredData odd : new RestoredData[] {OTHER_HASH, null}) {
             RestoredInitialMembers initialMembers = seenBy(DATA, odd, DATA, DATA);
             assertEquals(Optional.of("n2"), initialMembers.coordinator());
