@@ -32,7 +32,8 @@ public final class FirstStart {
         if (isAlone(options) && entries(path).stream().anyMatch(DirectoryReset::isSetAside)) {
             throw new StartRefusedException(
                     "the data directory " + path + " was reset, but --initial-cluster names no other"
-                            + " member, so this peer would bootstrap a new, empty cluster; add the other members to it");
+                            + " member, so this peer would bootstrap a new, empty cluster;"
+                            + " add the other members to it");
         }
     }
 

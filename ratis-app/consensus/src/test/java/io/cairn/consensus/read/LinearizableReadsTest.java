@@ -303,8 +303,8 @@ class LinearizableReadsTest {
     @Test
     void shouldRejectWhatItCannotProve() {
         assertEquals(
-                "cairn: this peer has not been up to date since it started, but the read allows 5000 ms; use another peer,"
-                        + " or raise the staleness bound",
+                "cairn: this peer has not been up to date since it started, but the read allows 5000 ms;"
+                        + " use another peer, or raise the staleness bound",
                 staleness(reads.fresh(Duration.ofSeconds(5))));
     }
 

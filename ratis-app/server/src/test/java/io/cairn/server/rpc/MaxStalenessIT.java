@@ -64,9 +64,8 @@ class MaxStalenessIT {
         peer.barrier =
                 CompletableFuture.failedFuture(new TooStaleException(Duration.ofMillis(2100), Duration.ofMillis(1500)));
         assertEquals(
-                "Status{code=UNAVAILABLE, description=cairn: this peer was up to date 2100 ms ago, but the read allows 1500"
-                        + " ms; use another peer,"
-                        + " or raise the staleness bound, cause=null}",
+                "Status{code=UNAVAILABLE, description=cairn: this peer was up to date 2100 ms ago, but the read allows"
+                        + " 1500 ms; use another peer, or raise the staleness bound, cause=null}",
                 rejection(() -> kv("1500").range(SERIALIZABLE)));
     }
 
